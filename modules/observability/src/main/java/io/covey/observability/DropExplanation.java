@@ -28,55 +28,47 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
     /** @param limits returns the active value of a configuration key */
     static DropExplanation of(DropReport drop, ToLongFunction<String> limits) {
         long value = drop.limit();
+        String reason = drop.cause().reason();
         return switch (drop.cause()) {
-            case QUEUE_MESSAGES -> ofQueue("queue_full", drop, "messages");
-            case QUEUE_BYTES -> ofQueue("queue_full", drop, "bytes");
-            case QUEUE_EXPIRED -> ofQueue("expired", drop, "expiry");
-            case TRANSIENT_QUEUE_MESSAGES -> new DropExplanation("queue_full", TRANSIENT_MESSAGES, value, CONSUME);
-            case TRANSIENT_QUEUE_BYTES ->
-                new DropExplanation("queue_full", "mqtt.queue.transient-bytes", value, CONSUME);
-            case UNREAD_BYTES -> new DropExplanation("slow_reader", "mqtt.queue.unread-bytes", value, CONSUME);
-            case NODE_UNREAD_BYTES -> new DropExplanation("slow_reader", OUTPUT, limits.applyAsLong(OUTPUT), CONSUME);
+            case QUEUE_MESSAGES -> ofQueue(reason, drop, "messages");
+            case QUEUE_BYTES -> ofQueue(reason, drop, "bytes");
+            case QUEUE_EXPIRED -> ofQueue(reason, drop, "expiry");
+            case TRANSIENT_QUEUE_MESSAGES -> new DropExplanation(reason, TRANSIENT_MESSAGES, value, CONSUME);
+            case TRANSIENT_QUEUE_BYTES -> new DropExplanation(reason, "mqtt.queue.transient-bytes", value, CONSUME);
+            case UNREAD_BYTES -> new DropExplanation(reason, "mqtt.queue.unread-bytes", value, CONSUME);
+            case NODE_UNREAD_BYTES -> new DropExplanation(reason, OUTPUT, limits.applyAsLong(OUTPUT), CONSUME);
             case MESSAGE_EXPIRED ->
-                ofExpiry("expired", value, limits, MESSAGE_EXPIRY, "MessageExpiryInterval", "publisher");
-            case SESSION_EXPIRED ->
-                ofExpiry("session_expired", value, limits, SESSION_EXPIRY, "SessionExpiryInterval", "client");
-            case EVICTED_FOR_BUCKET -> new DropExplanation(EVICTED, BUCKET, value, OFFLINE);
-            case EVICTED_FOR_NODE -> new DropExplanation(EVICTED, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
-            case EVICTED_FOR_DISK -> new DropExplanation(EVICTED, "storage.max-size", value, OFFLINE);
+                ofExpiry(reason, value, limits, MESSAGE_EXPIRY, "MessageExpiryInterval", "publisher");
+            case SESSION_EXPIRED -> ofExpiry(reason, value, limits, SESSION_EXPIRY, "SessionExpiryInterval", "client");
+            case EVICTED_FOR_BUCKET -> new DropExplanation(reason, BUCKET, value, OFFLINE);
+            case EVICTED_FOR_NODE -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
+            case EVICTED_FOR_DISK -> new DropExplanation(reason, "storage.max-size", value, OFFLINE);
             case UNREADABLE ->
-                withoutLimit("unreadable", "No replica had them, and storage.recovery=salvage is set; check the disks");
-            case BUCKET_FULL -> new DropExplanation("bucket_full", BUCKET, value, RAISE);
-            case NODE_FULL -> new DropExplanation("node_full", MEMORY, limits.applyAsLong(MEMORY), RAISE);
+                withoutLimit(reason, "No replica had them, and storage.recovery=salvage is set; check the disks");
+            case BUCKET_FULL -> new DropExplanation(reason, BUCKET, value, RAISE);
+            case NODE_FULL -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), RAISE);
             case TOO_LARGE ->
-                new DropExplanation("too_large", "MaximumPacketSize", value, "Raise it in the client's CONNECT");
+                new DropExplanation(reason, "MaximumPacketSize", value, "Raise it in the client's CONNECT");
             case GROUP_FULL ->
                 new DropExplanation(
-                        "shared_no_room",
+                        reason,
                         TRANSIENT_MESSAGES,
                         limits.applyAsLong(TRANSIENT_MESSAGES),
                         "Raise the limit and mqtt.queue.transient-bytes, or add members");
             case OUTBOX_FULL ->
-                new DropExplanation(
-                        "outbox_full", "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
+                new DropExplanation(reason, "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
             case EVENTS_FULL ->
                 withoutLimit(
-                        "events_full",
+                        reason,
                         "Client events arise faster than they are published; check for stalled nodes, or select fewer");
-            case EVENT_REJECTED ->
-                withoutLimit("event_rejected", "A subscriber's queue or a partition is full; raise its limit");
-            case NOT_AUTHORIZED ->
-                withoutLimit("not_authorized", "Allow the topic in the ACL, or narrow the subscription");
-            case SESSION_CLOSED ->
-                withoutLimit("session_closed", "Use a persistent session to keep messages after a disconnect");
-            case CLEAN_START -> withoutLimit("clean_start", "Connect without Clean Start to resume the session");
-            case DELETED -> withoutLimit("deleted", "An operator deleted the session or purged its queue");
-            case GROUP_ENDED ->
-                withoutLimit("no_member", "Give a member a persistent session to keep the group's messages");
-            case MEMBER_LOST ->
-                withoutLimit("member_lost", "Give the members persistent sessions to survive a node failure");
-            case BRIDGE_LOOP ->
-                withoutLimit("bridge_loop", "They came from this cluster; check the bridges' topic rules");
+            case EVENT_REJECTED -> withoutLimit(reason, "A subscriber's queue or a partition is full; raise its limit");
+            case NOT_AUTHORIZED -> withoutLimit(reason, "Allow the topic in the ACL, or narrow the subscription");
+            case SESSION_CLOSED -> withoutLimit(reason, "Use a persistent session to keep messages after a disconnect");
+            case CLEAN_START -> withoutLimit(reason, "Connect without Clean Start to resume the session");
+            case DELETED -> withoutLimit(reason, "An operator deleted the session or purged its queue");
+            case GROUP_ENDED -> withoutLimit(reason, "Give a member a persistent session to keep the group's messages");
+            case MEMBER_LOST -> withoutLimit(reason, "Give the members persistent sessions to survive a node failure");
+            case BRIDGE_LOOP -> withoutLimit(reason, "They came from this cluster; check the bridges' topic rules");
         };
     }
 
