@@ -28,7 +28,7 @@ step_kill() {
   await_rollout
 }
 
-step_restart() { # one of the others is down when the first pod is told to end
+step_restart() { # one of the others is down when the first pod is terminated
   crash 0
   documented 'kubectl -n mqtt rollout restart statefulset/mqtt-covey'
   await_rollout
@@ -366,7 +366,7 @@ step_recover() {
   for number in 0 1 2; do crash "$number"; done
   kubectl -n "$namespace" delete pod -l "$nodes" >&2
   upgrade --set replicaCount=2
-  for ((i = 0; ; i++)); do # the oldest of them tells what it waits for
+  for ((i = 0; ; i++)); do # the oldest of them reports what it waits for
     if waits 0 || waits 1; then break; fi
     ((i < 100)) || fail "two of three nodes do not wait for the third"
     sleep 1

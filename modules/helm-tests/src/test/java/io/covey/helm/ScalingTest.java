@@ -103,7 +103,7 @@ class ScalingTest {
         assertThat(replicas(AUTOSCALED)).isEqualTo(5);
         scale(autoscaled, 7, "Update");
         assertThat(replicas(AUTOSCALED))
-                .as("Helm 3 removes the field whoever owns it")
+                .as("Helm 3 removes the field regardless of its owner")
                 .isEqualTo(7);
         scale(autoscaled, 7, "Apply");
         assertThat(replicas(AUTOSCALED)).isNull();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rendering as {@code helm template} and Argo CD do it, where the chart cannot tell an installation from an upgrade. */
+/** Rendering by {@code helm template} and Argo CD, where the chart cannot distinguish installation from upgrade. */
 class WithoutClusterAccessTest {
     private static final String USERS = "auth: {existingSecret: users}";
     private static final String REQUIRED = "COVEY_CLUSTER__SECRET_REQUIRED";
