@@ -213,7 +213,7 @@ class EncryptionTest {
                 connect(port, "HZC", noise),
                 connect(port, "GET", noise));
 
-        assertRejectedWithoutCertificate(settings.get(0));
+        assertRejected(contextWithoutCertificate(settings.get(0)), port);
         start(with(settings.get(1), REQUIRED));
         assertConnected();
 
@@ -224,6 +224,22 @@ class EncryptionTest {
         assertThat(first.node.refusedMembers().countOf(Reason.HANDSHAKE_FAILED)).isEqualTo(6);
         first.await(() -> Replicas.engine(first).getNode().getServer().getConnections().stream()
                 .allMatch(connection -> connection.getRemoteUuid() != null));
+    }
+
+    /** The input and output threads race to find the failure. The alert must be sent whichever of them wins. */
+    @Tag("slow")
+    @Test
+    void everyPeerWithoutACertificateReceivesTheAlert() throws Exception {
+        ClusterSettings settings = with(TestMember.settings(1, 1, 0).get(0), REQUIRED);
+        TestMember member = start(settings);
+        SSLContext context = contextWithoutCertificate(settings);
+
+        for (int i = 0; i < 300; i++) {
+            assertRejected(context, settings.address().port());
+        }
+
+        assertThat(member.node.refusedMembers().countOf(Reason.HANDSHAKE_FAILED))
+                .isEqualTo(300);
     }
 
     private static Socket connect(int port, String header, byte[] rest) throws IOException {
@@ -243,8 +259,8 @@ class EncryptionTest {
         }
     }
 
-    /** Connects as a TLS client that trusts the node but has no certificate of its own. */
-    private static void assertRejectedWithoutCertificate(ClusterSettings node) throws Exception {
+    /** Returns a TLS client context that trusts the node but has no certificate of its own. */
+    private static SSLContext contextWithoutCertificate(ClusterSettings node) throws Exception {
         ClusterCredentials credentials = ClusterCredentials.derive(node.clusterName(), SECRET, null);
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(
@@ -254,7 +270,11 @@ class EncryptionTest {
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(new KeyManager[0], trust.getTrustManagers(), null);
-        try (Socket socket = connect(node.address().port(), "TLS", new byte[0])) {
+        return context;
+    }
+
+    private static void assertRejected(SSLContext context, int port) throws IOException {
+        try (Socket socket = connect(port, "TLS", new byte[0])) {
             assertThat(socket.getInputStream().readNBytes(3)).asString(US_ASCII).isEqualTo("TLS");
             SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(socket, null, socket.getPort(), true);
             tls.startHandshake();

@@ -139,7 +139,11 @@ final class TlsConnection {
                     channel.outboundPipeline().wakeup();
                 }
                 if (result.getStatus() == Status.CLOSED) {
-                    throw new EOFException("the other side closed the TLS session");
+                    if (isEstablished) {
+                        throw new EOFException("the other side closed the TLS session");
+                    }
+                    // The encoder found that the handshake has failed. Closing now would discard its alert.
+                    return HandlerStatus.BLOCKED;
                 } else if (result.getStatus() == Status.BUFFER_OVERFLOW) {
                     return HandlerStatus.DIRTY; // the next handler empties the buffer
                 } else if (result.bytesConsumed() == 0 && result.getHandshakeStatus() != HandshakeStatus.NEED_TASK) {
