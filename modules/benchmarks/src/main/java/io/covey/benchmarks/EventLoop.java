@@ -28,7 +28,10 @@ final class EventLoop {
 
     static final int WRITE_BUFFER_BYTES = 64 << 10;
 
-    private static final int READ_BUFFER_BYTES = 256 << 10;
+    /** Buffers that have grown for large payloads are reused too, because allocating them is slow. */
+    private static final int POOLED_BUFFER_BYTES_MAX = 4 << 20;
+
+    private static final int READ_BUFFER_BYTES = 2 << 20;
 
     /** The maximum number of connections with unflushed data, which bounds the number of write buffers. */
     private static final int UNFLUSHED_MAX = 256;
@@ -123,7 +126,7 @@ final class EventLoop {
     }
 
     void returnBuffer(ByteBuffer buffer) {
-        if (buffer.capacity() == WRITE_BUFFER_BYTES && pool.size() < UNFLUSHED_MAX) {
+        if (buffer.capacity() <= POOLED_BUFFER_BYTES_MAX && pool.size() < UNFLUSHED_MAX) {
             pool.addLast(buffer.clear());
         }
     }

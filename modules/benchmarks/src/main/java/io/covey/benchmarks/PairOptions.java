@@ -16,13 +16,13 @@ final class PairOptions {
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
-            description = "payload size, at least 20 (default: ${DEFAULT-VALUE})",
+            description = "payload size, from 20 to 1000000 (default: ${DEFAULT-VALUE})",
             defaultValue = "64")
     int payloadBytes = 64;
 
     void check() {
         Options.requireQos(qos);
-        Options.requireRange("--payload", payloadBytes, PublishTemplate.PAYLOAD_HEAD_BYTES, 128 << 10);
+        Options.requireRange("--payload", payloadBytes, PublishTemplate.PAYLOAD_HEAD_BYTES, 1_000_000);
     }
 
     byte[] padding() {

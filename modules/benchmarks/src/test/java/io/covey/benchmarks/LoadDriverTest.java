@@ -13,7 +13,7 @@ class LoadDriverTest {
     @Test
     void wrongArgumentsAreToldInOneLineWithExitCode2() {
         assertRefused("--qos must be 0, 1 or 2", "dense", "--qos", "3");
-        assertRefused("--payload must be from 20 to 131072", "dense", "--payload", "19");
+        assertRefused("--payload must be from 20 to 1000000", "dense", "--payload", "19");
         assertRefused("--mqtt-version must be 4 or 5", "dense", "--mqtt-version", "3");
         assertRefused("--lag must be from 50 to 1000000", "dense", "--lag", "49");
         assertRefused("--seconds must be from 1 to 86400", "sparse", "--seconds", "0");
