@@ -88,7 +88,7 @@ public final class NodeControl implements ControlPlane {
     private final RouteBroadcast broadcast;
     private final BucketMaintenance maintenance;
     private final QueueEvictor evictor;
-    /** Nodes that have left the cluster and may still hold a lease that this node granted. */
+    /** Nodes that have left the cluster and may still hold a lease that this or an earlier incarnation granted. */
     private final Set<Long> departing = new LinkedHashSet<>();
 
     private Phase phase = Phase.JOINING;
@@ -359,17 +359,21 @@ public final class NodeControl implements ControlPlane {
 
     /**
      * Passes on to the buckets the departure of each node whose lease has ended. A node can be removed just as a network
-     * partition heals, so that it does not look isolated. It still serves its clients, whose wills must wait.
+     * partition heals, so that it does not look isolated. It still serves its clients, whose wills must wait. A
+     * new incarnation does not know the leases that earlier ones granted, so it reports nothing until it is a witness.
      */
     private void reportDepartures(long now) {
+        Set<Long> leaseHolders = new LinkedHashSet<>();
         for (Iterator<Long> nodes = departing.iterator(); nodes.hasNext(); ) {
             long node = nodes.next();
-            if (!lease.mayHold(node, now)) {
+            if (lease.mayHold(node, now)) {
+                leaseHolders.add(node);
+            } else if (lease.isWitness(now)) { // [MQTT-3.1.3-9]
                 nodes.remove();
                 maintenance.departed(node);
             }
         }
-        ports.state().setDepartedLeaseHolders(departing);
+        ports.state().setDepartedLeaseHolders(leaseHolders);
     }
 
     @Override

@@ -148,6 +148,28 @@ class NodeControlSimulationTest {
         assertThat(owner.reportedDepartures).containsExactly(removed);
     }
 
+    // [MQTT-3.1.3-9]
+    @Test
+    void aDepartureWaitsForLeasesThatAnEarlierIncarnationMayHaveGranted() {
+        SimulatedNodes nodes = new SimulatedNodes(1, 3);
+        nodes.run(12_000);
+        long isolated = nodes.machines.get(2).process.node;
+        nodes.cut(List.of(nodes.machines.get(2)), 1_000_000);
+        nodes.run(12_000);
+        nodes.machines.get(0).boot();
+        SimulatedNodes.Process restarted = nodes.machines.get(0).process;
+        nodes.runUntil(restarted::mayServe);
+        restarted.control.ownedPartitions(new int[] {0});
+
+        restarted.control.message(new ControlMessage.RouteDigest(
+                nodes.machines.get(1).process.node, List.of(), List.of(), List.of(isolated)));
+        nodes.run(1_000);
+        assertThat(restarted.reportedDepartures).isEmpty();
+
+        nodes.run(7_000);
+        assertThat(restarted.reportedDepartures).contains(isolated);
+    }
+
     /** Removes the third node from the views of the others while it holds a lease, and returns its incarnation. */
     private static long removeThirdNode(SimulatedNodes nodes) {
         nodes.run(12_000);
