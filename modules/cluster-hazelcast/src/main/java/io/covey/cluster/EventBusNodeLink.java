@@ -2,18 +2,23 @@ package io.covey.cluster;
 
 import com.hazelcast.cluster.Member;
 import io.covey.broker.NodeMessageCodec;
+import io.covey.control.FeatureLevel;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.ByteReader;
+import io.covey.protocol.SplicedBytes;
 import io.covey.routing.ShardAddress;
 import io.covey.storage.PayloadPool;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -79,12 +84,14 @@ final class EventBusNodeLink implements NodeLink {
     /** Starts listening. {@code ready} runs on the link's event loop. */
     void start(String nodeId, Consumer<@Nullable Throwable> ready) {
         context.runOnContext(begin -> {
-            // Frames are buffers, so no class has to be deserialized by name.
+            // Frames are bytes, so no class has to be deserialized by name.
             MessageConsumer<Object> consumer = vertx.eventBus()
+                    .registerCodec(new LargeFrameCodec())
                     .serializableChecker(className -> false)
                     .clusterSerializableChecker(className -> false)
                     .consumer(EventBusCluster.address(NAME, nodeId), message -> receive(nodeId, message));
-            tunnel.listen(frame -> context.runOnContext(turn -> read(frame, FrameAuthenticator.UNSEALED)));
+            tunnel.listen(
+                    frame -> context.runOnContext(turn -> read(ByteBuffer.wrap(frame), FrameAuthenticator.UNSEALED)));
             consumer.completion().onComplete(done -> ready.accept(done.cause()));
             vertx.setPeriodic(HELLO_MILLIS, timer -> checkPeers());
         });
@@ -120,12 +127,14 @@ final class EventBusNodeLink implements NodeLink {
 
     /** Authenticates and reads a frame from the event bus. */
     private void receive(String nodeId, Message<Object> received) {
-        byte[] frame = frame(received);
+        ByteBuffer frame = frame(received);
         if (frame == null) {
             dropped.increment();
             return;
         }
-        long number = seals.numberIn(received.headers(), nodeId, frame);
+        long number = seals.isEnabled()
+                ? seals.numberIn(received.headers(), nodeId, arrayOf(frame))
+                : FrameAuthenticator.UNSEALED;
         if (number == FrameAuthenticator.BROKEN) {
             unreadable = "a frame that is not authenticated with cluster.secret";
             dropped.increment();
@@ -134,9 +143,17 @@ final class EventBusNodeLink implements NodeLink {
         read(frame, number);
     }
 
+    /** Returns the remaining bytes, copied only if they are part of a larger array. */
+    private static byte[] arrayOf(ByteBuffer frame) {
+        byte[] array = frame.array();
+        int from = frame.arrayOffset() + frame.position();
+        return frame.remaining() == array.length ? array : Arrays.copyOfRange(array, from, from + frame.remaining());
+    }
+
     /** Reads an authenticated frame: the sender's incarnation and its messages. */
-    private void read(byte[] frame, long number) {
-        ByteReader in = PayloadPool.reader(frame);
+    private void read(ByteBuffer frame, long number) {
+        ByteReader in = new ByteReader(frame.array(), frame.arrayOffset() + frame.position(), frame.remaining())
+                .with(PayloadPool.payloadReader());
         Peer peer = peer(in.i64());
         if (peer != null && !peer.isNew(number)) {
             dropped.increment();
@@ -158,10 +175,11 @@ final class EventBusNodeLink implements NodeLink {
     }
 
     /** Returns the bytes of a frame, or null after noting for the log why the message is none. */
-    private byte @Nullable [] frame(Message<Object> received) {
+    private @Nullable ByteBuffer frame(Message<Object> received) {
         try {
-            if (received.body() instanceof Buffer buffer && buffer.length() >= Long.BYTES) {
-                return buffer.getBytes();
+            Object body = received.body() instanceof Buffer small ? ByteBuffer.wrap(small.getBytes()) : received.body();
+            if (body instanceof ByteBuffer frame && frame.remaining() >= Long.BYTES) {
+                return frame;
             }
             unreadable = "a message that is not a frame";
         } catch (RuntimeException rejected) {
@@ -199,6 +217,7 @@ final class EventBusNodeLink implements NodeLink {
     private final class Peer {
         private final long node;
         private final MessageProducer<Buffer> producer;
+        private final MessageProducer<SplicedBytes> largeProducer;
         private final PendingFrame pending;
         private boolean flushComes;
 
@@ -222,6 +241,10 @@ final class EventBusNodeLink implements NodeLink {
             this.nodeId = nodeId;
             this.pending = new PendingFrame(node, host::incarnation);
             this.producer = vertx.eventBus().sender(EventBusCluster.address(NAME, nodeId));
+            this.largeProducer = vertx.eventBus()
+                    .sender(
+                            EventBusCluster.address(NAME, nodeId),
+                            new DeliveryOptions().setCodecName(LargeFrameCodec.NAME));
         }
 
         synchronized void add(ShardAddress target, NodeMessage message) {
@@ -276,19 +299,33 @@ final class EventBusNodeLink implements NodeLink {
 
         private void sendOnEventBus() {
             PendingFrame.Frame taken = take();
-            Buffer frame = taken.bytes();
             long payloadBytes = taken.payloadBytes();
-            int length = frame.length();
+            int length = taken.length();
             try {
-                if (seals.isEnabled()) {
-                    producer.deliveryOptions(seals.sealed(nodeId, frame.getBytes()));
-                }
-                producer.write(frame).onComplete(done -> written(length, payloadBytes));
+                write(taken).onComplete(done -> written(length, payloadBytes));
             } catch (RuntimeException connectionEnds) {
                 // Vert.x throws if the connection is closing, and never completes the write.
                 dropped.increment();
                 written(length, payloadBytes);
             }
+        }
+
+        private Future<Void> write(PendingFrame.Frame frame) {
+            if (frame instanceof PendingFrame.LargeFrame large
+                    && member != null
+                    && HazelcastConfiguration.featureLevelOf(member) >= FeatureLevel.LARGE_FRAMES) {
+                if (seals.isEnabled()) {
+                    DeliveryOptions sealed =
+                            seals.sealed(nodeId, large.content().toByteArray());
+                    largeProducer.deliveryOptions(sealed.setCodecName(LargeFrameCodec.NAME));
+                }
+                return largeProducer.write(large.content());
+            }
+            Buffer bytes = frame.bytes();
+            if (seals.isEnabled()) {
+                producer.deliveryOptions(seals.sealed(nodeId, bytes.getBytes()));
+            }
+            return producer.write(bytes);
         }
 
         private synchronized PendingFrame.Frame take() {

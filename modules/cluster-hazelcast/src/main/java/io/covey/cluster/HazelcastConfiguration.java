@@ -173,10 +173,15 @@ final class HazelcastConfiguration {
     static int featureLevel(Collection<Member> members) {
         int lowest = FeatureLevel.CURRENT;
         for (Member member : members) {
-            String level = member.getAttribute(FEATURE_LEVEL);
-            lowest = Math.min(lowest, level == null ? 0 : Integer.parseInt(level));
+            lowest = Math.min(lowest, featureLevelOf(member));
         }
         return lowest;
+    }
+
+    /** Returns the {@link FeatureLevel} that a member announces, or 0 for a release that predates levels. */
+    static int featureLevelOf(Member member) {
+        String level = member.getAttribute(FEATURE_LEVEL);
+        return level == null ? 0 : Integer.parseInt(level);
     }
 
     private void property(String name, Object value) {

@@ -30,8 +30,47 @@ final class PendingFrame {
     private long unwrittenBytes;
     private long unwrittenPayloadBytes;
 
-    /** A complete frame, of which {@code payloadBytes} are large payloads. */
-    record Frame(Buffer bytes, long payloadBytes) {}
+    /** A complete frame. */
+    sealed interface Frame {
+        int length();
+
+        /** Returns how many of the bytes are large payloads. */
+        long payloadBytes();
+
+        /** Returns the frame as one buffer, which copies its large payloads. */
+        Buffer bytes();
+    }
+
+    /** A frame without large payloads. */
+    private record SmallFrame(Buffer bytes) implements Frame {
+        @Override
+        public int length() {
+            return bytes.length();
+        }
+
+        @Override
+        public long payloadBytes() {
+            return 0;
+        }
+    }
+
+    /** A frame that points to its large payloads. */
+    record LargeFrame(SplicedBytes content) implements Frame {
+        @Override
+        public int length() {
+            return content.length();
+        }
+
+        @Override
+        public long payloadBytes() {
+            return content.splicedBytes();
+        }
+
+        @Override
+        public Buffer bytes() {
+            return copyOf(content);
+        }
+    }
 
     /**
      * @param node the incarnation that receives the frames
@@ -77,16 +116,21 @@ final class PendingFrame {
 
     /** Completes the frame and begins the next one. The frame counts as waiting until {@link #written}. */
     Frame take() {
-        Buffer bytes = Buffer.buffer(gathered.length());
-        gathered.writeTo(bytes::appendBytes);
-        Frame frame = new Frame(bytes, gathered.splicedBytes());
+        boolean isLarge = gathered.splicedBytes() > 0;
+        Frame frame = isLarge ? new LargeFrame(gathered) : new SmallFrame(copyOf(gathered));
         unwrittenBytes += gathered.writer().size();
-        unwrittenPayloadBytes += frame.payloadBytes;
-        boolean reusable = references == null && gathered.writer().size() <= KEPT_CAPACITY_MAX;
+        unwrittenPayloadBytes += frame.payloadBytes();
+        boolean reusable = !isLarge && references == null && gathered.writer().size() <= KEPT_CAPACITY_MAX;
         gathered = reusable ? gathered.clear() : new SplicedBytes(CAPACITY);
         references = null;
         begin();
         return frame;
+    }
+
+    private static Buffer copyOf(SplicedBytes content) {
+        Buffer bytes = Buffer.buffer(content.length());
+        content.writeTo(bytes::appendBytes);
+        return bytes;
     }
 
     /** Records that the event bus has written or dropped a frame of this length. */

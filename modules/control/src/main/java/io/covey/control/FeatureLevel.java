@@ -20,5 +20,8 @@ public final class FeatureLevel {
     /** Buckets record client events. */
     public static final int EVENTS = 4;
 
+    /** Nodes read event bus frames with large payloads through a codec that does not copy them. */
+    public static final int LARGE_FRAMES = 4;
+
     private FeatureLevel() {}
 }
