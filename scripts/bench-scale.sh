@@ -28,7 +28,11 @@ scale_row() {
 : >"$scratch/results"
 for cluster in ${sizes//,/ }; do
   start_covey
+  # The nodes share the cores, so a larger cluster takes longer to warm up.
+  driver dense --nodes "$nodes" --persistent --pairs 210 --warmup $((3 * cluster)) --seconds 1 >"$scratch/run" ||
+    { cat "$scratch/run" && fail "the warm-up failed"; }
   scale_load "messages-$cluster" dense --qos 1 --persistent --pairs 210 # a multiple of 3, 5 and 7
+  scale_load "growing-$cluster" dense --qos 1 --persistent --pairs $((70 * cluster))
   scale_load "connects-$cluster" connect --lines 210
   scale_load "subscribes-$cluster" connect --lines 210 --subscriptions 100
   on_cluster down >/dev/null
@@ -40,6 +44,7 @@ for size in ${sizes//,/ }; do printf ' %9s' "$size"; done
 printf ' %12s\n' last/first
 scale_row "CPU time per message, us" messages cpuMicrosPerMessage
 scale_row "  busiest node / average" messages busiestNodeShare
+scale_row "  with 70 pairs per node" growing cpuMicrosPerMessage
 scale_row "CPU time per connect, us" connects cpuMicrosPerClient
 scale_row "  busiest node / average" connects busiestNodeShare
 scale_row "CPU time per subscribe, us" subscribes cpuMicrosPerSubscribe
