@@ -266,6 +266,11 @@ public final class Node {
         return test;
     }
 
+    /** Returns this incarnation's access to the administrative records. Thread-safe. */
+    public AdminPort admin() {
+        return new AdminPort(shards.get(operatorShard()));
+    }
+
     /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(operatorShard());

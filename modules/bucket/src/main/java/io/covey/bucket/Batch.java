@@ -136,6 +136,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     PURGE_QUEUE,
                     PIN_QUEUE,
                     LIST_SINK_QUEUES,
+                    READ_ADMIN_CHANGES,
                     RECORD_EVENTS,
                     IDENTIFY_CLIENT,
                     REPORT_EVENT,

@@ -30,8 +30,13 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
 
     private static Result forRetryCache(Result result) {
         return switch (result.type()) {
-            case SESSION_LIST, SUBSCRIPTION_LIST, QUEUE_CONTENTS, QUEUE_ON_DISK, RETAINED_PAGES, SINK_QUEUE_LIST ->
-                NO_SESSION;
+            case SESSION_LIST,
+                    SUBSCRIPTION_LIST,
+                    QUEUE_CONTENTS,
+                    QUEUE_ON_DISK,
+                    RETAINED_PAGES,
+                    SINK_QUEUE_LIST,
+                    ADMIN_CHANGES -> NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,
                     FENCED,

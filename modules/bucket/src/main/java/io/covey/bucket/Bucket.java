@@ -120,17 +120,24 @@ public final class Bucket {
      * replicas make the same decision however they share payloads.
      */
     private BucketLimits limitsFor(Batch batch) {
+        AdminRecords admin = state.retained().admin();
+        BucketLimits raised = admin.size() == 0 ? limits : limits.raisedBy(admin);
         PayloadCounts held = state.memoryAccount().payloads();
         if (held.totalBytes() == 0) {
-            return limits;
+            return raised;
         }
         long extra = duplicateBytes();
         for (byte[] payload : batch.largePayloads()) {
             extra += held.contains(payload) ? payload.length : 0;
         }
         return extra == 0
-                ? limits
-                : limits.withExtraBucketBytes(Math.min(extra, Long.MAX_VALUE - limits.bucketBytesMax()));
+                ? raised
+                : raised.withExtraBucketBytes(Math.min(extra, Long.MAX_VALUE - raised.bucketBytesMax()));
+    }
+
+    /** Returns the part of the estimated size that does not count towards {@link BucketLimits#bucketBytesMax}. */
+    public long exemptBytes() {
+        return duplicateBytes() + state.retained().admin().bytes();
     }
 
     /**

@@ -87,6 +87,15 @@ public record BucketLimits(
                 prefetchMin);
     }
 
+    /** Returns these limits raised by what the administrative records use, so that clients keep their full quotas. */
+    BucketLimits raisedBy(AdminRecords admin) {
+        return withExtraBucketBytes(Math.min(admin.bytes(), Long.MAX_VALUE - bucketBytesMax))
+                .withCounts(
+                        sessionsMax,
+                        retainedMessagesMax + Math.min(admin.size(), Integer.MAX_VALUE - retainedMessagesMax),
+                        retainedBytesMax + Math.min(admin.bytes(), Long.MAX_VALUE - retainedBytesMax));
+    }
+
     /** Returns whether a queue of the given size can take one more entry of {@code entryBytes}. */
     boolean queueAdmits(int messages, long bytes, long entryBytes) {
         return messages < queueMessagesMax && bytes + entryBytes <= queueBytesMax;

@@ -127,6 +127,9 @@ final class BucketState {
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
             case LIST_SINK_QUEUES -> sinks.list();
+            case READ_ADMIN_CHANGES ->
+                retained.admin()
+                        .read(((MaintenanceCommand.ReadAdminChanges) command).afterVersion(), retained.version());
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
@@ -242,7 +245,9 @@ final class BucketState {
                         memoryAccount.expiredSessions()),
                 new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),
                 new BucketStatistics.QueueTotals(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
-                new BucketStatistics.RetainedTotals(retained.size(), retained.bytes()),
+                new BucketStatistics.RetainedTotals(
+                        retained.size() - retained.admin().size(),
+                        retained.bytes() - retained.admin().bytes()),
                 new BucketStatistics.DropCounts(
                         memoryAccount.droppedByQueueLimit(),
                         memoryAccount.droppedByExpiry(),

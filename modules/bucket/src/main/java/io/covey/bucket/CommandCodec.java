@@ -47,6 +47,7 @@ final class CommandCodec {
             case READ_NODES -> out;
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
             case LIST_SINK_QUEUES -> out;
+            case READ_ADMIN_CHANGES -> out.varLong(((MaintenanceCommand.ReadAdminChanges) command).afterVersion());
             case RECORD_EVENTS -> EventCodec.writeRecord(out, (EventCommand.RecordEvents) command);
             case IDENTIFY_CLIENT -> EventCodec.writeIdentify(out, (EventCommand.IdentifyClient) command);
             case REPORT_EVENT -> EventCodec.writeReport(out, (EventCommand.ReportEvent) command);
@@ -114,6 +115,7 @@ final class CommandCodec {
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();
+            case READ_ADMIN_CHANGES -> new MaintenanceCommand.ReadAdminChanges(in.varLong());
             case RECORD_EVENTS -> EventCodec.readRecord(in);
             case IDENTIFY_CLIENT -> EventCodec.readIdentify(in);
             case REPORT_EVENT -> EventCodec.readReport(in);

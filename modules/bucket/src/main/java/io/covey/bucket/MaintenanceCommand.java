@@ -233,6 +233,19 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /** Reads the {@link AdminRecords} that were stored after a version. Returns {@link Result.AdminChanges}. */
+    record ReadAdminChanges(long afterVersion) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_ADMIN_CHANGES;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
     /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
     record ListSinkQueues() implements MaintenanceCommand {
         @Override

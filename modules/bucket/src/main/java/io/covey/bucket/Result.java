@@ -465,6 +465,20 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of {@link MaintenanceCommand.ReadAdminChanges}.
+     *
+     * @param version the version to continue after
+     * @param more whether there is another page
+     * @param permanent the number of all records without an expiry, by which a reader verifies its cache
+     */
+    record AdminChanges(List<Message> records, long version, boolean more, int permanent) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.ADMIN_CHANGES;
+        }
+    }
+
     /** The result of {@link MaintenanceCommand.ListSinkQueues}. */
     record SinkQueueList(List<Queue> queues) implements MaintenanceResult {
         /**

@@ -56,6 +56,7 @@ final class ResultCodec {
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
             case QUEUE_ON_DISK -> out;
+            case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
             case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
             case SINK_QUEUE_LIST -> SinkCodec.writeList(out, (Result.SinkQueueList) result);
         };
@@ -97,6 +98,8 @@ final class ResultCodec {
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
+            case ADMIN_CHANGES ->
+                new Result.AdminChanges(ListCodec.read(in, Message::read), in.varLong(), in.bool(), in.varInt());
             case SINKS_APPENDED -> SinkCodec.readAppended(in);
             case SINK_QUEUE_LIST -> SinkCodec.readList(in);
         };
@@ -261,6 +264,11 @@ final class ResultCodec {
     private static ByteWriter writeRetainedPages(ByteWriter out, Result.RetainedPages found) {
         ListCodec.write(found.pages(), ResultCodec::writePage, out);
         return out;
+    }
+
+    private static ByteWriter writeAdminChanges(ByteWriter out, Result.AdminChanges changes) {
+        ListCodec.write(changes.records(), (writer, message) -> message.write(writer), out);
+        return out.varLong(changes.version()).bool(changes.more()).varInt(changes.permanent());
     }
 
     private static ByteWriter writePage(ByteWriter out, Result.RetainedPage page) {

@@ -40,7 +40,8 @@ public enum ResultType {
     RETAINED_PAGES(101),
     QUEUES_LOADED(102),
     QUEUE_ON_DISK(103),
-    SINK_QUEUE_LIST(104);
+    SINK_QUEUE_LIST(104),
+    ADMIN_CHANGES(105);
 
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 

@@ -40,6 +40,8 @@ final class RetainedStore {
             Comparator.<RetainedValue>comparingLong(value -> value.message().expiresAtMillis())
                     .thenComparing(RetainedValue::topic));
 
+    private final AdminRecords admin = new AdminRecords();
+
     private long version;
     private long bytes;
 
@@ -57,7 +59,7 @@ final class RetainedStore {
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
-        QuotaReason quotaReason = added > 0 ? quotaReason(present == null, added) : null;
+        QuotaReason quotaReason = added > 0 ? quotaReason(message.topic(), present == null, added) : null;
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.RetainedStored(version, quotaReason);
@@ -81,7 +83,10 @@ final class RetainedStore {
     }
 
     /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
-    private @Nullable QuotaReason quotaReason(boolean newTopic, long added) {
+    private @Nullable QuotaReason quotaReason(String topic, boolean newTopic, long added) {
+        if (AdminRecords.isReserved(topic)) { // an operator must be able to ban the client that has filled the bucket
+            return admin.bytes() + added > AdminRecords.BYTES_MAX ? QuotaReason.RETAINED_BYTES : null;
+        }
         BucketLimits limits = memoryAccount.limits();
         if (newTopic && values.size() >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
@@ -191,6 +196,11 @@ final class RetainedStore {
         return expiring.isEmpty() ? Message.NEVER : expiring.first().message().expiresAtMillis();
     }
 
+    /** Returns the administrative records, which {@link #size} and {@link #bytes} include. */
+    AdminRecords admin() {
+        return admin;
+    }
+
     int size() {
         return values.size();
     }
@@ -231,6 +241,9 @@ final class RetainedStore {
         memoryAccount.add(value.bytes());
         memoryAccount.holdPayload(value.message());
         bytes += value.bytes();
+        if (AdminRecords.isReserved(value.topic())) {
+            admin.add(value);
+        }
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.add(value);
         }
@@ -240,6 +253,9 @@ final class RetainedStore {
         memoryAccount.add(-value.bytes());
         memoryAccount.releasePayload(value.message());
         bytes -= value.bytes();
+        if (AdminRecords.isReserved(value.topic())) {
+            admin.remove(value);
+        }
         if (value.message().expiresAtMillis() != Message.NEVER) {
             expiring.remove(value);
         }

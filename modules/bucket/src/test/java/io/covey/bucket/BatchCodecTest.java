@@ -132,6 +132,7 @@ class BatchCodecTest {
                         3)),
                 new Result.SessionDescribed(null),
                 new Result.QueueOnDisk(),
+                new Result.AdminChanges(List.of(), 7, true, 3),
                 new Result.SinksAppended(
                         7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),
                 new Result.SinkQueueList(List.of(new Result.SinkQueueList.Queue("q", "t", 1, true, 2, 3, 4, -1))),

@@ -141,7 +141,8 @@ final class RandomCommands {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(13)) {
+            case 12 -> new MaintenanceCommand.ReadAdminChanges(random.nextInt(5));
             case 11 -> new MaintenanceCommand.ListSinkQueues();
             case 9 -> new MaintenanceCommand.PinQueue("a");
             case 10 -> new MaintenanceCommand.LoadSpilled(List.of());

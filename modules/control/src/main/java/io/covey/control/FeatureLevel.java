@@ -23,5 +23,8 @@ public final class FeatureLevel {
     /** Nodes read event bus frames with large payloads through a codec that does not copy them. */
     public static final int LARGE_FRAMES = 4;
 
+    /** Buckets serve the changes of administrative records, and exempt them from the limits for retained messages. */
+    public static final int ADMIN_RECORDS = 4;
+
     private FeatureLevel() {}
 }

@@ -88,14 +88,14 @@ public final class BucketMemoryTracker {
     private record ReplicaUsage(
             BucketStatistics statistics,
             long largePayloadBytes,
-            long duplicateBytes,
+            long exemptBytes,
             boolean owned,
             long oldestQueuedAtMillis,
             boolean overLimits,
             long tickDueMillis) {
         /** Returns the bytes that count towards the limit of one bucket. */
         long bucketBytes() {
-            return statistics.bytes() - duplicateBytes;
+            return statistics.bytes() - exemptBytes;
         }
 
         long unsharedBytes() {
@@ -231,7 +231,7 @@ public final class BucketMemoryTracker {
                 new ReplicaUsage(
                         now,
                         bucket.largePayloadBytes(),
-                        bucket.duplicateBytes(),
+                        bucket.exemptBytes(),
                         true,
                         oldest(partition, bucket, now),
                         exceedsLimits(partition, bucket),
@@ -285,7 +285,7 @@ public final class BucketMemoryTracker {
         update(
                 partition,
                 new ReplicaUsage(
-                        bucket.statistics(), bucket.largePayloadBytes(), bucket.duplicateBytes(), false, -1, false, 0));
+                        bucket.statistics(), bucket.largePayloadBytes(), bucket.exemptBytes(), false, -1, false, 0));
     }
 
     /** Removes the statistics of a partition of which this node no longer has a replica. */

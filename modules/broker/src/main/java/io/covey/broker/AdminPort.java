@@ -1,0 +1,77 @@
+package io.covey.broker;
+
+import io.covey.bucket.AdminRecords;
+import io.covey.bucket.Command;
+import io.covey.bucket.MaintenanceCommand;
+import io.covey.bucket.Result;
+import io.covey.control.FeatureLevel;
+import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads and writes the {@link AdminRecords} for one incarnation of a node. Callbacks run on an event loop. They never
+ * run while the partition is unavailable or after the incarnation has ended, so callers need a timeout. Thread-safe.
+ */
+public final class AdminPort {
+    private final Shard shard;
+
+    AdminPort(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Returns whether all members run a release that has administrative records. */
+    public boolean isSupported() {
+        return shard.lanes.state.members().featureLevel() >= FeatureLevel.ADMIN_RECORDS;
+    }
+
+    /**
+     * Reads a page of the records that have changed after a version.
+     *
+     * @param done receives nothing if this node is not serving
+     */
+    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+        shard.loop.submit(() -> {
+            if (isAvailable()) {
+                shard.lanes.ask(
+                        AdminRecords.PARTITION,
+                        new MaintenanceCommand.ReadAdminChanges(afterVersion),
+                        result -> done.accept(Optional.of((Result.AdminChanges) result)));
+            } else {
+                done.accept(Optional.empty());
+            }
+        });
+    }
+
+    /**
+     * Stores records in order. A record with an empty payload is removed.
+     *
+     * @param done receives one result per record once all replicas have them, or nothing if this node is not serving
+     */
+    public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
+        shard.loop.submit(() -> {
+            if (!isAvailable()) {
+                done.accept(Optional.empty());
+                return;
+            }
+            List<Result.RetainedStored> results = new ArrayList<>();
+            for (Message each : records) {
+                shard.lanes.lane(AdminRecords.PARTITION).submit(new Command.StoreRetained(each, null), true, result -> {
+                    results.add((Result.RetainedStored) result);
+                    if (results.size() == records.size()) {
+                        done.accept(Optional.of(results));
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean isAvailable() {
+        return isSupported()
+                && shard.lanes.state.serving()
+                && shard.mayServe()
+                && !shard.lanes.lane(AdminRecords.PARTITION).isFull();
+    }
+}
