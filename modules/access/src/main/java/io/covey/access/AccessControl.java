@@ -3,6 +3,7 @@ package io.covey.access;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.connection.Permissions;
+import io.covey.protocol.QoS;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,17 @@ public interface AccessControl {
      */
     default void change(Configuration configuration) {
         throw new UnsupportedOperationException("this access control has no configurable rules");
+    }
+
+    /**
+     * Evaluates the active rules for an operation, without performing it. Ignores rules that a token or an external
+     * service would supply.
+     *
+     * @param publishes whether the operation is a publish to the topic, or a subscription to it as a filter
+     */
+    default AccessRules.CheckResult test(
+            ClientIdentity client, boolean publishes, String topic, QoS qos, boolean retain) {
+        return new AccessRules.CheckResult(true, "");
     }
 
     /** Reloads the rules if their file has changed. Called every second; may block. */

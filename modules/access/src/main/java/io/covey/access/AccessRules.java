@@ -108,6 +108,30 @@ public final class AccessRules implements AccessControl {
                 .decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
     }
 
+    /**
+     * Validates one rule.
+     *
+     * @param origin where the rule comes from, for the error message
+     * @throws ConfigurationException if the rule is invalid
+     */
+    public static void checkRule(String rule, String origin) {
+        RuleParser.parse(rule, new RuleLocation(origin, 0, ""));
+    }
+
+    @Override
+    public CheckResult test(ClientIdentity client, boolean publishes, String topic, QoS qos, boolean retain) {
+        String stored = client.attributes().get(ClientIdentity.RULES);
+        Rules shared = source.rules();
+        if (stored == null && service == null && shared == Rules.NOT_CONFIGURED) {
+            return new CheckResult(true, "");
+        }
+        ClientRules rules = shared.of(client, stored == null ? null : ClientAclParser.ofStored(stored, client));
+        return CheckResult.of(
+                publishes
+                        ? rules.decide(topic, Operation.publish(qos, retain))
+                        : rules.decideSubscribe(TopicFilters.plainFilter(topic), qos, TopicFilters.isShared(topic)));
+    }
+
     /** Validates the rules. Throws like {@link #open}. */
     public static void check(Configuration configuration) {
         rulesOf(configuration);
@@ -183,6 +207,11 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
+        String stored = client.attributes().get(ClientIdentity.RULES);
+        if (stored != null) {
+            answer.accept(permissions(client, ClientAclParser.ofStored(stored, client)));
+            return;
+        }
         String acl = client.attributes().get(ClientIdentity.ACL);
         if (acl != null || service == null) {
             answer.accept(permissions(client, acl == null ? null : ClientAclParser.of(acl, client)));

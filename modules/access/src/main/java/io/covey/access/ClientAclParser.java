@@ -50,6 +50,16 @@ final class ClientAclParser {
         }
     }
 
+    /** Parses the attribute {@link ClientIdentity#RULES}, whose rules were validated when they were stored. */
+    static RuleTree ofStored(String lines, ClientIdentity client) {
+        List<Rule> rules = new ArrayList<>();
+        lines.lines().forEach(line -> {
+            int tab = line.indexOf('\t');
+            rules.add(RuleParser.parse(line.substring(tab + 1), new RuleLocation(line.substring(0, tab), 0, "")));
+        });
+        return tree(rules, client);
+    }
+
     private static RuleTree tree(List<Rule> rules, ClientIdentity client) {
         RuleTree tree = new RuleTree();
         for (int i = 0; i < rules.size(); i++) {

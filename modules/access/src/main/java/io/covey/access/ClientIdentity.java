@@ -15,4 +15,10 @@ public record ClientIdentity(
         String clientId, @Nullable String userName, String address, Map<String, String> attributes) {
     /** The attribute that holds per-client rules. Its value is a JSON object with a field of the same name. */
     public static final String ACL = "acl";
+
+    /**
+     * The attribute that holds the rules of a stored user and its roles, one per line: the rule's origin, a tab, and
+     * the rule in Covey's syntax.
+     */
+    public static final String RULES = "\u0000rules";
 }

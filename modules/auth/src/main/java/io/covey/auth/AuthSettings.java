@@ -244,8 +244,13 @@ public final class AuthSettings {
         return open(access, new VerifiedPasswordCache());
     }
 
-    /** Starts all providers with a password cache that may be shared with other nodes. */
+    /** Starts all providers with a password cache that may be shared with other nodes, and without stored users. */
     public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified) {
+        return open(access, verified, ClusterAccounts.NONE);
+    }
+
+    /** Starts all providers, including that of the users who are stored in the cluster. */
+    public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified, ClusterAccounts accounts) {
         AuthThreadPool threads = new AuthThreadPool(passwordThreads(), configuration.get(AuthKeys.PASSWORD_WAITING));
         if (acceptsAnyAudience()) {
             LOG.warn("auth.jwt.jwks-url is set without an audience check: any token that the identity"
@@ -258,15 +263,31 @@ public final class AuthSettings {
         }
         try {
             for (Method method : chain) {
-                methods.add(open(method, threads, verified, method == chain.get(chain.size() - 1)));
+                methods.add(open(method, accounts, threads, verified, method == chain.get(chain.size() - 1)));
             }
         } catch (ConfigurationException invalid) { // an embedding program outlives the failed start
             methods.forEach(AuthProvider::close);
             access.close();
             throw invalid;
         }
+        if (!chain.contains(Method.PASSWORD_FILE)) { // in the file's default position: before SQL and HTTP
+            long later = chain.stream()
+                    .dropWhile(method -> method.compareTo(Method.PASSWORD_FILE) < 0)
+                    .count();
+            methods.add(
+                    methods.size() - (int) later, PasswordFileAuthProvider.withoutFile(accounts, threads, verified));
+        }
         return new AuthenticatorChain(
-                methods, allowAnonymous, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
+                methods, anonymousAccess(), accounts, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
+    }
+
+    private AuthenticatorChain.AnonymousAccess anonymousAccess() {
+        if (!allowAnonymous) {
+            return AuthenticatorChain.AnonymousAccess.NONE;
+        }
+        return chain.isEmpty() && passwords.isEmpty()
+                ? AuthenticatorChain.AnonymousAccess.ALL
+                : AuthenticatorChain.AnonymousAccess.WITHOUT_CREDENTIALS;
     }
 
     private int passwordThreads() {
@@ -274,7 +295,12 @@ public final class AuthSettings {
         return requested > 0 ? requested : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    private AuthProvider open(Method method, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {
+    private AuthProvider open(
+            Method method,
+            ClusterAccounts accounts,
+            AuthThreadPool threads,
+            VerifiedPasswordCache verified,
+            boolean isLast) {
         return switch (method) {
             case CERTIFICATE -> new CertificateAuthProvider(listenersThatNameUsers());
             case SIGNATURE ->
@@ -283,7 +309,8 @@ public final class AuthSettings {
             case PASSWORD_FILE ->
                 opened(
                         AuthKeys.PASSWORD_FILE,
-                        () -> PasswordFileAuthProvider.open(path(AuthKeys.PASSWORD_FILE), threads, verified, isLast));
+                        () -> PasswordFileAuthProvider.open(
+                                path(AuthKeys.PASSWORD_FILE), accounts, threads, verified, isLast));
             case SQL ->
                 new SqlAuthProvider(
                         new Database(JdbcSettings.read(configuration)),

@@ -9,6 +9,7 @@ import io.covey.broker.Peer;
 import io.covey.config.Configuration;
 import io.covey.config.UnusableFileException;
 import io.covey.connection.AuthenticationStep;
+import io.covey.connection.Credential;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ReasonCode;
 import java.nio.file.Path;
@@ -33,27 +34,37 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private static final int REFRESH_SECONDS = 1;
 
     private final List<AuthProvider> methods;
-    private final boolean allowAnonymous;
+    private final AnonymousAccess anonymous;
+    private final ClusterAccounts accounts;
     private final boolean bindsSessions;
     private final AccessControl access;
     private final AuthThreadPool threads;
     private final ScheduledExecutorService refresher =
             Executors.newSingleThreadScheduledExecutor(AuthThreadPool.named("covey-auth-file"));
 
+    /** Which of the clients that no provider knows may connect, as anonymous clients. */
+    enum AnonymousAccess {
+        NONE,
+        WITHOUT_CREDENTIALS,
+        /** No authentication method is configured, so a password that cannot be checked is ignored. */
+        ALL
+    }
+
     /**
-     * @param allowAnonymous whether clients without credentials may connect
      * @param bindsSessions whether a session can only be opened by the user who created it
      * @param threads the providers' thread pool, which {@link #close} shuts down
      */
     AuthenticatorChain(
             List<AuthProvider> methods,
-            boolean allowAnonymous,
+            AnonymousAccess anonymous,
+            ClusterAccounts accounts,
             boolean bindsSessions,
             AccessControl access,
             AuthThreadPool threads) {
         this.bindsSessions = bindsSessions;
         this.methods = List.copyOf(methods);
-        this.allowAnonymous = allowAnonymous;
+        this.anonymous = anonymous;
+        this.accounts = accounts;
         this.access = access;
         this.threads = threads;
         refreshLater();
@@ -68,8 +79,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) throws UnusableFileException {
         AuthThreadPool threads = new AuthThreadPool(1, waitingMax);
         return new AuthenticatorChain(
-                List.of(PasswordFileAuthProvider.open(passwordFile, threads, new VerifiedPasswordCache(), true)),
-                false,
+                List.of(PasswordFileAuthProvider.open(
+                        passwordFile, ClusterAccounts.NONE, threads, new VerifiedPasswordCache(), true)),
+                AnonymousAccess.NONE,
+                ClusterAccounts.NONE,
                 false,
                 AccessControl.OPEN,
                 threads);
@@ -77,7 +90,13 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     @Override
     public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
-        ask(0, new AuthRequest(connect, peer), answer);
+        AuthRequest client = new AuthRequest(connect, peer);
+        String ban = accounts.ban(client.clientId(), client.userName(), client.host());
+        if (ban == null) {
+            ask(0, client, answer);
+        } else {
+            answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban)); // before any costly verification
+        }
     }
 
     @Override
@@ -111,27 +130,61 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     /** Returns the result for a client that no provider knows. */
     private AuthResult ofNobody(AuthRequest client) {
         if (client.isAnonymous()) {
-            return allowAnonymous ? AuthResult.accepted(null) : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
+            return allowsAnonymous() ? AuthResult.accepted(null) : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
         }
-        // Without providers no password can be checked, so clients that send one are treated as anonymous.
-        return allowAnonymous && methods.isEmpty() ? AuthResult.accepted(null) : AuthResult.refused("");
+        return anonymous == AnonymousAccess.ALL ? AuthResult.accepted(null) : AuthResult.refused("");
     }
 
     private void answer(AuthExchange.Reply reply, AuthRequest client, Consumer<AuthenticationStep> answer) {
         if (reply.verdict() instanceof AuthResult.Accepted accepted) {
-            access.permit(identity(client, accepted), permissions -> {
+            ClientIdentity identity = identity(client, accepted);
+            String user = accepted.userName() == null ? client.userName() : accepted.userName();
+            String ban = accounts.ban(identity.clientId(), user, identity.address());
+            if (ban != null) {
+                answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
+                return;
+            }
+            Credential credential = untilBanned(accepted.credential(), identity, user);
+            access.permit(identity, permissions -> {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.refused(
                             ReasonCode.SERVER_UNAVAILABLE,
                             "the authorization service (access.http.url) did not return the client's rules"));
                 } else {
                     answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
-                            .identifiedBy(accepted.credential(), sessionUser(accepted)));
+                            .identifiedBy(credential, sessionUser(accepted)));
                 }
             });
         } else if (reply.verdict() instanceof AuthResult.Refused refused) {
             answer.accept(AuthenticationStep.refused(refused.reason(), refused.why()));
         }
+    }
+
+    private Credential untilBanned(Credential credential, ClientIdentity client, @Nullable String user) {
+        return () -> {
+            String ban = accounts.ban(client.clientId(), user, client.address());
+            return ban == null ? credential.revocation() : ban;
+        };
+    }
+
+    /** Returns whether a client can connect without credentials. */
+    public boolean allowsAnonymous() {
+        return anonymous != AnonymousAccess.NONE;
+    }
+
+    /** Returns the users of the password file, which are none if no file is configured. */
+    public PasswordFile passwordFile() {
+        for (AuthProvider method : methods) {
+            if (method instanceof PasswordFileAuthProvider passwords) {
+                return passwords.file();
+            }
+        }
+        return PasswordFile.empty();
+    }
+
+    /** Returns the access control that authorizes this chain's clients. */
+    public AccessControl access() {
+        return access;
     }
 
     private @Nullable String sessionUser(AuthResult.Accepted accepted) {

@@ -16,11 +16,11 @@ final class JsonAttributes {
 
     private JsonAttributes() {}
 
-    /** Returns the fields of an object as attributes, without the name that is reserved for the client's ACL. */
+    /** Returns the fields of an object as attributes, without the names that are reserved for the client's ACL. */
     static Map<String, String> ofFields(Map<?, ?> fields) {
         Map<String, String> attributes = new HashMap<>();
         fields.forEach((name, value) -> {
-            if (value != null && !ClientIdentity.ACL.equals(name)) {
+            if (value != null && !ClientIdentity.ACL.equals(name) && !ClientIdentity.RULES.equals(name)) {
                 boolean scalar = value instanceof String || value instanceof Number || value instanceof Boolean;
                 attributes.put(String.valueOf(name), scalar ? value.toString() : UNUSABLE);
             }

@@ -57,7 +57,12 @@ public final class PasswordFile {
         }
     }
 
-    static PasswordFile parse(List<String> lines, String name) throws PasswordFileException {
+    /**
+     * Parses and validates the lines of a file.
+     *
+     * @param name the name of the file, for error messages
+     */
+    public static PasswordFile parse(List<String> lines, String name) throws PasswordFileException {
         Map<String, String> hashes = new HashMap<>();
         Map<String, Integer> places = new HashMap<>();
         for (int i = 0; i < lines.size(); i++) {
@@ -114,7 +119,7 @@ public final class PasswordFile {
      * Rejects a hash that needs more memory to verify than this heap allows. Tools that only edit the file skip this
      * check.
      */
-    void requireCapacity(String name, long heapBytes) throws PasswordFileException {
+    public void requireCapacity(String name, long heapBytes) throws PasswordFileException {
         for (Map.Entry<String, String> user : hashes.entrySet()) {
             if (!PasswordHash.hasCapacity(user.getValue(), heapBytes)) {
                 throw new PasswordFileException(name + ": verifying the password of '" + user.getKey()

@@ -1,22 +1,29 @@
 package io.covey.auth;
 
+import io.covey.access.ClientIdentity;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
+import io.covey.connection.AuthenticationStep;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates clients against the password file. Changes apply within seconds, also to connected clients: removing a
- * user or changing the hash revokes the credential.
+ * Authenticates clients against the users stored in the cluster and, after those, the password file. Changes also apply
+ * to connected clients: removing a user or changing its hash or rules revokes the credential.
  *
  * <p>If this is the last provider, an unknown user name takes as long to refuse as a wrong password, which prevents
  * user enumeration.
  */
 final class PasswordFileAuthProvider implements AuthProvider {
-    private final WatchedFile<Users> file;
+    private static final Users NO_FILE = new Users(PasswordFile.empty(), "", false);
+
+    private final @Nullable WatchedFile<Users> file;
+    private final ClusterAccounts accounts;
     private final AuthThreadPool threads;
     private final boolean isLast;
     private final VerifiedPasswordCache verified;
@@ -37,8 +44,13 @@ final class PasswordFileAuthProvider implements AuthProvider {
     }
 
     private PasswordFileAuthProvider(
-            WatchedFile<Users> file, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {
+            @Nullable WatchedFile<Users> file,
+            ClusterAccounts accounts,
+            AuthThreadPool threads,
+            VerifiedPasswordCache verified,
+            boolean isLast) {
         this.file = file;
+        this.accounts = accounts;
         this.threads = threads;
         this.verified = verified;
         this.isLast = isLast;
@@ -51,27 +63,57 @@ final class PasswordFileAuthProvider implements AuthProvider {
      * @throws UnusableFileException if the file cannot be used
      */
     static PasswordFileAuthProvider open(
-            Path path, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast)
+            Path path, ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast)
             throws UnusableFileException {
         return new PasswordFileAuthProvider(
                 WatchedFile.open(path, "password file", PasswordFile.BYTES_MAX, Users::parse),
+                accounts,
                 threads,
                 verified,
                 isLast);
     }
 
+    /** Creates the provider of a node without a password file. It passes unknown users on to the next provider. */
+    static PasswordFileAuthProvider withoutFile(
+            ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified) {
+        return new PasswordFileAuthProvider(null, accounts, threads, verified, false);
+    }
+
+    private Users users() {
+        return file == null ? NO_FILE : file.content();
+    }
+
+    /** Returns the current content of the password file, which is empty if there is none. */
+    PasswordFile file() {
+        return users().file;
+    }
+
+    /** Returns a user's effective password hash, or null for an unknown user. */
+    private @Nullable String hashOf(String user) {
+        ClusterAccounts.User stored = accounts.user(user);
+        if (stored != null && (stored.isDeleted() || stored.hash() != null)) {
+            return stored.hash();
+        }
+        return users().file.hashOf(user);
+    }
+
+    private @Nullable String rulesOf(String user) {
+        ClusterAccounts.User stored = accounts.user(user);
+        return stored == null ? null : stored.rules();
+    }
+
     @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         String user = client.userName();
-        Users users = file.content();
-        String hash = user == null ? null : users.file.hashOf(user);
+        String hash = user == null ? null : hashOf(user);
         byte[] given = client.password();
         if (client.isAnonymous() || hash == null && !isLast) {
             answer.accept(AuthResult.unknown());
         } else if (hash != null && verified.isKnown(given, hash)) {
             answer.accept(accepted(user, hash));
         } else {
-            threads.find(() -> compare(user, given, hash, users.slowest), answer);
+            String slowest = file == null && hash != null ? hash : users().slowest;
+            threads.find(() -> compare(user, given, hash, slowest), answer);
         }
     }
 
@@ -96,43 +138,52 @@ final class PasswordFileAuthProvider implements AuthProvider {
 
     private AuthResult accepted(@Nullable String user, @Nullable String hash) {
         String name = Objects.requireNonNull(user, "a password hash requires a user name");
-        return AuthResult.accepted(name, () -> {
-            String current = file.content().file.hashOf(name);
+        String rules = rulesOf(name);
+        Map<String, String> attributes = rules == null ? Map.of() : Map.of(ClientIdentity.RULES, rules);
+        return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
+            String current = hashOf(name);
             if (current == null) {
-                return "the user was deleted from the password file";
+                return "the user was deleted";
+            } else if (!current.equals(hash)) {
+                return "the user's password has changed";
             }
-            return current.equals(hash) ? null : "the user's password has changed";
+            return Objects.equals(rulesOf(name), rules) ? null : "the user's ACL rules have changed";
         });
     }
 
     @Override
     public @Nullable AuthExchange dialogue(String method, AuthRequest client) {
-        Users users = file.content();
-        if (!method.equals(ScramExchange.METHOD) || !users.hasScram) {
+        if (!method.equals(ScramExchange.METHOD) || !(users().hasScram || accounts.hasScram())) {
             return null;
         }
-        AuthExchange scram = new ScramExchange(user -> scramHash(users.file, user));
-        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, users.file)));
+        // The credential needs the hash that the exchange has used, so that a change meanwhile revokes it.
+        AtomicReference<@Nullable String> used = new AtomicReference<>();
+        AuthExchange scram = new ScramExchange(user -> {
+            used.set(hashOf(user));
+            return scramHash(used.get(), user);
+        });
+        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, used.get())));
     }
 
-    private AuthExchange.Reply revocable(AuthExchange.Reply reply, PasswordFile users) {
+    private AuthExchange.Reply revocable(AuthExchange.Reply reply, @Nullable String hash) {
         String user = reply.verdict() instanceof AuthResult.Accepted accepted ? accepted.userName() : null;
-        return user == null ? reply : new AuthExchange.Reply(accepted(user, users.hashOf(user)), reply.data());
+        return user == null ? reply : new AuthExchange.Reply(accepted(user, hash), reply.data());
     }
 
-    private ScramHash scramHash(PasswordFile users, String user) {
-        String hash = users.hashOf(user);
+    private ScramHash scramHash(@Nullable String hash, String user) {
         ScramHash scram = hash == null ? null : ScramHash.parse(hash);
         return scram == null ? ScramHash.ofNobody(user, saltsOfUnknown) : scram;
     }
 
     @Override
     public void refresh() {
-        file.refresh();
+        if (file != null) {
+            file.refresh();
+        }
     }
 
     @Override
     public int revision() {
-        return file.revision();
+        return file == null ? 0 : file.revision();
     }
 }

@@ -73,10 +73,15 @@ public record AddressRange(String text, InetAddress address, int bits) {
         return rest == 0 || (mine[whole] ^ its[whole]) >> (Byte.SIZE - rest) == 0;
     }
 
+    /** Parses an IP address literal, which may have a scope such as %eth0. Returns null if the text is not one. */
+    public static @Nullable InetAddress addressOf(String text) {
+        int scope = text.indexOf('%');
+        return address(scope < 0 ? text : text.substring(0, scope));
+    }
+
     /** Returns whether an address literal, which may have a scope such as %eth0, is in this range. */
     public boolean contains(String other) {
-        int scope = other.indexOf('%');
-        InetAddress parsed = address(scope < 0 ? other : other.substring(0, scope));
+        InetAddress parsed = addressOf(other);
         return parsed != null && contains(parsed);
     }
 }

@@ -37,6 +37,9 @@ public final class Configuration {
      */
     public record Listener(String name, String type, String host, int port, List<String> paths) {}
 
+    /** The source of a value that was set through the management port. */
+    public static final String RUNTIME_OVERRIDE = "a change at run time";
+
     /** Finds URLs inside the values of keys that are not URL keys. */
     private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
@@ -217,6 +220,12 @@ public final class Configuration {
                     setting == null ? "" : setting.description()));
         });
         return entries;
+    }
+
+    /** Returns a key's value for display, with secrets masked, or null if the key has none. */
+    public @Nullable String shown(String key) {
+        Value value = values.get(key);
+        return value == null ? null : shown(Settings.find(key), key, value);
     }
 
     /** Returns whether a running node applies changes to this key. */

@@ -72,7 +72,7 @@ public final class ConfigurationLoader {
         loader.readVariables(new TreeMap<>(environment));
         OtherBroker.warnings(environment.keySet()).forEach(loader.warnings::add);
         assignments.forEach(loader::readAssignment);
-        changes.forEach((key, value) -> loader.put(key, value, "a change at run time"));
+        changes.forEach((key, value) -> loader.put(key, value, Configuration.RUNTIME_OVERRIDE));
         loader.fillDefaults();
         return new Configuration(loader.values, loader.warnings);
     }

@@ -179,7 +179,7 @@ class AccessTest {
             other.quiet();
             Waiting.untilDone(
                     "the log has the reason",
-                    () -> assertThat(nodes.node(1).log()).contains("the user was deleted from the password file"));
+                    () -> assertThat(nodes.node(1).log()).contains("the user was deleted"));
         }
     }
 
