@@ -30,6 +30,7 @@
     <module>modules/outbound</module>
     <module>modules/access</module>
     <module>modules/auth</module>
+    <module>modules/admin</module>
     <module>modules/observability</module>
     <module>modules/rpc</module>
     <module>modules/management</module>
@@ -421,6 +422,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-observability</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -184,6 +184,7 @@ class ArchitectureTest {
                     "io.covey.outbound",
                     "io.covey.access",
                     "io.covey.auth",
+                    "io.covey.admin",
                     "io.covey.bridge",
                     "io.covey.rules",
                     "io.covey.targets",

@@ -1,0 +1,169 @@
+package io.covey.admin;
+
+import io.covey.bucket.AdminRecords;
+import io.covey.bucket.Result;
+import io.covey.protocol.Message;
+import io.vertx.core.json.JsonObject;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes administrative records to their partition, and keeps this node's cache of them current by reading the changes
+ * since the last read. {@link #sync} and {@link #write} block and must run on one thread; the cache may be read on any.
+ */
+final class AdminStore {
+    /** The number of records per write, which keeps an import from displacing the partition's messages. */
+    static final int RECORDS_PER_WRITE = 500;
+
+    private final RecordTransport transport;
+    private final LongSupplier clusterMillis;
+    private final long timeoutMillis;
+    private final Consumer<Set<RecordKind>> onChange;
+    private volatile RecordCache cache = new RecordCache();
+    private boolean isValid;
+    private long version;
+    private long syncedMillis;
+
+    /** @param onChange receives the kinds that have changed, after the cache has the changes */
+    AdminStore(
+            RecordTransport transport,
+            LongSupplier clusterMillis,
+            long timeoutMillis,
+            Consumer<Set<RecordKind>> onChange) {
+        this.transport = transport;
+        this.clusterMillis = clusterMillis;
+        this.timeoutMillis = timeoutMillis;
+        this.onChange = onChange;
+    }
+
+    long nowMillis() {
+        return clusterMillis.getAsLong();
+    }
+
+    /** Returns the cached records of a kind by key. They may have expired. */
+    NavigableMap<String, Message> records(RecordKind kind) {
+        return cache.of(kind);
+    }
+
+    /** Returns a cached value, or null. */
+    @Nullable
+    JsonObject get(RecordKind kind, String key) {
+        Message record = cache.of(kind).get(key);
+        return record == null ? null : RecordCache.json(record);
+    }
+
+    /** Makes the next {@link #sync} read all records, because the partition may have been restored or recovered. */
+    void invalidate() {
+        isValid = false;
+    }
+
+    /**
+     * Reads all changes up to now.
+     *
+     * @throws StoreUnavailableException if the partition does not respond; the cache may then have some of them
+     */
+    void sync() {
+        long now = nowMillis();
+        // After a long gap, a tombstone may have expired unread.
+        if (!isValid || now - syncedMillis > Change.TOMBSTONE_MILLIS / 2 || !readChanges()) {
+            RecordCache all = new RecordCache();
+            long last = read(0, all::apply).version();
+            cache = all;
+            version = last;
+            isValid = true;
+            onChange.accept(EnumSet.allOf(RecordKind.class));
+        }
+        syncedMillis = now;
+        cache.dropExpired(now);
+    }
+
+    /** Updates the cache. Returns false if it disagrees with the partition, which has then lost or regained records. */
+    private boolean readChanges() {
+        Set<RecordKind> changed = EnumSet.noneOf(RecordKind.class);
+        try {
+            Result.AdminChanges last = read(version, record -> {
+                RecordKind kind = cache.apply(record);
+                if (kind != null) {
+                    changed.add(kind);
+                }
+            });
+            isValid = last.version() >= version && last.permanent() == cache.permanent();
+            version = last.version();
+            return isValid;
+        } finally {
+            if (!changed.isEmpty()) {
+                onChange.accept(changed);
+            }
+        }
+    }
+
+    /** Passes all records after a version to the consumer, and returns the last page. */
+    private Result.AdminChanges read(long afterVersion, Consumer<Message> each) {
+        long after = afterVersion;
+        while (true) {
+            CompletableFuture<Optional<Result.AdminChanges>> response = new CompletableFuture<>();
+            transport.read(after, response::complete);
+            Result.AdminChanges page = await(response, "");
+            page.records().forEach(each);
+            if (!page.more()) {
+                return page;
+            }
+            after = page.version();
+        }
+    }
+
+    /**
+     * Stores changes on all replicas, and then updates the cache.
+     *
+     * @throws StoreUnavailableException if the partition does not respond
+     * @throws StoreFullException if the records would exceed their size limit
+     */
+    void write(List<Change> changes) {
+        for (int from = 0; from < changes.size(); from += RECORDS_PER_WRITE) {
+            long now = nowMillis();
+            List<Message> records = changes.subList(from, Math.min(changes.size(), from + RECORDS_PER_WRITE)).stream()
+                    .map(change -> change.toRecord(now))
+                    .toList();
+            CompletableFuture<Optional<List<Result.RetainedStored>>> response = new CompletableFuture<>();
+            transport.write(records, response::complete);
+            long stored = await(response, "; the change may still take effect, and is safe to retry").stream()
+                    .filter(result -> result.refused() == null)
+                    .count();
+            if (stored < records.size()) {
+                sync();
+                throw new StoreFullException("the users, bans and other administrative records have reached their"
+                        + " limit of " + (AdminRecords.BYTES_MAX >> 20) + " MiB; " + (from + stored) + " of "
+                        + changes.size() + " were stored; delete some, or keep users in a password file or database");
+            }
+        }
+        try {
+            sync();
+        } catch (StoreUnavailableException unread) {
+            throw new StoreUnavailableException("the change is stored, but takes effect only when partition "
+                    + AdminRecords.PARTITION + " is available again");
+        }
+    }
+
+    private <T> T await(CompletableFuture<Optional<T>> response, String consequence) {
+        try {
+            return response.get(timeoutMillis, TimeUnit.MILLISECONDS)
+                    .orElseThrow(() -> new StoreUnavailableException("this node is not ready; use another node"));
+        } catch (TimeoutException | ExecutionException silent) {
+            throw new StoreUnavailableException("partition " + AdminRecords.PARTITION
+                    + ", which stores users, bans and settings, is not responding" + consequence);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("this node is shutting down" + consequence);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.covey.admin;
+
+import io.covey.auth.ClusterAccounts;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's access to the cluster's administrative state (ADR 0023). One thread reads and writes the records; queries
+ * use the node's cache on any thread. A node that makes a change asks the others to {@link #sync}. Each node also
+ * polls, in case that request is lost.
+ */
+public final class Administration implements ClusterAccounts, AutoCloseable {
+    /** The longest delay with which a serving node applies a change whose notification it has missed. */
+    static final long POLL_MILLIS = 5_000;
+
+    private static final long LOAD_RETRY_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 4_000;
+    private static final String NOT_LOADED = "not loaded yet";
+    private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
+
+    private final RecordTransport transport;
+    private final boolean isClustered;
+    private final Node node;
+    private final AdminStore store;
+    private final Users users;
+    private final Bans bans;
+    private final ApiTokens tokens;
+    private final Overrides overrides;
+    private final AuditEntries audit;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread created = new Thread(task, "covey-admin");
+        created.setDaemon(true);
+        return created;
+    });
+
+    /** Counts the calls of {@link #load}. */
+    private final AtomicInteger loadsRequested = new AtomicInteger();
+
+    private volatile int loadsDone = -1;
+
+    /** Why the cache may be stale, or the empty string. */
+    private volatile String unavailable = NOT_LOADED;
+
+    /** The node that the state is applied to. Called on the administration's thread. */
+    public interface Node {
+        /** Applies all overrides, or throws a {@link io.covey.config.ConfigurationException} and applies none. */
+        void applyOverrides(Map<String, String> values);
+
+        /** Disconnects the clients that are banned or whose user has changed. */
+        void disconnectRevoked();
+    }
+
+    /** @param isClustered whether other nodes may change the state */
+    public Administration(RecordTransport transport, LongSupplier clusterMillis, boolean isClustered, Node node) {
+        this.transport = transport;
+        this.isClustered = isClustered;
+        this.node = node;
+        this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
+        this.users = new Users(store);
+        this.bans = new Bans(store);
+        this.tokens = new ApiTokens(store);
+        this.overrides = new Overrides(store, node::applyOverrides);
+        this.audit = new AuditEntries(store);
+        var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Starts reading all records. Call it when an incarnation of the node starts serving. */
+    public void load() {
+        int request = loadsRequested.incrementAndGet();
+        thread.execute(() -> load(request));
+    }
+
+    private void load(int request) {
+        if (request != loadsRequested.get()) {
+            return;
+        }
+        store.invalidate();
+        if (trySync()) {
+            loadsDone = request;
+        } else {
+            var unused = thread.schedule(() -> load(request), LOAD_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Returns why the node must not start accepting clients yet, or the empty string. */
+    public String pending() {
+        if (loadsDone != loadsRequested.get()) {
+            return unavailable.isEmpty() ? NOT_LOADED : unavailable;
+        }
+        return overrides.problem();
+    }
+
+    /** Returns why the node's users, bans or settings may differ from the cluster's, or the empty string. */
+    public String problem() {
+        return unavailable.isEmpty() ? overrides.problem() : unavailable;
+    }
+
+    /** Returns whether the last attempt to read or write the records has succeeded. */
+    public boolean isReachable() {
+        return unavailable.isEmpty();
+    }
+
+    private void poll() {
+        // A standalone node makes all changes itself, so it need not write to its log while it is idle.
+        if (loadsDone == loadsRequested.get() && (isClustered || !problem().isEmpty())) {
+            trySync();
+        }
+    }
+
+    private boolean trySync() {
+        try {
+            syncNow();
+            return true;
+        } catch (StoreUnavailableException failure) {
+            unavailable = String.valueOf(failure.getMessage());
+        } catch (RuntimeException bug) { // an uncaught exception would end the polling
+            if (!bug.toString().equals(unavailable)) {
+                LOG.error("failed to apply the administrative records", bug);
+            }
+            unavailable = bug.toString();
+            store.invalidate();
+        }
+        return false;
+    }
+
+    private void syncNow() {
+        // While an older release is a member, the records can be neither read nor changed.
+        if (transport.isSupported()) {
+            store.sync();
+        }
+        unavailable = "";
+        overrides.reconcile();
+    }
+
+    private void onChange(Set<RecordKind> kinds) {
+        if (kinds.contains(RecordKind.USER)) {
+            users.onChange();
+        }
+        if (kinds.contains(RecordKind.BAN)) {
+            bans.onChange();
+        }
+        if (kinds.contains(RecordKind.TOKEN)) {
+            tokens.onChange();
+        }
+        if (kinds.contains(RecordKind.USER) || kinds.contains(RecordKind.ROLE) || kinds.contains(RecordKind.BAN)) {
+            node.disconnectRevoked();
+        }
+    }
+
+    /** Returns whether all members run a release that stores administrative state. */
+    public boolean isSupported() {
+        return transport.isSupported();
+    }
+
+    /** Applies all changes up to now. The result is {@link #problem}. */
+    public CompletableFuture<String> sync() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    trySync();
+                    return problem();
+                },
+                thread);
+    }
+
+    /**
+     * Runs a task that may change the state, after applying all changes up to now. The result fails with a
+     * {@link StoreUnavailableException} if the records cannot be read or written.
+     */
+    public <T> CompletableFuture<T> run(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        syncNow();
+                        return task.get();
+                    } catch (StoreUnavailableException failure) {
+                        unavailable = String.valueOf(failure.getMessage());
+                        throw failure;
+                    }
+                },
+                thread);
+    }
+
+    public Users users() {
+        return users;
+    }
+
+    public Bans bans() {
+        return bans;
+    }
+
+    public ApiTokens tokens() {
+        return tokens;
+    }
+
+    public Overrides overrides() {
+        return overrides;
+    }
+
+    public AuditEntries audit() {
+        return audit;
+    }
+
+    @Override
+    public @Nullable User user(String name) {
+        return users.find(name);
+    }
+
+    @Override
+    public boolean hasScram() {
+        return users.hasScram();
+    }
+
+    @Override
+    public @Nullable String ban(String clientId, @Nullable String user, String address) {
+        return bans.find(clientId, user, address);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,116 @@
+package io.covey.admin;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The configuration keys that the cluster overrides, including ACL rules, bridges and sinks. Methods that change
+ * anything must run in {@link Administration#run}.
+ */
+public final class Overrides {
+    /** How the problem of a node begins if the overrides are invalid there. */
+    public static final String REJECTED = "cannot apply the runtime overrides: ";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Overrides.class);
+    private static final String VALUE = "value";
+
+    private final AdminStore store;
+    private final Consumer<Map<String, String>> node;
+    private Map<String, String> applied = Map.of();
+    private volatile String problem = "";
+
+    /** @param node applies a complete set of overrides, or throws a {@link ConfigurationException} and applies none */
+    Overrides(AdminStore store, Consumer<Map<String, String>> node) {
+        this.store = store;
+        this.node = node;
+    }
+
+    /** Returns the stored overrides by key. Secrets are not masked. */
+    public Map<String, String> stored() {
+        Map<String, String> values = new TreeMap<>();
+        store.records(RecordKind.SETTING)
+                .forEach((key, record) ->
+                        values.put(key, RecordCache.json(record).getString(VALUE)));
+        return values;
+    }
+
+    /** Returns why this node cannot apply the stored overrides, or the empty string. */
+    String problem() {
+        return problem;
+    }
+
+    /** Applies the stored overrides if this node has others. A failure is retried, since it may be a missing file. */
+    void reconcile() {
+        try {
+            apply(stored());
+            problem = "";
+        } catch (ConfigurationException invalid) {
+            String why = REJECTED + invalid.getMessage();
+            if (!why.equals(problem)) {
+                LOG.error("{}; correct this node's files, or run `covey configuration --reset KEY`", why);
+            }
+            problem = why;
+        }
+    }
+
+    private void apply(Map<String, String> values) {
+        if (!values.equals(applied)) {
+            node.accept(values);
+            applied = values;
+        }
+    }
+
+    /** A change of overrides: the keys to set with their values, and the keys to reset. */
+    public record Edit(Map<String, String> set, Set<String> reset) {
+        /** Returns all affected keys, sorted. */
+        public List<String> keys() {
+            return Stream.concat(set.keySet().stream(), reset.stream()).sorted().toList();
+        }
+    }
+
+    /**
+     * Stores overrides, after this node has applied them.
+     *
+     * @return the edit that reverts this one
+     * @throws ConfigurationException if the resulting configuration is invalid
+     */
+    public Edit change(Edit edit) {
+        Map<String, String> values = stored();
+        Edit undo = new Edit(new TreeMap<>(), new TreeSet<>());
+        List<Change> records = new ArrayList<>();
+        for (String key : edit.keys()) {
+            String value = edit.set.get(key);
+            String before = value == null ? values.remove(key) : values.put(key, value);
+            if (before == null) {
+                undo.reset.add(key);
+            } else {
+                undo.set.put(key, before);
+            }
+            records.add(
+                    value == null
+                            ? Change.delete(RecordKind.SETTING, key)
+                            : Change.put(RecordKind.SETTING, key, new JsonObject().put(VALUE, value)));
+        }
+        // If several overrides are invalid here, it must be possible to reset them one by one.
+        boolean repairs = !problem.isEmpty() && edit.set.isEmpty();
+        try {
+            if (!repairs) {
+                apply(values);
+            }
+            store.write(records);
+        } finally {
+            reconcile(); // reverts this node if the write has failed
+        }
+        return undo;
+    }
+}

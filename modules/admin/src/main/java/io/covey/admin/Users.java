@@ -1,0 +1,246 @@
+package io.covey.admin;
+
+import io.covey.access.AccessRules;
+import io.covey.auth.ClusterAccounts;
+import io.covey.auth.PasswordFile;
+import io.covey.auth.PasswordFileException;
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The MQTT users that the cluster stores, and their roles. A role is a named list of ACL rules. Methods that change
+ * anything must run in {@link Administration#run}, and throw a {@link ConfigurationException} for invalid input.
+ */
+public final class Users {
+    private static final String HASH = "hash";
+    private static final String DELETED = "deleted";
+    private static final String RULES = "rules";
+    private static final String ROLES = "roles";
+    private static final Pattern ROLE_NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,63}");
+
+    /** Each connection parses its user's rules, so there may be only so many per user and per role. */
+    static final int RULES_MAX = 1_000;
+
+    private final AdminStore store;
+    private volatile boolean hasScram;
+
+    /**
+     * A user as an operator sees it.
+     *
+     * @param hasPassword whether the cluster stores the password; otherwise that of the password file applies
+     * @param isStored whether the cluster has a record of the user, which takes precedence over the file
+     * @param isDeleted whether that record hides the user of the password file
+     */
+    public record Entry(
+            String name,
+            boolean hasPassword,
+            boolean isInFile,
+            boolean isStored,
+            boolean isDeleted,
+            List<String> rules,
+            List<String> roles) {}
+
+    Users(AdminStore store) {
+        this.store = store;
+    }
+
+    void onChange() {
+        hasScram = store.records(RecordKind.USER).values().stream()
+                .anyMatch(record -> new String(record.payload(), StandardCharsets.UTF_8).contains("\"SCRAM-SHA-256$"));
+    }
+
+    boolean hasScram() {
+        return hasScram;
+    }
+
+    /** Returns what authentication needs of a stored user, or null. */
+    public ClusterAccounts.@Nullable User find(String name) {
+        JsonObject user = store.get(RecordKind.USER, name);
+        if (user == null) {
+            return null;
+        }
+        StringBuilder rules = new StringBuilder();
+        texts(user, RULES)
+                .forEach(rule -> rules.append("the user's rules\t").append(rule).append('\n'));
+        for (String role : texts(user, ROLES)) {
+            texts(store.get(RecordKind.ROLE, role), RULES).forEach(rule -> rules.append("role ")
+                    .append(role)
+                    .append('\t')
+                    .append(rule)
+                    .append('\n'));
+        }
+        // A user whose roles have no rules is still restricted.
+        boolean isRestricted = !rules.isEmpty() || !texts(user, ROLES).isEmpty();
+        return new ClusterAccounts.User(
+                user.getString(HASH), user.getBoolean(DELETED, false), isRestricted ? rules.toString() : null);
+    }
+
+    private static List<String> texts(@Nullable JsonObject json, String field) {
+        JsonArray values = json == null ? null : json.getJsonArray(field);
+        return values == null ? List.of() : values.stream().map(String::valueOf).toList();
+    }
+
+    /** Returns the names of the stored users and of those in the file, sorted. */
+    public List<String> names(PasswordFile file) {
+        return Stream.concat(store.records(RecordKind.USER).keySet().stream(), file.names().stream())
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    /** Describes a user, who may be unknown. */
+    public Entry describe(String name, PasswordFile file) {
+        JsonObject user = store.get(RecordKind.USER, name);
+        return new Entry(
+                name,
+                user != null && user.containsKey(HASH),
+                file.has(name),
+                user != null,
+                user != null && user.getBoolean(DELETED, false),
+                texts(user, RULES),
+                texts(user, ROLES));
+    }
+
+    /** Hashes a password, after validating it and the user name. Takes up to 100 ms. */
+    public static String hash(String name, String password) {
+        try {
+            return Objects.requireNonNull(PasswordFile.empty()
+                    .with(name, password.getBytes(StandardCharsets.UTF_8))
+                    .hashOf(name));
+        } catch (PasswordFileException invalid) {
+            throw new ConfigurationException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** Creates or changes a user. A null argument keeps the current value. */
+    public void put(
+            String name,
+            @Nullable String hash,
+            @Nullable List<String> rules,
+            @Nullable List<String> roles,
+            PasswordFile file) {
+        Entry before = describe(name, file);
+        if (hash == null && (before.isDeleted() || !before.hasPassword() && !before.isInFile())) {
+            throw new ConfigurationException("there is no user '" + name + "'; a new user needs a password");
+        }
+        JsonObject user = existing(name);
+        if (hash != null) {
+            user.put(HASH, hash);
+        }
+        if (rules != null) {
+            user.put(RULES, checked(rules, "the user"));
+        }
+        if (roles != null) {
+            roles.forEach(this::requireRole);
+            user.put(ROLES, new JsonArray(roles.stream().distinct().toList()));
+        }
+        store.write(List.of(Change.put(RecordKind.USER, name, user)));
+    }
+
+    private JsonObject existing(String name) {
+        JsonObject user = store.get(RecordKind.USER, name);
+        return user == null || user.getBoolean(DELETED, false) ? new JsonObject() : user;
+    }
+
+    private void requireRole(String role) {
+        if (store.get(RecordKind.ROLE, role) == null) {
+            throw new ConfigurationException("there is no role '" + role + "'; create it first");
+        }
+    }
+
+    private static JsonArray checked(List<String> rules, String owner) {
+        if (rules.size() > RULES_MAX) {
+            throw new ConfigurationException(owner + " has " + rules.size() + " rules; at most " + RULES_MAX
+                    + " are allowed; use placeholders such as %u, or access.file");
+        }
+        for (int i = 0; i < rules.size(); i++) {
+            String origin = "rule " + (i + 1) + " of " + owner;
+            if (rules.get(i).chars().anyMatch(c -> c == '\n' || c == '\r')) {
+                throw new ConfigurationException(origin + " has a line break; give each rule separately");
+            }
+            AccessRules.checkRule(rules.get(i), origin);
+        }
+        return new JsonArray(rules.stream().map(String::strip).toList());
+    }
+
+    /**
+     * Stores all users of a password file, or none if a line is invalid. Existing users keep their rules and roles.
+     *
+     * @return the number of users
+     */
+    public int importAll(String passwordFile) {
+        PasswordFile imported;
+        try {
+            imported = PasswordFile.parse(
+                    passwordFile.replaceFirst("^\uFEFF", "").lines().toList(), "the import");
+            imported.requireCapacity("the import", Runtime.getRuntime().maxMemory());
+        } catch (PasswordFileException invalid) {
+            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
+        }
+        List<Change> changes = new ArrayList<>();
+        for (String name : imported.names()) {
+            changes.add(Change.put(RecordKind.USER, name, existing(name).put(HASH, imported.hashOf(name))));
+        }
+        store.write(changes);
+        return changes.size();
+    }
+
+    /** Returns the stored password hashes in the format of a password file. */
+    public String exportAll() {
+        StringBuilder file = new StringBuilder();
+        store.records(RecordKind.USER).forEach((name, record) -> {
+            String hash = RecordCache.json(record).getString(HASH);
+            if (hash != null) {
+                file.append(name).append(':').append(hash).append('\n');
+            }
+        });
+        return file.toString();
+    }
+
+    /** @param isInFile whether a password file has the user, who must then be hidden by a record */
+    public void delete(String name, boolean isInFile) {
+        store.write(List.of(
+                isInFile
+                        ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))
+                        : Change.delete(RecordKind.USER, name)));
+    }
+
+    /** Returns the rules of each role, by name. */
+    public Map<String, List<String>> roles() {
+        Map<String, List<String>> roles = new TreeMap<>();
+        store.records(RecordKind.ROLE)
+                .forEach((name, record) -> roles.put(name, texts(RecordCache.json(record), RULES)));
+        return roles;
+    }
+
+    /** Creates a role or replaces its rules. */
+    public void putRole(String name, List<String> rules) {
+        if (!ROLE_NAME.matcher(name).matches()) {
+            throw new ConfigurationException("the role name '" + name
+                    + "' is not allowed; expected up to 64 letters, digits, dots, dashes and underscores");
+        }
+        store.write(
+                List.of(Change.put(RecordKind.ROLE, name, new JsonObject().put(RULES, checked(rules, "the role")))));
+    }
+
+    /** Deletes a role that no user has. Removing it from its users could leave them unrestricted. */
+    public void deleteRole(String name) {
+        store.records(RecordKind.USER).forEach((user, record) -> {
+            if (texts(RecordCache.json(record), ROLES).contains(name)) {
+                throw new ConfigurationException(
+                        "the user '" + user + "' has the role '" + name + "'; remove it from all users first");
+            }
+        });
+        store.write(List.of(Change.delete(RecordKind.ROLE, name)));
+    }
+}

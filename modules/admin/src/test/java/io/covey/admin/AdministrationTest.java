@@ -1,0 +1,203 @@
+package io.covey.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.admin.TestPartition.Fault;
+import io.covey.auth.PasswordFile;
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AdministrationTest {
+    private static final String HASH = Users.hash("anna", "secret");
+    private static final PasswordFile NO_FILE = PasswordFile.empty();
+
+    private final TestPartition partition = new TestPartition();
+    private final TestNode a = new TestNode();
+    private final TestNode b = new TestNode();
+
+    private final class TestNode implements Administration.Node {
+        final Administration state = new Administration(partition, () -> partition.nowMillis, false, this);
+        final AtomicInteger scans = new AtomicInteger();
+        volatile Map<String, String> overrides = Map.of();
+        volatile String invalidValue = "";
+
+        @Override
+        public void applyOverrides(Map<String, String> values) {
+            if (values.containsValue(invalidValue)) {
+                throw new ConfigurationException("no file " + invalidValue);
+            }
+            overrides = values;
+        }
+
+        @Override
+        public void disconnectRevoked() {
+            scans.incrementAndGet();
+        }
+
+        void run(Runnable change) {
+            state.run(() -> {
+                        change.run();
+                        return true;
+                    })
+                    .join();
+        }
+
+        void ban(Bans.Type type, String value, long seconds) {
+            run(() -> state.bans().put(type, Bans.canonical(type, value), "floods", "anna", seconds));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        a.state.close();
+        b.state.close();
+    }
+
+    @Test
+    void bansMatchIdsUsersAndNetworksUntilTheyExpire() {
+        a.ban(Bans.Type.CLIENT, "a/+/#", 0);
+        a.ban(Bans.Type.USER, "ben", 60);
+        a.ban(Bans.Type.ADDRESS, "10.1.2.3/20", 0);
+        a.ban(Bans.Type.ADDRESS, "2001:DB8::1", 0);
+        b.state.sync().join();
+
+        assertThat(b.state.ban("a/+/#", null, "")).isEqualTo("the client id is banned: floods");
+        assertThat(b.state.ban("c", "ben", "::1")).isEqualTo("the user is banned: floods");
+        assertThat(b.state.ban("c", null, "10.1.15.255")).isEqualTo("the address is banned: floods");
+        assertThat(b.state.ban("c", null, "2001:db8:0:0:0:0:0:1%eth0")).isNotNull();
+        assertThat(b.state.ban("a/b/c", "Ben", "10.1.16.0")).isNull();
+        assertThat(b.state.bans().list()).extracting(Bans.Ban::value).contains("10.1.0.0/20");
+
+        partition.advance(60_000);
+        assertThat(b.state.ban("c", "ben", "::1")).isNull();
+        assertThatThrownBy(() -> a.ban(Bans.Type.ADDRESS, "example.com", 0)).hasMessageContaining("not an IP address");
+    }
+
+    @Test
+    void aSyncWithoutChangesScansNoConnections() {
+        b.state.sync().join();
+        int before = b.scans.get();
+        b.state.sync().join();
+        assertThat(b.scans).hasValue(before);
+
+        a.ban(Bans.Type.CLIENT, "c", 0);
+        b.state.sync().join();
+        assertThat(b.scans).hasValue(before + 1);
+    }
+
+    @Test
+    void aUsersRulesPrecedeThoseOfItsRolesAndAnAssignedRoleStays() {
+        Users users = a.state.users();
+        a.run(() -> users.putRole("meter", List.of("allow publish m/%u")));
+        a.run(() -> users.put("anna", HASH, List.of("deny publish m/x"), List.of("meter"), NO_FILE));
+        a.run(() -> users.importAll("\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n"));
+
+        assertThat(a.state.user("anna").rules())
+                .isEqualTo("the user's rules\tdeny publish m/x\nrole meter\tallow publish m/%u\n");
+        assertThat(a.state.user("ben").rules()).isNull();
+        assertThatThrownBy(() -> a.run(() -> users.deleteRole("meter"))).hasMessageContaining("'anna' has the role");
+    }
+
+    @Test
+    void invalidUsersAreRejectedAndNothingIsStored() {
+        Users users = a.state.users();
+        List<String> tooMany = Collections.nCopies(Users.RULES_MAX + 1, "allow all");
+        Map<String, Runnable> changes = Map.of(
+                "needs a password", () -> users.put("anna", null, List.of(), null, NO_FILE),
+                "rule 1 of the user", () -> users.put("anna", HASH, List.of("permit x"), null, NO_FILE),
+                "line break", () -> users.put("anna", HASH, List.of("allow all a\nallow all"), null, NO_FILE),
+                "at most 1000", () -> users.put("anna", HASH, tooMany, null, NO_FILE),
+                "no role 'x'", () -> users.put("anna", HASH, null, List.of("x"), NO_FILE),
+                "line 2", () -> users.importAll("anna:" + HASH + "\nben:plain\n"));
+
+        changes.forEach(
+                (message, change) -> assertThatThrownBy(() -> a.run(change)).hasMessageContaining(message));
+        assertThat(users.names(NO_FILE)).isEmpty();
+    }
+
+    @Test
+    void aWriteBeyondTheSizeLimitSaysHowMuchWasStored() {
+        Map<String, String> huge = Map.of("a", "small", "b", "x".repeat(70 << 20));
+
+        assertThatThrownBy(() -> a.run(() -> a.state.overrides().change(new Overrides.Edit(huge, Set.of()))))
+                .hasMessageContaining("limit of 64 MiB; 1 of 2 were stored");
+    }
+
+    @Test
+    void aTokenIsFoundByItsSecretUntilItIsDeleted() {
+        byte[] secret = a.state
+                .run(() -> a.state.tokens().create(new ApiTokens.Token("deploy", true, "now")))
+                .join()
+                .getBytes(StandardCharsets.US_ASCII);
+        b.state.sync().join();
+        assertThat(b.state.tokens().find(secret).name()).isEqualTo("deploy");
+        assertThat(b.state.tokens().find(new byte[1])).isNull();
+
+        a.run(() -> a.state.tokens().delete("deploy"));
+        b.state.sync().join();
+        assertThat(b.state.tokens().find(secret)).isNull();
+    }
+
+    @Test
+    void aNodeThatCannotApplyAnOverrideStaysUnreadyUntilItIsReset() {
+        b.invalidValue = "/ca.pem";
+        a.run(() ->
+                a.state.overrides().change(new Overrides.Edit(Map.of("one", "/ca.pem", "two", "/ca.pem"), Set.of())));
+        assertThat(b.state.pending()).isEqualTo("not loaded yet");
+        b.state.load();
+        assertThat(b.state.sync().join()).contains("no file /ca.pem");
+        assertThat(b.state.pending()).contains("no file /ca.pem");
+
+        b.run(() -> b.state.overrides().change(new Overrides.Edit(Map.of(), Set.of("one"))));
+        b.run(() -> b.state.overrides().change(new Overrides.Edit(Map.of(), Set.of("two"))));
+
+        assertThat(b.state.pending()).isEmpty();
+    }
+
+    @Test
+    void anOverrideThatCannotBeStoredDoesNotStayActive() {
+        assertThatThrownBy(() -> a.run(() -> {
+                    partition.faults = () -> Fault.NOT_SERVING;
+                    a.state.overrides().change(new Overrides.Edit(Map.of("key", "value"), Set.of()));
+                }))
+                .hasCauseInstanceOf(StoreUnavailableException.class);
+
+        assertThat(a.overrides).isEmpty();
+        assertThat(a.state.problem()).contains("not ready");
+    }
+
+    @Test
+    void aNodeStartsBesideAnOlderRelease() {
+        partition.isSupported = false;
+        partition.faults = () -> Fault.NOT_SERVING;
+        a.state.load();
+        a.state.sync().join();
+
+        assertThat(a.state.pending()).isEmpty();
+    }
+
+    @Test
+    void theAuditLogKeepsTheNewestEntries() {
+        for (int page = 0; page <= AuditEntries.KEPT / 1_000; page++) {
+            List<JsonObject> entries = IntStream.range(page * 1_000, (page + 1) * 1_000)
+                    .mapToObj(number -> new JsonObject().put(AuditEntries.ID, "%06d".formatted(number)))
+                    .toList();
+            a.run(() -> a.state.audit().add(entries));
+        }
+        b.state.sync().join();
+
+        List<JsonObject> kept = b.state.audit().newest(Integer.MAX_VALUE);
+        assertThat(kept).hasSize(AuditEntries.KEPT);
+        assertThat(kept.get(0).getString(AuditEntries.ID)).isEqualTo("010999");
+    }
+}
