@@ -21,6 +21,14 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-auth</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-rpc</artifactId>
     </dependency>
     <dependency>

@@ -77,6 +77,10 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-rpc</artifactId>
     </dependency>
     <dependency>

@@ -45,7 +45,7 @@ class ConfigurationReferenceTest {
                separate levels, and one replaces a dash. Single underscores throughout also work, with lower precedence.
                An unknown `COVEY_` variable causes a warning, unless Kubernetes generated it for a Service.
             4. `--set key=value` on the command line.
-            5. Runtime overrides: `covey configuration KEY=VALUE` changes a key on all nodes until they restart.
+            5. Runtime overrides: `covey configuration KEY=VALUE` changes a key for the whole cluster, until it is reset.
 
             Keys marked ↻ support hot reload: a running node accepts runtime overrides for them, and reads them from the
             file again on `covey reload` or SIGHUP. Changed limits apply to new connections.

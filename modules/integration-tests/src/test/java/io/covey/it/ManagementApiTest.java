@@ -91,6 +91,7 @@ class ManagementApiTest {
         client.retain(topic, "x", 1);
         Map<String, String> samples = Map.of(
                 "/api/v1/subscriptions", "topic=" + encoded(topic),
+                "/api/v1/acl/test", "topic=" + encoded(topic),
                 "/api/v1/explain", "client=" + encoded(probe.id("documented")));
         JsonObject document = get(1, "/openapi.json");
         JsonObject paths = document.getJsonObject("paths");

@@ -103,6 +103,7 @@ class PrometheusTest {
                 "covey_certificate_expiry_seconds", // TlsTest
                 "covey_revocation_list_expiry_seconds", // TlsOptionsTest
                 "covey_recovery_waiting",
+                "covey_admin_failures_total", // AdminRequestsTest
                 "covey_management_refused_total", // AccessGuardTest
                 "covey_recovery_lost_partitions");
         Map<String, String> shown = new TreeMap<>();

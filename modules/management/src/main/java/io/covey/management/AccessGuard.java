@@ -194,7 +194,8 @@ final class AccessGuard {
         switch (answer) {
             case OPERATE, READ -> {
                 failures.succeeded(who);
-                context.put(USER, given.user() == null ? "a token" : given.user());
+                context.put(
+                        USER, given.user() == null ? access.operators().describeToken(given.secret()) : given.user());
                 context.put(READS_ONLY, answer == ManagementAuthenticator.Result.READ);
                 if (answer == ManagementAuthenticator.Result.OPERATE || CsrfCheck.isRead(context.request())) {
                     context.next();

@@ -26,6 +26,11 @@ public interface ManagementAuthenticator {
     /** Returns whether this is the token that the node wrote to its data directory for the command line. */
     boolean isLocalToken(byte[] token);
 
+    /** Describes a valid token for the audit log, without revealing it. */
+    default String describeToken(byte[] token) {
+        return "a token";
+    }
+
     /**
      * Verifies credentials. Must not block; the callback may run on any thread.
      *

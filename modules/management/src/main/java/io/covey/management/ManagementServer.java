@@ -1,5 +1,6 @@
 package io.covey.management;
 
+import io.covey.admin.Administration;
 import io.covey.control.EventLoop;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
@@ -85,6 +86,7 @@ public final class ManagementServer {
      * @param connectionsMax the connection limit, at most 256; a further connection closes the oldest
      * @param access the access control settings
      * @param clusterRpc sends requests to the other nodes
+     * @param administration stores the audit log; null to keep it in memory
      * @param more additional routes
      * @param vertx handles all requests on one event loop. MQTT clients should not share that loop, since a metrics
      *     scrape takes milliseconds
@@ -100,6 +102,7 @@ public final class ManagementServer {
             Sessions sessions,
             Drain drain,
             ClusterRpc clusterRpc,
+            @Nullable Administration administration,
             List<Routes> more) {
         Router router = Router.router(vertx);
         AccessGuard guard = new AccessGuard(access, metrics);
@@ -113,10 +116,10 @@ public final class ManagementServer {
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.error(context, NOT_FOUND, OTHER_HEALTH));
         router.route().handler(guard::check); // guards all routes below
-        AuditLog audit = new AuditLog(clusterRpc);
+        AuditLog audit = new AuditLog(vertx, clusterRpc, administration);
         router.route().handler(audit::watch);
-        router.route()
-                .handler(BodyHandler.create(false).setMergeFormAttributes(false).setBodyLimit(BODY_BYTES_MAX));
+        router.post(UserRoutes.IMPORT).handler(bodyHandler(UserRoutes.IMPORT_BYTES_MAX));
+        router.route().handler(bodyHandler(BODY_BYTES_MAX));
         router.route().handler(new ParameterCheck(OpenApiRoutes.document().toJsonObject())::check);
         audit.mount(router);
         SessionRoutes.mount(router, sessions, health);
@@ -157,6 +160,10 @@ public final class ManagementServer {
         });
     }
 
+    private static BodyHandler bodyHandler(int bytesMax) {
+        return BodyHandler.create(false).setMergeFormAttributes(false).setBodyLimit(bytesMax);
+    }
+
     /**
      * Maps a failure to an HTTP error response: an invalid request, a node that is shutting down, or an internal error.
      */
@@ -167,7 +174,8 @@ public final class ManagementServer {
         } else if (failure instanceof DecodeException notJson) {
             Responses.error(context, BAD_REQUEST, "the body is not a JSON object: " + notJson.getMessage());
         } else if (context.statusCode() == TOO_LARGE) {
-            Responses.error(context, TOO_LARGE, "the body must be at most " + BODY_BYTES_MAX + " bytes");
+            int max = UserRoutes.IMPORT.equals(context.normalizedPath()) ? UserRoutes.IMPORT_BYTES_MAX : BODY_BYTES_MAX;
+            Responses.error(context, TOO_LARGE, "the body must be at most " + max + " bytes");
         } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
             Responses.error(context, UNAVAILABLE, "this node is shutting down; use another node");
         } else if (failure instanceof HttpClosedException) {

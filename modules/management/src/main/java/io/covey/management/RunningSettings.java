@@ -18,9 +18,6 @@ public interface RunningSettings {
     /** Reads the configuration and its files again. Returns the changed keys that take effect only after a restart. */
     List<String> reload();
 
-    /** Returns the user names in the MQTT password file. */
-    List<String> users();
-
     /** Hashes a password for {@link #setUser}. */
     String hash(String user, String password);
 

@@ -22,7 +22,10 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The routes that show a node's configuration, and change settings and users on all nodes at runtime. */
+/**
+ * The routes that show and reload a node's configuration. While an older release is a member, they also change settings
+ * and users, on each running node separately.
+ */
 public final class SettingsRoutes implements Routes {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsRoutes.class);
     private static final int NOT_FOUND = 404;
@@ -78,9 +81,8 @@ public final class SettingsRoutes implements Routes {
     @Override
     public void mount(Router router) {
         router.get("/api/v1/configuration").handler(this::show);
-        router.patch("/api/v1/configuration").handler(this::change);
+        router.patch("/api/v1/configuration").handler(context -> change(context, changesIn(context)));
         router.post("/api/v1/reload").handler(this::reload);
-        router.get("/api/v1/users").handler(this::users);
         router.put("/api/v1/users/:user").handler(this::setUser);
         router.delete("/api/v1/users/:user").handler(this::deleteUser);
     }
@@ -138,6 +140,7 @@ public final class SettingsRoutes implements Routes {
                     .put("key", entry.key())
                     .put("value", entry.value())
                     .put("source", entry.source())
+                    .put("overridden", Configuration.RUNTIME_OVERRIDE.equals(entry.source()))
                     .put("default", entry.defaultValue())
                     .put("changeable", entry.changeable())
                     .put("meaning", entry.meaning()));
@@ -168,13 +171,14 @@ public final class SettingsRoutes implements Routes {
         return texts;
     }
 
-    private void change(RoutingContext context) {
+    /** Returns the keys and values in a request's body. */
+    static Map<String, String> changesIn(RoutingContext context) {
         JsonObject body = context.body().asJsonObject();
         if (body == null || body.isEmpty()) {
             throw new ApiException(
                     "the body must be a JSON object of keys and values, such as {\"log.level\": \"debug\"}");
         }
-        change(context, texts(body));
+        return texts(body);
     }
 
     /** Overrides keys on all nodes, and responds with the nodes that did not apply them. */
@@ -220,13 +224,6 @@ public final class SettingsRoutes implements Routes {
                     .put(RESTART_REQUIRED, reply.getJsonArray(RESTART_REQUIRED)));
         }
         result.send(context, new JsonObject().put("reloaded", reloaded));
-    }
-
-    private void users(RoutingContext context) {
-        after(
-                context,
-                settings::users,
-                users -> Responses.json(context, new JsonObject().put("users", new JsonArray(users))));
     }
 
     private static String user(RoutingContext context) {

@@ -36,7 +36,7 @@ public final class SinkRoutes implements Routes {
     private final ClusterRpc clusterRpc;
     private final ExpectedNodes roster;
     private final Sinks sinks;
-    private final @Nullable SettingsRoutes settings;
+    private final @Nullable OverrideRoutes settings;
 
     /** @param settings applies pause and resume; null if this node's settings cannot change at runtime */
     public SinkRoutes(
@@ -44,7 +44,7 @@ public final class SinkRoutes implements Routes {
             ClusterRpc clusterRpc,
             ExpectedNodes roster,
             Sinks sinks,
-            @Nullable SettingsRoutes settings) {
+            @Nullable OverrideRoutes settings) {
         this.broker = broker;
         this.clusterRpc = clusterRpc;
         this.roster = roster;
@@ -60,7 +60,7 @@ public final class SinkRoutes implements Routes {
         router.get(DEAD_LETTERS).handler(this::listDeadLetters);
         router.delete(DEAD_LETTERS).handler(this::purge);
         router.post(DEAD_LETTERS + "/replay").handler(this::replay);
-        SettingsRoutes changeable = settings;
+        OverrideRoutes changeable = settings;
         if (changeable != null) {
             router.post(PATH + "/:name/pause").handler(context -> changeable.change(context, paused(context, true)));
             router.post(PATH + "/:name/resume").handler(context -> changeable.change(context, paused(context, false)));

@@ -185,6 +185,7 @@ class ManagementServerTest {
                         node,
                         node,
                         LonelyCluster.clusterRpc(vertx),
+                        null,
                         List.of())
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -223,6 +224,7 @@ class ManagementServerTest {
                         node,
                         node,
                         LonelyCluster.clusterRpc(vertx),
+                        null,
                         List.of())
                 .toCompletionStage()
                 .toCompletableFuture()

@@ -61,11 +61,6 @@ class SettingsRoutesTest {
         }
 
         @Override
-        public List<String> users() {
-            return List.of();
-        }
-
-        @Override
         public String hash(String user, String password) {
             return "hash";
         }

@@ -97,6 +97,7 @@ final class TestPort {
                         node,
                         node,
                         clusterRpc,
+                        null,
                         List.of(routes))
                 .toCompletionStage()
                 .toCompletableFuture()

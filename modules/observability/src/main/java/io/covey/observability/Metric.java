@@ -562,6 +562,12 @@ public enum Metric {
             "management port connections closed to stay within the limit of 256",
             "A client is holding many connections open. Find its address.",
             "reason"),
+    ADMIN_FAILURES(
+            Kind.COUNTER,
+            "covey_admin_failures_total",
+            "failed requests for the stored users, bans and settings",
+            "`limit`: they have reached their size limit. `unavailable`: partition 0 did not respond.",
+            "reason"),
     MANAGEMENT_REFUSED(
             Kind.COUNTER,
             "covey_management_refused_total",

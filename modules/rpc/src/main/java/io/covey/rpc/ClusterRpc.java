@@ -115,6 +115,11 @@ public final class ClusterRpc implements RpcHandler {
         return new RpcResult(all, result.silent().stream().map(this::name).toList());
     }
 
+    /** Returns the name of this node. */
+    public String nodeName() {
+        return nodeName;
+    }
+
     /** Returns whether the node with the given incarnation has ever responded. */
     public boolean hasResponded(long node) {
         return names.containsKey(node);

@@ -16,7 +16,6 @@ import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.management.BridgeStatus;
 import io.covey.management.Drain;
-import io.covey.management.RunningSettings;
 import io.covey.observability.BrokerMetrics;
 import io.covey.wire.ConnectionGate;
 import io.covey.wire.MqttListeners;
@@ -78,6 +77,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final NodeHealth health;
     private final NodeStatistics statistics;
     private final VerifiedPasswordCache passwords;
+    private final NodeAdministration administration;
     private final ManagementPort management;
     private final SecureRandom random = new SecureRandom();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
@@ -114,10 +114,17 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.backend = environment.backend(settings, load, metrics);
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
+        this.administration = new NodeAdministration(running, settings.cluster() != null);
         this.management = new ManagementPort(
-                managementVertx, settings, metrics, passwords, sinks.sinks(), () -> NodeStorage.usage(backend.spill()));
+                managementVertx,
+                settings,
+                metrics,
+                passwords,
+                administration,
+                sinks.sinks(),
+                () -> NodeStorage.usage(backend.spill()));
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
-        this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe);
+        this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe, administration.state());
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
     }
 
@@ -142,8 +149,12 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         try {
             settings.management().check(settings.configuration());
             AuthenticatorChain chain = settings.auth()
-                    .open(AccessRules.open(settings.configuration(), metrics::reportNotPermitted), passwords);
+                    .open(
+                            AccessRules.open(settings.configuration(), metrics::reportNotPermitted),
+                            passwords,
+                            administration.state());
             authenticatorChain = chain;
+            administration.use(chain);
             long incarnation = random.nextLong() >>> 1;
             backend.beginIncarnation(incarnation);
             if (environment.hasManagementPort()) { // opened first, so that operators can diagnose a slow startup
@@ -207,6 +218,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         if (users != null) {
             users.close();
         }
+        administration.state().close();
         management.close();
         LocalBackend.close(managementVertx);
         metrics.close();
@@ -263,7 +275,8 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     }
 
     /** Enables viewing and changing settings through the management port. Call it before {@link #run}. */
-    void useRunningSettings(RunningSettings changed) {
+    void useRunningSettings(Reload changed) {
+        administration.use(changed);
         management.useRunningSettings(changed);
     }
 
@@ -371,10 +384,13 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 if (event != null) {
                     backend.clock().hold();
                     readinessProbe.probe(current);
+                    administration.state().load();
                 }
                 health.replicasBehind(backend.replicasBehind());
                 readinessProbe.poll();
-                boolean complete = health.hasReplicas() && readinessProbe.hasSucceeded();
+                boolean complete = health.hasReplicas()
+                        && readinessProbe.hasSucceeded()
+                        && administration.state().pending().isEmpty();
                 mayOpen = !complete && gracefulLeave.acceptsClients() && !running.isStopping();
                 if (complete && gracefulLeave.acceptsClients() && !running.isStopping()) {
                     bridges().serve(current);

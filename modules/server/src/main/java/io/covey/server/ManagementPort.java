@@ -5,7 +5,10 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ManagementKeys;
+import io.covey.management.AclRoutes;
+import io.covey.management.AdminRequests;
 import io.covey.management.BackupRoutes;
+import io.covey.management.BanRoutes;
 import io.covey.management.BridgeStatus;
 import io.covey.management.ClientHistories;
 import io.covey.management.ClientRoutes;
@@ -16,14 +19,17 @@ import io.covey.management.ExplainRoutes;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
+import io.covey.management.OverrideRoutes;
 import io.covey.management.RefusalRoutes;
 import io.covey.management.Routes;
 import io.covey.management.RuleRoutes;
 import io.covey.management.RunningSettings;
 import io.covey.management.SettingsRoutes;
 import io.covey.management.SinkRoutes;
+import io.covey.management.TokenRoutes;
 import io.covey.management.TopicRoutes;
 import io.covey.management.TraceRoutes;
+import io.covey.management.UserRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.SpillUsage;
@@ -48,6 +54,7 @@ final class ManagementPort {
     private final ServerSettings settings;
     private final BrokerMetrics metrics;
     private final VerifiedPasswordCache passwords;
+    private final NodeAdministration administration;
     private final Sinks sinks;
     private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
@@ -64,8 +71,10 @@ final class ManagementPort {
             ServerSettings settings,
             BrokerMetrics metrics,
             VerifiedPasswordCache passwords,
+            NodeAdministration administration,
             Sinks sinks,
             Supplier<SpillUsage> spill) {
+        this.administration = administration;
         this.sinks = sinks;
         this.spill = spill;
         this.passwords = passwords;
@@ -89,7 +98,8 @@ final class ManagementPort {
             Supplier<List<BridgeStatus>> bridges,
             BackupRoutes.Source backup) {
         ManagementSettings management = settings.management();
-        ManagementUsers opened = ManagementUsers.open(management, localToken);
+        ManagementUsers opened = ManagementUsers.open(
+                management, localToken, administration.state().tokens());
         ManagementAccess access = management.access(opened);
         warnOfLocalTrust(access);
         users = opened;
@@ -115,6 +125,7 @@ final class ManagementPort {
                         node,
                         drain,
                         rpc,
+                        administration.state(),
                         routes(rpc, health, node, drain, bridges, backup))
                 .onSuccess(server -> {
                     port = server.port();
@@ -167,12 +178,19 @@ final class ManagementPort {
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         ExpectedNodes roster = roster(rpc, node);
-        SettingsRoutes settingsRoutes = null;
+        AdminRequests requests = new AdminRequests(administration.state(), rpc, roster, metrics);
+        // Before the settings routes, to which they pass changes while an older release is a member.
+        all.add(new UserRoutes(requests, rpc, administration.chain()));
+        all.add(new BanRoutes(requests));
+        all.add(new TokenRoutes(requests));
+        OverrideRoutes overrides = null;
         if (changed != null) {
-            settingsRoutes = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
-            all.add(settingsRoutes);
+            SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
+            overrides = new OverrideRoutes(requests, changed, unreplicated);
+            all.addAll(List.of(
+                    overrides, new AclRoutes(administration.state(), administration.chain(), changed), unreplicated));
         }
-        all.add(new SinkRoutes(node, rpc, roster, sinks, settingsRoutes));
+        all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         return all;
     }
 

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.admin.ApiTokens;
 import io.covey.auth.ApiTokenFile;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Peer;
@@ -30,12 +31,15 @@ final class ManagementUsers implements ManagementAuthenticator {
     private final Set<String> operators;
     private final @Nullable WatchedFile<ApiTokenFile> tokens;
     private final LocalToken localToken;
+    private final ApiTokens storedTokens;
 
     private ManagementUsers(
             @Nullable AuthenticatorChain users,
             Set<String> operators,
             @Nullable WatchedFile<ApiTokenFile> tokens,
-            LocalToken localToken) {
+            LocalToken localToken,
+            ApiTokens storedTokens) {
+        this.storedTokens = storedTokens;
         this.localToken = localToken;
         this.users = users;
         this.operators = operators;
@@ -43,13 +47,14 @@ final class ManagementUsers implements ManagementAuthenticator {
     }
 
     /** Loads the files, which {@link ManagementSettings#check} has already validated. */
-    static ManagementUsers open(ManagementSettings settings, LocalToken localToken) {
+    static ManagementUsers open(ManagementSettings settings, LocalToken localToken, ApiTokens storedTokens) {
         try {
             return new ManagementUsers(
                     settings.usersFile() == null ? null : AuthenticatorChain.ofUsers(settings.usersFile(), WAITING_MAX),
                     settings.operators(),
                     settings.tokensFile() == null ? null : ApiTokenFile.watch(settings.tokensFile()),
-                    localToken);
+                    localToken,
+                    storedTokens);
         } catch (UnusableFileException changedSince) {
             throw new ConfigurationException(String.valueOf(changedSince.getMessage()));
         }
@@ -57,7 +62,7 @@ final class ManagementUsers implements ManagementAuthenticator {
 
     @Override
     public boolean hasCredentials() {
-        return users != null || tokens != null;
+        return users != null || tokens != null || !storedTokens.isEmpty();
     }
 
     @Override
@@ -87,7 +92,17 @@ final class ManagementUsers implements ManagementAuthenticator {
         return reason == ReasonCode.SERVER_BUSY ? Result.BUSY : Result.WRONG;
     }
 
+    @Override
+    public String describeToken(byte[] token) {
+        ApiTokens.Token stored = storedTokens.find(token);
+        return stored == null ? ManagementAuthenticator.super.describeToken(token) : "the token " + stored.name();
+    }
+
     private Result ofToken(byte[] token) {
+        ApiTokens.Token stored = storedTokens.find(token);
+        if (stored != null) {
+            return stored.operates() ? Result.OPERATE : Result.READ;
+        }
         if (tokens == null) {
             return Result.WRONG;
         }

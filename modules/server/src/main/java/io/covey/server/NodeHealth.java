@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.admin.Administration;
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.control.ZoneStatus;
@@ -20,6 +21,7 @@ final class NodeHealth implements Health {
     private final Backend backend;
     private final GracefulLeave gracefulLeave;
     private final ReadinessProbe readinessProbe;
+    private final Administration administration;
     private volatile List<EventLoop> loops = List.of();
     private volatile @Nullable ClockSkewMonitor clock;
     private volatile @Nullable NodeBridges bridges;
@@ -28,7 +30,13 @@ final class NodeHealth implements Health {
     private volatile boolean started;
     private volatile boolean queuesCopied;
 
-    NodeHealth(RunningNode running, Backend backend, GracefulLeave gracefulLeave, ReadinessProbe readinessProbe) {
+    NodeHealth(
+            RunningNode running,
+            Backend backend,
+            GracefulLeave gracefulLeave,
+            ReadinessProbe readinessProbe,
+            Administration administration) {
+        this.administration = administration;
         this.running = running;
         this.backend = backend;
         this.gracefulLeave = gracefulLeave;
@@ -109,6 +117,7 @@ final class NodeHealth implements Health {
                         "lease", leased, leased ? "held" : "not held: a majority of the members has not renewed it"),
                 new Condition("routes", serving, serving ? "caught up" : "not caught up with the other nodes"),
                 replicasCondition(),
+                administrationCondition(),
                 new Condition("listeners", listening, listening ? "open" : "not open"),
                 readinessProbe.condition(),
                 watched == null ? new Condition("clock", true, "not checked yet") : watched.condition(),
@@ -147,6 +156,13 @@ final class NodeHealth implements Health {
         return queues.stalledPartitions() == queues.incompletePartitions()
                 ? new Condition("replicas", true, progress + "; the copy has stalled")
                 : new Condition("replicas", queuesCopied || !backend.hasNewDirectory(), progress);
+    }
+
+    /** A node that already has clients stays ready with a stale cache, since all other nodes may have the same problem. */
+    private Condition administrationCondition() {
+        String pending = listening ? "" : administration.pending();
+        String problem = pending.isEmpty() ? administration.problem() : pending;
+        return new Condition("administration", pending.isEmpty(), problem.isEmpty() ? "applied" : problem);
     }
 
     private Condition runningCondition() {

@@ -40,7 +40,10 @@ final class Reload implements Runnable, RunningSettings {
     /** The active value of each key: the startup value, except for the ACL keys, which a reload updates. */
     private final Map<String, String> started = new HashMap<>();
 
-    /** The runtime overrides that were set through the management port. */
+    /** The runtime overrides that the cluster stores. */
+    private Map<String, String> stored = Map.of();
+
+    /** The runtime overrides that were set while an older release was a member. They precede the stored ones. */
     private Map<String, String> changes = Map.of();
 
     private volatile Configuration effective;
@@ -100,7 +103,7 @@ final class Reload implements Runnable, RunningSettings {
     public synchronized List<String> reload() {
         try {
             target.reloadUsers();
-            Configuration now = source.apply(changes);
+            Configuration now = load(stored, changes);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             List<String> later = restartRequired(now);
@@ -169,17 +172,42 @@ final class Reload implements Runnable, RunningSettings {
     public synchronized void change(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = source.apply(all);
-        for (String key : values.keySet()) {
+        Configuration now = load(stored, all);
+        requireChangeable(values.keySet());
+        apply(now, false);
+        changes = all;
+        LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
+    }
+
+    /** Replaces the overrides that the cluster stores. If any is invalid, none is applied. */
+    synchronized void applyStored(Map<String, String> values) {
+        Set<String> changed = new TreeSet<>(stored.keySet());
+        changed.addAll(values.keySet());
+        changed.removeIf(key -> Objects.equals(stored.get(key), values.get(key)));
+        Map<String, String> remaining = new TreeMap<>(changes);
+        remaining.keySet().removeAll(changed);
+        Configuration now = load(values, remaining);
+        requireChangeable(values.keySet());
+        apply(now, false);
+        stored = Map.copyOf(values);
+        changes = remaining;
+        LOG.info("applied the cluster's runtime overrides; changed={}", String.join(",", changed));
+    }
+
+    private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode) {
+        Map<String, String> all = new TreeMap<>(ofCluster);
+        all.putAll(ofNode);
+        return source.apply(all);
+    }
+
+    private static void requireChangeable(Set<String> keys) {
+        for (String key : keys) {
             if (!Configuration.isChangeable(key)) {
                 throw new ConfigurationException(
                         key + ": this key cannot be changed at runtime; set it in the configuration file and restart"
                                 + " the node");
             }
         }
-        apply(now, false);
-        changes = all;
-        LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
     }
 
     private Path passwordFile() {
@@ -190,8 +218,7 @@ final class Reload implements Runnable, RunningSettings {
         return Path.of(passwordFile);
     }
 
-    @Override
-    public List<String> users() {
+    private List<String> users() {
         try {
             return PasswordFile.read(passwordFile()).names();
         } catch (PasswordFileException error) {
