@@ -36,6 +36,9 @@ class DashboardTest {
             "bridges",
             "sinks",
             "users",
+            "acl",
+            "bans",
+            "tokens",
             "configuration",
             "changes");
 
@@ -283,6 +286,82 @@ class DashboardTest {
         browser.named("Close").click();
         browser.awaitText("No retained message matches");
         assertThat(node.get("/api/v1/retained")).contains("fresh/door").doesNotContain("stale/door");
+    }
+
+    @Test
+    void replacingALongRetainedMessageStartsFromItsWholePayload() throws Exception {
+        String payload = "0123456789".repeat(50);
+        try (MqttClient publisher = client("publisher")) {
+            publisher.connect();
+            publisher.publish("long/text", payload.getBytes(StandardCharsets.UTF_8), 1, true);
+            publisher.disconnect();
+        }
+        browser.go("overview");
+        browser.go("retained?filter=long/text");
+        browser.awaitText("long/text");
+        browser.named("Replace").click();
+        browser.find("dialog textarea").sendKeys(Keys.END, "!");
+        browser.named("Publish").click();
+        browser.find("dialog .notice.good");
+        browser.press(Keys.ESCAPE);
+
+        assertThat(node.get("/api/v1/retained?filter=long/text")).contains("\"bytes\" : 501");
+    }
+
+    @Test
+    void stoppingASubscriptionKeepsItsMessages() throws Exception {
+        try (MqttClient publisher = client("publisher")) {
+            publisher.connect();
+            publisher.publish("kept/shown", "still here".getBytes(StandardCharsets.UTF_8), 1, true);
+            publisher.disconnect();
+        }
+        browser.go("messages");
+        browser.type("Topic filter", "kept/shown");
+        browser.named("Subscribe").click();
+        browser.awaitText("still here");
+        browser.named("Stop").click();
+        browser.named("Subscribe");
+
+        assertThat(browser.find("ol.messages").getText())
+                .contains("still here")
+                .containsPattern("\\d\\d:\\d\\d:\\d\\d");
+    }
+
+    @Test
+    void aUserIsAddedWithARuleAndItsClientIsBanned() throws Exception {
+        browser.go("users");
+        browser.named("Add a user").click();
+        browser.type("User", "carla");
+        browser.type("New password", "secret");
+        browser.type("Rules", "allow publish meters/%u");
+        browser.named("Save").click();
+        browser.named("Close").click();
+        browser.awaitText("allow publish meters/%u");
+
+        browser.go("acl");
+        browser.type("Topic", "meters/anna");
+        browser.type("User", "carla");
+        browser.named("Test").click();
+        browser.awaitText("No rule matches.");
+
+        try (MqttClient flooder = client("flooder")) {
+            flooder.connect(as("carla", "secret"));
+            browser.go("client?id=flooder");
+            browser.named("Ban").click();
+            browser.type("Reason", "too many messages");
+            browser.find("dialog button.main").click();
+            browser.named("Close").click();
+            awaitDisconnected(flooder);
+
+            browser.go("bans");
+            browser.awaitText("too many messages");
+            browser.named("Lift the ban").click();
+            browser.find("dialog button.main").click();
+            browser.named("Close").click();
+            browser.awaitText("No bans.");
+            flooder.connect(as("carla", "secret"));
+            flooder.disconnect();
+        }
     }
 
     @Test

@@ -32,9 +32,12 @@ final class DashboardFiles {
             "parts.css",
             "icon.svg",
             "main.js",
+            "acl.js",
             "actions.js",
             "api.js",
+            "bans.js",
             "bridges.js",
+            "change.js",
             "changes.js",
             "chinese.js",
             "client.js",
@@ -61,6 +64,7 @@ final class DashboardFiles {
             "sinks.js",
             "text.js",
             "timeline.js",
+            "tokens.js",
             "trace.js",
             "users.js");
 

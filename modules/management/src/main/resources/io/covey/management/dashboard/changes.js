@@ -4,6 +4,10 @@ import {useAnswer} from './api.js';
 import {t} from './text.js';
 import {Answered, Badge, Card, Said, Table, Time, Title} from './parts.js';
 
+function Value({text}) {
+  return text === null ? '–' : html`<code><${Said} text=${text} /></code>`;
+}
+
 export function Changes() {
   const found = useAnswer('audit?limit=200', 5);
   return html`<${Title} text=${t('common.auditLog')} />
@@ -11,7 +15,8 @@ export function Changes() {
       <${Table} label=${t('common.auditLog')} rows=${answer.changes} empty=${t('changes.noChangesSince')} columns=${[
         [t('common.when'), (change) => html`<${Time} at=${change.at} />`],
         [t('changes.who'), (change) => html`<${Said} text=${change.who} /><div class="faint small">${change.address}</div>`],
-        [t('common.what'), (change) => html`${change.what && html`<div><${Said} text=${change.what} /></div>`}<code class="faint"><${Said} text=${change.request} /></code>`],
+        [t('common.what'), (change) => html`${change.what && html`<div><${Said} text=${change.what} /></div>`}<code class="faint"><${Said} text=${change.request} /></code>
+          ${change.values?.map((value) => html`<div class="small"><${Said} text=${value.name} />: <${Value} text=${value.old} /> → <${Value} text=${value.new} /></div>`)}`],
         [t('changes.result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('changes.succeeded') : t('common.refused')}<//>`],
         [t('common.node'), (change) => change.node],
       ]} />`}<//><//>`;

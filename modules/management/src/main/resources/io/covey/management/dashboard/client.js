@@ -9,6 +9,7 @@ import {Explain} from './explain.js';
 import {Payload} from './payload.js';
 import {State} from './clients.js';
 import {Timeline, Sharing} from './timeline.js';
+import {AddBan} from './bans.js';
 import {Trace} from './trace.js';
 
 const ALIVE_SECONDS = 5;
@@ -98,7 +99,8 @@ export function Client({parameters, mayChange}) {
   const found = useAnswer(`clients/${encodeURIComponent(id)}`, ALIVE_SECONDS);
   const unknown = found.failure?.status === 404;
   const lacking = found.failure?.lacking ? found.failure : null;
-  return html`<${Title} text=${html`<${Said} text=${id} />`}><a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
+  return html`<${Title} text=${html`<${Said} text=${id} />`}>${mayChange && html`<${AddBan} clientId=${id} kind="danger" done=${found.reload} />`}
+    <a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
     <${Explain} key=${id} client=${id} />
     ${mayChange && html`<${Actions} key=${`act on ${id}`} client=${id} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}
     ${unknown ? html`<${Unknown} id=${id} failure=${lacking} />` : html`<${Answered} from=${found}>${(client) => html`
@@ -107,5 +109,5 @@ export function Client({parameters, mayChange}) {
       <${Subscriptions} client=${client} mayChange=${mayChange} done=${found.reload} />
       <${Queue} client=${client} />`}<//>`}
     <${Card} title=${t('client.liveTrace')} actions=${html`<button class="small" aria-pressed=${tracing} onClick=${() => setTracing(!tracing)}>${tracing ? t('common.stop') : t('client.start')}</button>`}>
-      ${tracing ? html`<${Trace} client=${id} ended=${() => setTracing(false)} />` : html`<p class="faint">${t('client.showsEachStep')}</p>`}<//>`;
+      <${Trace} client=${id} running=${tracing} /><//>`;
 }

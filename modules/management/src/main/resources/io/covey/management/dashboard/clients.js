@@ -54,6 +54,7 @@ function Found({clients}) {
     [t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
     [t('common.user'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
     [t('common.address'), (client) => client.address ?? '–', 'short'],
+    [t('common.node'), (client) => client.node ?? '–', 'short'],
     [t('common.subscriptions'), (client) => number(client.subscriptions), 'number'],
     [t('common.queue'), (client) => client.queueMessages > 0 ? t('clients.countAndSize', {n: client.queueMessages, size: bytes(client.queueBytes)}) : '–', 'number'],
     [t('common.dropped'), (client) => client.dropped > 0 ? number(client.dropped) : '–', 'number'],
@@ -79,10 +80,10 @@ export function Clients({parameters, mayChange}) {
         const clients = [...answer.clients, ...later.clients.filter((client) => !seen.has(client.clientId))];
         const next = later.next === undefined ? answer.next : later.next;
         return html`
-          ${mayChange && clients.length > 0 && html`<${Actions} selection=${chosen} done=${first.reload} />`}
           <${Found} clients=${clients} />
           ${more.failure && html`<${Failure} failure=${more.failure} />`}
-          ${next && html`<div><button onClick=${() => more.run(next)} disabled=${more.busy}>${t('clients.showMore')}</button></div>`}`;
+          ${next && html`<div><button onClick=${() => more.run(next)} disabled=${more.busy}>${t('clients.showMore')}</button></div>`}
+          ${mayChange && clients.length > 0 && html`<${Actions} selection=${chosen} done=${first.reload} />`}`;
       }}<//>
     <//>`;
 }

@@ -3,17 +3,46 @@ import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask, useAnswer, withQuery} from './api.js';
 import {t} from './text.js';
-import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Table, Title, useWork} from './parts.js';
+import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Said, Table, Title, useWork} from './parts.js';
+import {Change} from './change.js';
 
-const SOURCES = {
-  default: t('configuration.default'),
-  file: t('configuration.file'),
-  environment: t('configuration.environment'),
-  operator: t('configuration.runtimeOverride'),
+const SECTIONS = {
+  mqtt: 'MQTT',
+  listeners: t('configuration.listeners'),
+  auth: t('configuration.authentication'),
+  access: t('acl.title'),
+  bridges: t('common.bridges'),
+  sinks: t('sinks.title'),
+  cluster: t('configuration.cluster'),
+  storage: t('configuration.storage'),
+  management: t('configuration.management'),
+  node: t('common.node'),
+  log: t('configuration.log'),
 };
 
-function Change({setting, close, done}) {
-  const [value, setValue] = useState(setting.value);
+/** Returns [title, settings] for each section that has any. */
+function grouped(settings) {
+  const sectionOf = (setting) => setting.key.split('.')[0];
+  return [...new Set([...Object.keys(SECTIONS), ...settings.map(sectionOf)])]
+    .map((section) => [SECTIONS[section] ?? section, settings.filter((setting) => sectionOf(setting) === section)])
+    .filter(([, members]) => members.length > 0);
+}
+
+function Source({setting}) {
+  if (setting.overridden) {
+    return html`<${Badge} kind="info">${t('configuration.runtimeOverride')}<//>`;
+  }
+  return setting.source === 'default' ? html`<${Badge}>${t('configuration.default')}<//>` : html`<${Said} text=${setting.source} />`;
+}
+
+function Reset({setting, done}) {
+  return html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
+    send=${() => ask(withQuery('configuration', {key: setting.key}), {method: 'DELETE'})}>
+    <p><code>${setting.key}</code></p><p>${t('configuration.resetEffect')}</p><//>`;
+}
+
+function Edit({setting, close, done}) {
+  const [value, setValue] = useState(setting.value.includes('****') ? '' : setting.value); // saving the mask would replace the secret
   const work = useWork(async () => {
     const result = await ask('configuration', {method: 'PATCH', body: {[setting.key]: value}});
     done();
@@ -21,8 +50,8 @@ function Change({setting, close, done}) {
   });
   return html`<${Dialog} title=${t('configuration.changeSetting')} close=${close}>
     ${work.result ? html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')} />
-      <p>${t('configuration.changeLostRestart')}</p>
-      <pre>${setting.key}: ${value}</pre>
+      <p>${work.result.stored ? t('configuration.overrideKept') : t('configuration.changeLostRestart')}</p>
+      ${!work.result.stored && html`<pre>${setting.key}: ${value}</pre>`}
       <button class="main" onClick=${close}>${t('common.close')}</button>` : html`
       <form class="stack" onSubmit=${(event) => {
         event.preventDefault();
@@ -36,9 +65,9 @@ function Change({setting, close, done}) {
   <//>`;
 }
 
-export function Configuration({me, mayChange}) {
+export function Configuration({me, mayChange, parameters}) {
   const [node, setNode] = useState(me.node);
-  const [part, setPart] = useState('');
+  const [part, setPart] = useState(parameters.search ?? '');
   const [only, setOnly] = useState(false);
   const [changing, change] = useState(null);
   const nodes = useAnswer('nodes');
@@ -53,13 +82,18 @@ export function Configuration({me, mayChange}) {
         ${names.length > 1 && html`<${Field} label=${t('common.node')}><select value=${node} onChange=${(event) => setNode(event.target.value)}>${names.map((name) => html`<option value=${name}>${name}</option>`)}</select><//>`}
         <label class="check"><input type="checkbox" checked=${only} onChange=${(event) => setOnly(event.target.checked)} />${t('configuration.onlyNonDefault')}</label>
       </form>
-      <${Answered} from=${found}>${(answer) => html`
-        <${Table} label=${t('configuration.settings')} rows=${answer.settings.filter(wanted)} keyOf=${(setting) => setting.key} empty=${t('configuration.noSettingMatches')} columns=${[
+    <//>
+    <${Answered} from=${found}>${(answer) => {
+      const sections = grouped(answer.settings.filter(wanted));
+      return sections.length === 0 ? html`<p class="empty">${t('configuration.noSettingMatches')}</p>` : sections.map(([title, settings]) => html`
+        <${Card} key=${title} title=${title} className="settings"><${Table} label=${title} rows=${settings} keyOf=${(setting) => setting.key} columns=${[
           [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${setting.meaning}</div>`],
           [t('configuration.value'), (setting) => html`<code>${setting.value || t('common.empty')}</code>`],
-          [t('configuration.source'), (setting) => html`<${Badge} kind=${setting.source === 'default' ? '' : 'info'}>${SOURCES[setting.source] ?? setting.source}<//>`],
-          ['', (setting) => mayChange && setting.changeable && html`<button class="small" onClick=${() => change(setting)} aria-label=${t('configuration.change', {key: setting.key})}>${t('configuration.changeLabel')}</button>`],
-        ]} />`}<//>
-    <//>
-    ${changing && html`<${Change} setting=${changing} close=${() => change(null)} done=${found.reload} />`}`;
+          [t('configuration.source'), (setting) => html`<${Source} setting=${setting} />`],
+          ['', (setting) => mayChange && setting.changeable && html`<div class="actions tight">
+            <button class="small" onClick=${() => change(setting)} aria-label=${t('configuration.change', {key: setting.key})}>${t('configuration.changeLabel')}</button>
+            ${setting.overridden && html`<${Reset} setting=${setting} done=${found.reload} />`}</div>`],
+        ]} /><//>`);
+    }}<//>
+    ${changing && html`<${Edit} setting=${changing} close=${() => change(null)} done=${found.reload} />`}`;
 }

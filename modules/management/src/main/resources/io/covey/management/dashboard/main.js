@@ -4,6 +4,8 @@ import {useEffect, useState} from './hooks.js';
 import {useAnswer} from './api.js';
 import {choose, language, languages, t} from './text.js';
 import {Failure, Notice, address} from './parts.js';
+import {AclRules} from './acl.js';
+import {Bans} from './bans.js';
 import {Bridges} from './bridges.js';
 import {Changes} from './changes.js';
 import {Client} from './client.js';
@@ -15,6 +17,7 @@ import {Receivers} from './receivers.js';
 import {Refusals} from './refusals.js';
 import {Retained} from './retained.js';
 import {Sinks} from './sinks.js';
+import {Tokens} from './tokens.js';
 import {Users} from './users.js';
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
@@ -29,6 +32,9 @@ const PAGES = [
   ['bridges', t('common.bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
   ['sinks', t('sinks.title'), Sinks, 'M11 2h2v9l3-3 1.400 1.400L12 14.800 6.600 9.400 8 8l3 3zM3 14h2v5h14v-5h2v7H3z'],
   ['users', t('common.users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
+  ['acl', t('acl.title'), AclRules, 'M12 2l8 3v6c0 5-3.400 9.400-8 11-4.600-1.600-8-6-8-11V5zm0 2.100L6 6.400V11c0 3.900 2.500 7.400 6 8.900z'],
+  ['bans', t('bans.title'), Bans, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-6 8h12v4H6z'],
+  ['tokens', t('tokens.title'), Tokens, 'M7 7a5 5 0 0 1 4.900 4H22v2h-2v3h-2v-3h-6.100A5 5 0 1 1 7 7zm0 3a2 2 0 1 0 0 4 2 2 0 0 0 0-4z'],
   ['configuration', t('common.configuration'), Configuration, 'M3 6h9v2H3zm13 0h5v2h-5zm-3-2h2v6h-2zM3 16h4v2H3zm8 0h10v2H11zm-3-2h2v6H8z'],
   ['changes', t('common.auditLog'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],
 ];
@@ -39,7 +45,7 @@ function route() {
 }
 
 function Icon({path}) {
-  return html`<svg viewBox="0 0 24 24" width="20" height="20" aria-hidden="true"><path d=${path} /></svg>`;
+  return html`<svg viewBox="0 0 24 24" width="20" height="20" aria-hidden="true"><path d=${path} fill-rule="evenodd" /></svg>`;
 }
 
 function Language() {

@@ -6,11 +6,11 @@ import {t} from './text.js';
 import {Badge, Card, Field, Notice, Said, Title} from './parts.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
-import {useStream} from './trace.js';
+import {time, useStream} from './trace.js';
 
 function Message({message}) {
   return html`<li>
-    <div class="row"><b><${Said} text=${message.topic} /></b><span class="faint small">QoS ${message.qos}</span>${message.retain && html`<${Badge} kind="info">${t('messages.retained')}<//>`}</div>
+    <div class="row"><b><${Said} text=${message.topic} /></b><span class="faint small">${time.format(message.receivedAt)} · QoS ${message.qos}</span>${message.retain && html`<${Badge} kind="info">${t('messages.retained')}<//>`}</div>
     <${Payload} message=${message} /></li>`;
 }
 

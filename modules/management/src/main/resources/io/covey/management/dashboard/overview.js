@@ -88,8 +88,6 @@ export function Overview() {
   const history = useHistory(nodes);
   return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
-      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []}
-        sinks=${sinks.answer?.sinks ?? []} />
       <div class="figures">
         <${Figure} name=${t('overview.connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
         <${Figure} name=${t('overview.incomingRate')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
@@ -98,6 +96,8 @@ export function Overview() {
         <${Figure} name=${t('common.retainedMessages')} value=${number(sum(answer.nodes, 'retainedMessages'))} href=${address('retained')} />
         <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} />
       </div>
-      ${history && html`<${Plots} history=${history} />`}
-      <${Nodes} nodes=${answer.nodes} />`}<//>`;
+      <${Nodes} nodes=${answer.nodes} />
+      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []}
+        sinks=${sinks.answer?.sinks ?? []} />
+      ${history && html`<${Plots} history=${history} />`}`}<//>`;
 }

@@ -3,5 +3,7 @@ import {h} from './preact.js';
 import htm from './htm.js';
 
 export {render} from './preact.js';
+// For type-checked files, which cannot import a library that exists only in the jar.
+export {useState} from './hooks.js';
 /** @type {(strings: TemplateStringsArray, ...values: unknown[]) => object} */
 export const html = htm.bind(h);

@@ -63,10 +63,13 @@ export function Applied({result, title, children}) {
   if (result.failed.length === 0 && missing.length === 0) {
     return html`<${Notice} kind="good" live title=${title}>${children}<//>`;
   }
+  if (result.stored && result.failed.length === 0) {
+    return html`<${Notice} live title=${t('common.stored')}>${t('common.appliedOnReturn', {nodes: missing.join(', ')})}<//>`;
+  }
   return html`<${Notice} kind="warning" live title=${t('common.notAppliedAll')}>
     ${missing.length > 0 && html`<div>${t('common.nodesDown', {nodes: missing.join(', ')})}</div>`}
     ${result.failed.map((one) => html`<div>${one.node}: ${one.error}</div>`)}
-    <div>${t('common.retryChangeWhen')}</div>
+    ${!result.stored && html`<div>${t('common.retryChangeWhen')}</div>`}
   <//>`;
 }
 

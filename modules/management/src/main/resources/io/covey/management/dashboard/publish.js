@@ -5,8 +5,10 @@ import {ask} from './api.js';
 import {t} from './text.js';
 import {Failure, Field, Notice, useWork} from './parts.js';
 
-export function PublishForm({topic = '', payload = '', retained = false, done}) {
-  const [message, setMessage] = useState({topic, payload, qos: 1, retain: retained, expirySeconds: ''});
+/** @param original a message whose payload, QoS and properties the form starts with */
+export function PublishForm({topic = '', original = {}, retained = false, done}) {
+  const {payload = '', encoding = 'text', qos = 1, properties} = original;
+  const [message, setMessage] = useState({topic, payload, encoding, qos, properties, retain: retained, expirySeconds: ''});
   const set = (change) => setMessage({...message, ...change});
   const work = useWork(async () => {
     const {expirySeconds, ...body} = message;
@@ -19,9 +21,9 @@ export function PublishForm({topic = '', payload = '', retained = false, done}) 
     work.run();
   }}>
     <${Field} label=${t('common.topic')}><input required value=${message.topic} placeholder="home/kitchen/lamp" spellcheck=${false} onInput=${(event) => set({topic: event.target.value})} /><//>
-    <${Field} label=${t('common.payload')}><textarea value=${message.payload} spellcheck=${false} onInput=${(event) => set({payload: event.target.value})} /><//>
+    <${Field} label=${t('common.payload')} hint=${encoding === 'base64' && 'Base64'}><textarea required=${retained} value=${message.payload} spellcheck=${false} onInput=${(event) => set({payload: event.target.value})} /><//>
     <div class="row">
-      <${Field} label="QoS"><select value=${message.qos} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((qos) => html`<option value=${qos}>${qos}</option>`)}</select><//>
+      <${Field} label="QoS"><select value=${message.qos} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((level) => html`<option value=${level}>${level}</option>`)}</select><//>
       <${Field} label=${t('publish.expiresAfterSeconds')}><input type="number" min="1" value=${message.expirySeconds} placeholder=${t('publish.never')} onInput=${(event) => set({expirySeconds: event.target.value})} /><//>
     </div>
     ${!retained && html`<label class="check"><input type="checkbox" checked=${message.retain} onChange=${(event) => set({retain: event.target.checked})} />${t('publish.retainDeliverFuture')}</label>`}

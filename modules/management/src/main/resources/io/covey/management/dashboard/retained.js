@@ -52,6 +52,15 @@ function Whole({topic, close}) {
   <//>`;
 }
 
+/** Reads the whole message first, since the list has only the start of each payload. */
+function Replace({topic, done}) {
+  const found = useAnswer(withQuery('retained', {filter: topic, limit: 1, payloadBytes: WHOLE_BYTES}));
+  return html`<${Answered} from=${found}>${({messages: [message]}) => message?.bytes > WHOLE_BYTES
+    ? html`<${Notice} kind="warning" title=${t('retained.tooLargeToEdit', {size: bytes(message.bytes)})} />
+      <${PublishForm} topic=${topic} original=${{qos: message.qos}} retained done=${done} />`
+    : html`<${PublishForm} topic=${topic} original=${message} retained done=${done} />`}<//>`;
+}
+
 function Messages({messages, mayChange, open}) {
   const columns = [
     [t('common.topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
@@ -59,7 +68,7 @@ function Messages({messages, mayChange, open}) {
     [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`],
     [t('retained.size'), (message) => bytes(message.bytes), 'number'],
     ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('retained.show')}</button>
-      ${mayChange && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic, message})}>${t('retained.replace')}</button>
+      ${mayChange && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic})}>${t('retained.replace')}</button>
         <button class="small danger" onClick=${() => open({show: 'delete', selection: {filter: message.topic}})}>${t('common.delete')}</button>`}</div>`],
   ];
   return html`<${Table} label=${t('common.retainedMessages')} rows=${messages} keyOf=${(message) => message.topic} columns=${columns} empty=${t('retained.noRetainedMessage')} />`;
@@ -98,5 +107,5 @@ export function Retained({parameters, mayChange}) {
     ${opened?.show === 'whole' && html`<${Whole} topic=${opened.topic} close=${close} />`}
     ${opened?.show === 'delete' && html`<${Delete} selection=${opened.selection} close=${close} done=${found.reload} />`}
     ${opened?.show === 'set' && html`<${Dialog} title=${opened.topic ? t('retained.replaceRetainedMessage') : t('retained.addRetainedMessage')} close=${close}>
-      <${PublishForm} topic=${opened.topic} payload=${opened.message?.encoding === 'text' && opened.message.bytes <= PAYLOAD_BYTES ? opened.message.payload : ''} retained done=${found.reload} /><//>`}`;
+      ${opened.topic ? html`<${Replace} topic=${opened.topic} done=${found.reload} />` : html`<${PublishForm} retained done=${found.reload} />`}<//>`}`;
 }

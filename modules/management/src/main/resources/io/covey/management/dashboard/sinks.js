@@ -145,7 +145,7 @@ function SinkDetail({name, mayChange}) {
   const show = (sink) => html`
     <${Card} title=${name} actions=${actions}>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
-      ${work.result && html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')}>${t('sinks.untilRestart')}<//>`}
+      ${work.result && html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')}>${!work.result.stored && t('sinks.untilRestart')}<//>`}
       <${Table} label=${name} rows=${[sink]} columns=${COLUMNS} />
       <pre>${sink.sql || sink.topics.join('\n')}</pre><//>
     ${sink.lastRuleFailure && html`<${LastFailure} failure=${sink.lastRuleFailure} />`}

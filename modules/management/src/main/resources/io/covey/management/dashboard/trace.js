@@ -15,23 +15,25 @@ export function useStream(path, ended) {
   const [state, setState] = useState({open: false, lost: 0, failed: false});
   const waiting = useRef([]);
   useEffect(() => {
-    setEvents([]);
-    setState({open: false, lost: 0, failed: false});
-    if (!path) {
+    if (!path) { // stopped: the events stay until the next start
+      setState((before) => ({...before, open: false}));
       return undefined;
     }
+    setEvents([]);
+    setState({open: false, lost: 0, failed: false});
     const source = new EventSource(`api/v1/${path}`);
-    const timer = setInterval(() => {
+    function show() {
       if (waiting.current.length > 0) {
         const came = waiting.current.reverse();
         waiting.current = [];
         setEvents((before) => [...came, ...before].slice(0, SHOWN_MAX));
       }
-    }, REFRESH_MILLIS);
+    }
+    const timer = setInterval(show, REFRESH_MILLIS);
     let number = 0;
     source.onopen = () => setState((before) => ({...before, open: true}));
     source.onmessage = (message) => {
-      waiting.current.push({...JSON.parse(message.data), key: number++});
+      waiting.current.push({...JSON.parse(message.data), key: number++, receivedAt: Date.now()});
       waiting.current.splice(0, waiting.current.length - SHOWN_MAX);
     };
     source.addEventListener('lost', (message) => setState((before) => ({...before, lost: before.lost + (Number.parseInt(message.data.replace(/\D+/g, ''), 10) || 0)})));
@@ -44,13 +46,13 @@ export function useStream(path, ended) {
     return () => {
       source.close();
       clearInterval(timer);
-      waiting.current = [];
+      show();
     };
   }, [path]);
   return {events, ...state};
 }
 
-const time = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3});
+export const time = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3});
 
 /**
  * @param {{step: string, text: string, reason?: string, sink?: string}} event a step of a trace
@@ -63,11 +65,14 @@ function describe({step, text, reason, sink}) {
   return told('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
 }
 
-export function Trace({client, topic}) {
-  const stream = useStream(withQuery('trace', {client, topic, seconds: SECONDS}));
+export function Trace({client, topic, running}) {
+  const stream = useStream(running && withQuery('trace', {client, topic, seconds: SECONDS}));
+  if (!running && stream.events.length === 0) {
+    return html`<p class="faint">${t('client.showsEachStep')}</p>`;
+  }
   return html`
     ${stream.failed && html`<${Notice} kind="bad" title=${t('trace.traceCouldNot')} live />`}
-    ${!stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
+    ${running && !stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
       ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
