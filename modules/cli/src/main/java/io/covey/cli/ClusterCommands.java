@@ -104,10 +104,10 @@ final class ClusterCommands {
     @Command(
             name = "configuration",
             description = {
-                "Shows the effective settings of a node, or overrides settings on all nodes until they restart.",
+                "Shows the effective settings of a node, or overrides settings for the whole cluster.",
                 "Example: covey configuration mqtt.connections=5000"
             })
-    static final class ConfigurationCommand extends OperatorCommand {
+    static final class ConfigurationCommand extends AdminCommand {
         @Parameters(
                 arity = "0..*",
                 paramLabel = "KEY[=VALUE]",
@@ -115,8 +115,21 @@ final class ClusterCommands {
                         + " reloadable keys")
         List<String> keys = List.of();
 
+        @Option(
+                names = "--reset",
+                paramLabel = "KEY",
+                description = "remove the override of a key, or of all keys of a section such as bridges.cloud")
+        @Nullable
+        String reset;
+
         @Override
         public Integer call() throws InterruptedException {
+            if (reset != null) {
+                if (!keys.isEmpty()) {
+                    throw new ConfigurationException("--reset cannot be combined with KEY arguments");
+                }
+                return report(send("DELETE", with(CONFIGURATION, "key", reset), null), "reset " + reset);
+            }
             JsonObject changes = new JsonObject();
             for (String key : keys) {
                 int equals = key.indexOf('=');
@@ -146,10 +159,13 @@ final class ClusterCommands {
     }
 
     /** Changes settings on all nodes. Returns the exit status. */
-    private static int change(OperatorCommand command, JsonObject changes) throws InterruptedException {
-        JsonObject response = command.node.client().send("PATCH", CONFIGURATION, changes);
+    private static int change(AdminCommand command, JsonObject changes) throws InterruptedException {
+        JsonObject response = command.send("PATCH", CONFIGURATION, changes);
         if (command.json) {
             System.out.println(response.encodePrettily());
+        }
+        if (!response.getBoolean("stored", false)) {
+            System.err.println("covey: the cluster cannot store the change now; a node loses it when it restarts");
         }
         return reportSkippedNodes(response);
     }
@@ -162,10 +178,12 @@ final class ClusterCommands {
             JsonObject node = (JsonObject) each;
             System.err.println("covey: " + node.getString("node") + ": " + node.getString("error"));
         }
+        boolean isStored = response.getBoolean("stored", false);
         for (Object node : missing) {
-            System.err.println("covey: " + node + ": down or not responding; retry when this node is ready");
+            System.err.println("covey: " + node + ": down or not responding; "
+                    + (isStored ? "it applies the change when it returns" : "retry when this node is ready"));
         }
-        return failed.isEmpty() && missing.isEmpty() ? 0 : OperatorCommand.INCOMPLETE;
+        return failed.isEmpty() && (missing.isEmpty() || isStored) ? 0 : OperatorCommand.INCOMPLETE;
     }
 
     /** Implements {@code covey reload}. */
@@ -200,8 +218,8 @@ final class ClusterCommands {
     }
 
     /** Implements {@code covey log-level}. */
-    @Command(name = "log-level", description = "Shows the log level, or overrides it on all nodes until they restart.")
-    static final class LogLevelCommand extends OperatorCommand {
+    @Command(name = "log-level", description = "Shows the log level, or overrides it for the whole cluster.")
+    static final class LogLevelCommand extends AdminCommand {
         @Parameters(arity = "0..1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace")
         @Nullable
         String level;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -99,8 +100,15 @@ abstract class OperatorCommand implements Callable<Integer> {
     }
 
     private static String cell(@Nullable Object value, boolean last) {
-        String text = value == null ? "-" : printable(value.toString());
+        String text = printable(textOf(value));
         return last || text.length() <= CELL_MAX ? text : text.substring(0, CELL_MAX - 3) + "...";
+    }
+
+    private static String textOf(@Nullable Object value) {
+        if (value instanceof JsonArray list) {
+            return list.isEmpty() ? "-" : list.stream().map(String::valueOf).collect(Collectors.joining("; "));
+        }
+        return value == null ? "-" : value.toString();
     }
 
     /**

@@ -48,7 +48,8 @@ final class PasswordCommand implements Runnable {
             if (delete && !before.has(user)) {
                 throw new ConfigurationException(file + " has no user '" + user + "'");
             }
-            byte[] password = delete ? new byte[0] : password(); // prompt only after the file has been validated
+            byte[] password =
+                    delete ? new byte[0] : password(fromStandardInput); // prompt only after the file has been validated
             PasswordFile.change(file, users -> {
                 if (delete) {
                     return users.without(user);
@@ -60,7 +61,8 @@ final class PasswordCommand implements Runnable {
         }
     }
 
-    private byte[] password() {
+    /** Reads a password from standard input, or prompts for it. */
+    static byte[] password(boolean fromStandardInput) {
         String password = fromStandardInput ? firstLine() : typed();
         if (password.indexOf(REPLACEMENT_CHARACTER) >= 0) {
             throw new ConfigurationException(

@@ -82,7 +82,7 @@ final class SessionsCommand implements Callable<Integer> {
             query.append("&match=").append(URLEncoder.encode(clientIds, StandardCharsets.UTF_8));
         }
         if (offline != null) {
-            query.append("&absentSeconds=").append(seconds(offline));
+            query.append("&absentSeconds=").append(seconds("--offline", offline));
         }
         ManagementClient client = node.client();
         JsonObject response = delete
@@ -120,11 +120,11 @@ final class SessionsCommand implements Callable<Integer> {
         System.out.println(sessions.size() + " of " + selected + " sessions");
     }
 
-    private static long seconds(String time) {
+    static long seconds(String option, String time) {
         Matcher parts = AGE.matcher(time.strip().toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
             throw new ConfigurationException(
-                    "--offline: '" + time + "' is not allowed; expected a time such as 90s, 15m, 12h or 30d");
+                    option + ": '" + time + "' is not allowed; expected a time such as 90s, 15m, 12h or 30d");
         }
         long count = Long.parseLong(parts.group(1));
         return switch (parts.group(2)) {

@@ -28,7 +28,7 @@ final class SinksCommand extends OperatorCommand {
     @Nullable
     String name;
 
-    @Option(names = "--pause", description = "pause delivery on all nodes until they restart; messages are queued")
+    @Option(names = "--pause", description = "pause delivery on all nodes; messages are queued")
     boolean pause;
 
     @Option(names = "--resume", description = "resume delivery on all nodes")
@@ -162,8 +162,10 @@ final class SinksCommand extends OperatorCommand {
         if (json) {
             System.out.println(response.encodePrettily());
         } else {
-            System.out.println(name + (pause ? " paused" : " resumed") + (status == 0 ? "" : " on some nodes only")
-                    + "; a node that restarts uses the configured sinks." + name + ".paused again");
+            System.out.println(name
+                    + (pause ? " paused" : " resumed")
+                    + (status == 0 ? "" : " on some nodes only")
+                    + (response.getBoolean("stored", false) ? "" : "; a node loses this when it restarts"));
         }
         return status;
     }

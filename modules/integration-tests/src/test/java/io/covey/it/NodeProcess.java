@@ -256,6 +256,10 @@ final class NodeProcess {
         return "tcp://127.0.0.1:" + mqttPort;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     int mqttPort() {
         return mqttPort;
     }

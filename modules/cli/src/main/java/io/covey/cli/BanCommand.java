@@ -1,0 +1,78 @@
+package io.covey.cli;
+
+import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonObject;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code covey ban}. */
+@Command(
+        name = "ban",
+        description = {
+            "Bans and disconnects clients on all nodes, lifts a ban, or lists the bans.",
+            "Example: covey ban client sensor-17 --for 12h --reason 'publishes in a loop'"
+        })
+final class BanCommand extends AdminCommand {
+    private static final String PATH = "/api/v1/bans";
+
+    /** What a ban matches. */
+    enum Type {
+        CLIENT,
+        USER,
+        ADDRESS
+    }
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "TYPE", description = "client, user or address")
+    @Nullable
+    Type type;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VALUE",
+            description = "the client id, the user name, or an IP address or network such as 10.1.0.0/16")
+    @Nullable
+    String value;
+
+    @Option(names = "--for", paramLabel = "TIME", description = "the duration, such as 15m or 7d (default: permanent)")
+    @Nullable
+    String duration;
+
+    @Option(names = "--reason", description = "why, for the log and the list of bans")
+    String reason = "";
+
+    @Option(names = "--lift", description = "lift the ban")
+    boolean lift;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        boolean describesBan = duration != null || !reason.isEmpty();
+        if (type == null && !lift && !describesBan) {
+            return printList(send("GET", PATH, null), "bans", "type", "value", "until", "by", "reason");
+        }
+        if (type == null || lift && describesBan) {
+            throw new ConfigurationException(
+                    "expected client, user or address, a value, and either --lift or --for and --reason");
+        }
+        String kind = type.name().toLowerCase(Locale.ROOT);
+        String banned = required(value, "the " + kind + " to ban");
+        if (lift) {
+            return report(send("DELETE", with(with(PATH, "type", kind), "value", banned), null), "lifted the ban");
+        }
+        long seconds = duration == null ? 0 : SessionsCommand.seconds("--for", duration);
+        if (duration != null && seconds == 0) {
+            throw new ConfigurationException("--for: '" + duration + "' is not allowed; expected at least 1s");
+        }
+        JsonObject body =
+                new JsonObject().put("type", kind).put("value", banned).put("reason", reason);
+        JsonObject response = send("POST", PATH, body.put("seconds", seconds));
+        JsonObject ban = response.getJsonObject("ban");
+        String until = ban.getString("until");
+        return report(
+                response,
+                "banned the " + kind + " " + ban.getString("value") + (until == null ? "" : " until " + until));
+    }
+}
