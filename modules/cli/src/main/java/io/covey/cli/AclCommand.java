@@ -97,7 +97,8 @@ final class AclCommand extends AdminCommand {
     private int change() throws InterruptedException {
         String given = required(argument, action == Action.ADD ? "a rule" : "the number of a rule");
         List<String> rules = new ArrayList<>();
-        send("GET", PATH, null).getJsonArray("rules").forEach(rule -> rules.add(String.valueOf(rule)));
+        JsonObject before = send("GET", PATH, null);
+        before.getJsonArray("rules").forEach(rule -> rules.add(String.valueOf(rule)));
         int number = given.matches("[0-9]{1,9}") ? Integer.parseInt(given) : 0;
         if (action == Action.ADD) {
             rules.add(given);
@@ -107,6 +108,12 @@ final class AclCommand extends AdminCommand {
             rules.remove(number - 1);
         }
         JsonObject response = send("PATCH", CONFIGURATION, new JsonObject().put(KEY, String.join("; ", rules)));
+        if (before.getString("file").isEmpty() && rules.size() == (action == Action.ADD ? 1 : 0)) {
+            System.err.println(
+                    action == Action.ADD
+                            ? "covey: this is the first rule, so everything that no rule allows is now denied"
+                            : "covey: no rule is left, so everything is now allowed");
+        }
         return report(response, "saved " + KEY + "; rules: " + rules.size());
     }
 
