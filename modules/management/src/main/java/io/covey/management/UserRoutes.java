@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class UserRoutes implements Routes {
     static final String IMPORT = "/api/v1/users/import";
 
-    /** The body limit of an import, which holds the largest password file. */
-    static final int IMPORT_BYTES_MAX = 36 << 20;
+    /** The body limit of an import: the longest string that the JSON parser accepts, and about 150,000 users. */
+    static final int IMPORT_BYTES_MAX = 19 << 20;
 
     private static final String USER = "user";
     private static final String RULES = "rules";
