@@ -53,8 +53,12 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     /** The node that the state is applied to. Called on the administration's thread. */
     public interface Node {
-        /** Applies all overrides, or throws a {@link io.covey.config.ConfigurationException} and applies none. */
-        void applyOverrides(Map<String, String> values);
+        /**
+         * Applies all overrides, or throws a {@link io.covey.config.ConfigurationException} and applies none.
+         *
+         * @param requested the keys that an operator is setting now
+         */
+        void applyOverrides(Map<String, String> values, Set<String> requested);
 
         /** Disconnects the clients that are banned or whose user has changed. */
         void disconnectRevoked();
@@ -69,7 +73,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.users = new Users(store);
         this.bans = new Bans(store);
         this.tokens = new ApiTokens(store);
-        this.overrides = new Overrides(store, node::applyOverrides);
+        this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
         var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +24,11 @@ public final class Overrides {
     private static final String VALUE = "value";
 
     private final AdminStore store;
-    private final Consumer<Map<String, String>> node;
+    private final Administration.Node node;
     private Map<String, String> applied = Map.of();
     private volatile String problem = "";
 
-    /** @param node applies a complete set of overrides, or throws a {@link ConfigurationException} and applies none */
-    Overrides(AdminStore store, Consumer<Map<String, String>> node) {
+    Overrides(AdminStore store, Administration.Node node) {
         this.store = store;
         this.node = node;
     }
@@ -52,7 +50,7 @@ public final class Overrides {
     /** Applies the stored overrides if this node has others. A failure is retried, since it may be a missing file. */
     void reconcile() {
         try {
-            apply(stored());
+            apply(stored(), Set.of());
             problem = "";
         } catch (ConfigurationException invalid) {
             String why = REJECTED + invalid.getMessage();
@@ -63,9 +61,9 @@ public final class Overrides {
         }
     }
 
-    private void apply(Map<String, String> values) {
+    private void apply(Map<String, String> values, Set<String> requested) {
         if (!values.equals(applied)) {
-            node.accept(values);
+            node.applyOverrides(values, requested);
             applied = values;
         }
     }
@@ -105,7 +103,7 @@ public final class Overrides {
         boolean repairs = !problem.isEmpty() && edit.set.isEmpty();
         try {
             if (!repairs) {
-                apply(values);
+                apply(values, edit.set.keySet());
             }
             store.write(records);
         } finally {

@@ -32,7 +32,7 @@ class AdministrationTest {
         volatile String invalidValue = "";
 
         @Override
-        public void applyOverrides(Map<String, String> values) {
+        public void applyOverrides(Map<String, String> values, Set<String> requested) {
             if (values.containsValue(invalidValue)) {
                 throw new ConfigurationException("no file " + invalidValue);
             }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +47,7 @@ class AdminRequestsTest implements RecordTransport, Administration.Node {
     }
 
     @Override
-    public void applyOverrides(Map<String, String> values) {}
+    public void applyOverrides(Map<String, String> values, Set<String> requested) {}
 
     @Override
     public void disconnectRevoked() {}

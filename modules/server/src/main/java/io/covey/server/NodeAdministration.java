@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,12 +74,12 @@ final class NodeAdministration implements RecordTransport, Administration.Node {
     }
 
     @Override
-    public void applyOverrides(Map<String, String> values) {
+    public void applyOverrides(Map<String, String> values, Set<String> requested) {
         Reload settings = reload;
         if (settings == null) {
             LOG.warn("an embedded broker ignores the runtime overrides in its data; keys={}", values.keySet());
         } else {
-            settings.applyStored(values);
+            settings.applyStored(values, requested);
         }
     }
 

@@ -103,7 +103,7 @@ final class Reload implements Runnable, RunningSettings {
     public synchronized List<String> reload() {
         try {
             target.reloadUsers();
-            Configuration now = load(stored, changes);
+            Configuration now = load(stored, changes, Set.of());
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             List<String> later = restartRequired(now);
@@ -172,21 +172,25 @@ final class Reload implements Runnable, RunningSettings {
     public synchronized void change(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
-        Configuration now = load(stored, all);
+        Configuration now = load(stored, all, values.keySet());
         requireChangeable(values.keySet());
         apply(now, false);
         changes = all;
         LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
     }
 
-    /** Replaces the overrides that the cluster stores. If any is invalid, none is applied. */
-    synchronized void applyStored(Map<String, String> values) {
+    /**
+     * Replaces the overrides that the cluster stores. If any is invalid, none is applied.
+     *
+     * @param requested the keys that an operator is setting now
+     */
+    synchronized void applyStored(Map<String, String> values, Set<String> requested) {
         Set<String> changed = new TreeSet<>(stored.keySet());
         changed.addAll(values.keySet());
         changed.removeIf(key -> Objects.equals(stored.get(key), values.get(key)));
         Map<String, String> remaining = new TreeMap<>(changes);
         remaining.keySet().removeAll(changed);
-        Configuration now = load(values, remaining);
+        Configuration now = load(values, remaining, requested);
         requireChangeable(values.keySet());
         apply(now, false);
         stored = Map.copyOf(values);
@@ -194,9 +198,17 @@ final class Reload implements Runnable, RunningSettings {
         LOG.info("applied the cluster's runtime overrides; changed={}", String.join(",", changed));
     }
 
-    private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode) {
+    private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode, Set<String> requested) {
         Map<String, String> all = new TreeMap<>(ofCluster);
         all.putAll(ofNode);
+        Set<String> orphans = OrphanedOverrides.find(all.keySet(), requested, () -> source.apply(Map.of()));
+        if (!orphans.isEmpty()) {
+            LOG.warn(
+                    "ignoring the overrides of bridges or sinks that are not configured; keys={}; remove them with"
+                            + " `covey configuration --reset KEY`",
+                    String.join(",", orphans));
+            all.keySet().removeAll(orphans);
+        }
         return source.apply(all);
     }
 

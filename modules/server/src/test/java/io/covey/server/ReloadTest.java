@@ -11,6 +11,7 @@ import io.covey.config.ConfigurationLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -174,5 +175,31 @@ class ReloadTest {
 
         assertThat(root.getLevel()).isEqualTo(Level.ERROR);
         assertThat(reload.effective().text("access.rules")).isEmpty();
+    }
+
+    @Test
+    void overridesOfARemovedBridgeAreIgnoredUnlessTheyAreBeingSet() {
+        List<String> file = new ArrayList<>(List.of("bridges.old.address=old:1883", "bridges.old.topics=a out 1"));
+        Reload reload = new Reload(
+                overrides -> ConfigurationLoader.load(null, Map.of(), file, overrides), new Node(), configuration());
+        reload.applyStored(
+                Map.of(
+                        "bridges.old.topics",
+                        "b out 1",
+                        "bridges.own.address",
+                        "own:1883",
+                        "bridges.own.topics",
+                        "c out 1"),
+                Set.of());
+        assertThat(reload.effective().text("bridges.old.topics")).isEqualTo("b out 1");
+
+        file.clear();
+        reload.reload();
+
+        assertThat(reload.effective().names("bridges")).containsExactly("own");
+
+        // A requested key reaches the node's validation, which rejects a bridge without an address.
+        reload.applyStored(Map.of("bridges.olf.topics", "b out 1"), Set.of("bridges.olf.topics"));
+        assertThat(reload.effective().names("bridges")).containsExactly("olf");
     }
 }
