@@ -1,10 +1,9 @@
 package io.covey.admin;
 
+import io.covey.auth.Digest;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Comparator;
@@ -98,10 +97,6 @@ public final class ApiTokens {
     }
 
     private static String digest(byte[] secret) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(secret));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        return HexFormat.of().formatHex(Digest.of("SHA-256", secret));
     }
 }

@@ -4,7 +4,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 
 /** Message digests with algorithms that every Java platform provides. */
-final class Digest {
+public final class Digest {
     private Digest() {}
 
     /**
@@ -12,7 +12,7 @@ final class Digest {
      *
      * @param algorithm the JCA name, such as SHA-512
      */
-    static byte[] of(String algorithm, byte[]... parts) {
+    public static byte[] of(String algorithm, byte[]... parts) {
         try {
             MessageDigest digest = MessageDigest.getInstance(algorithm);
             for (byte[] part : parts) {
