@@ -1,6 +1,7 @@
 package io.covey.server;
 
 import ch.qos.logback.classic.Level;
+import io.covey.admin.Users;
 import io.covey.auth.PasswordFile;
 import io.covey.auth.PasswordFileException;
 import io.covey.config.AccessKeys;
@@ -10,7 +11,6 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.NodeKeys;
 import io.covey.management.RunningSettings;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -240,13 +240,7 @@ final class Reload implements Runnable, RunningSettings {
 
     @Override
     public String hash(String user, String password) {
-        try {
-            return Objects.requireNonNull(PasswordFile.empty()
-                    .with(user, password.getBytes(StandardCharsets.UTF_8))
-                    .hashOf(user));
-        } catch (PasswordFileException error) {
-            throw new ConfigurationException(String.valueOf(error.getMessage()));
-        }
+        return Users.hash(user, password);
     }
 
     @Override
