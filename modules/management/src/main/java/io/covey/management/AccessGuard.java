@@ -65,6 +65,13 @@ final class AccessGuard {
         return !Boolean.TRUE.equals(context.get(READS_ONLY));
     }
 
+    /** Rejects a read of sensitive data unless the caller has the operate role. */
+    static void requireOperator(RoutingContext context, String because) {
+        if (!mayOperate(context)) {
+            throw new ApiException(FORBIDDEN, because + ", so it requires the operate role");
+        }
+    }
+
     /** Returns whether the dashboard has to warn that {@code management.trust-local} is unset. */
     static boolean needsLocalTrustWarning(RoutingContext context) {
         return context.get(LOCAL_TRUST_WARNING, false);

@@ -28,7 +28,6 @@ public final class AdminRequests {
     static final int NOT_FOUND = 404;
     static final int CONFLICT = 409;
 
-    private static final int FORBIDDEN = 403;
     private static final String SYNC = "admin-sync";
 
     final Administration state;
@@ -109,12 +108,6 @@ public final class AdminRequests {
     static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
-    }
-
-    static void requireOperator(RoutingContext context, String because) {
-        if (!AccessGuard.mayOperate(context)) {
-            throw new ApiException(FORBIDDEN, because + ", so it requires the operate role");
-        }
     }
 
     /** Returns a request's JSON body, which is empty if there is none. */

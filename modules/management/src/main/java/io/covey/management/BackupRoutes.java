@@ -52,9 +52,7 @@ public final class BackupRoutes implements Routes {
     }
 
     private void begin(RoutingContext context) {
-        if (!AccessGuard.mayOperate(context)) {
-            throw new ApiException(403, "a backup contains all messages, so it requires the operate role");
-        }
+        AccessGuard.requireOperator(context, "a backup contains all messages");
         if (busy) {
             throw new ApiException(UNAVAILABLE, "another backup is in progress; try again when it is complete");
         }

@@ -38,7 +38,7 @@ public final class OverrideRoutes implements Routes {
         router.patch(PATH).handler(context -> change(context, SettingsRoutes.changesIn(context)));
         router.delete(PATH).handler(this::reset);
         router.get("/api/v1/export").handler(context -> {
-            AdminRequests.requireOperator(context, "an export contains password hashes and secrets");
+            AccessGuard.requireOperator(context, "an export contains password hashes and secrets");
             requests.read(context, this::export);
         });
     }
