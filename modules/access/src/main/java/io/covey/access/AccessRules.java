@@ -88,6 +88,14 @@ public final class AccessRules implements AccessControl {
      * @param rule the deciding rule and its location, or the empty string if no rule matches
      */
     public record CheckResult(boolean allowed, String rule) {
+        private static CheckResult ofPublish(ClientRules rules, String topic, QoS qos, boolean retain) {
+            return of(rules.decide(topic, Operation.publish(qos, retain)));
+        }
+
+        private static CheckResult ofSubscribe(ClientRules rules, String filter, QoS qos) {
+            return of(rules.decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
+        }
+
         private static CheckResult of(ClientRules.Decision decision) {
             Rule rule = decision.rule();
             return new CheckResult(decision.allowed(), rule == null ? "" : rule.describe());
@@ -97,15 +105,13 @@ public final class AccessRules implements AccessControl {
     /** Loads the rules and checks whether a client may publish. Throws like {@link #open}. */
     public static CheckResult checkPublish(
             Configuration configuration, ClientIdentity client, String topic, QoS qos, boolean retain) {
-        return CheckResult.of(rulesOf(configuration).of(client).decide(topic, Operation.publish(qos, retain)));
+        return CheckResult.ofPublish(rulesOf(configuration).of(client), topic, qos, retain);
     }
 
     /** Loads the rules and checks whether a client may subscribe. Throws like {@link #open}. */
     public static CheckResult checkSubscribe(
             Configuration configuration, ClientIdentity client, String filter, QoS qos) {
-        return CheckResult.of(rulesOf(configuration)
-                .of(client)
-                .decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
+        return CheckResult.ofSubscribe(rulesOf(configuration).of(client), filter, qos);
     }
 
     /**
@@ -126,10 +132,9 @@ public final class AccessRules implements AccessControl {
             return new CheckResult(true, "");
         }
         ClientRules rules = shared.of(client, stored == null ? null : ClientAclParser.ofStored(stored, client));
-        return CheckResult.of(
-                publishes
-                        ? rules.decide(topic, Operation.publish(qos, retain))
-                        : rules.decideSubscribe(TopicFilters.plainFilter(topic), qos, TopicFilters.isShared(topic)));
+        return publishes
+                ? CheckResult.ofPublish(rules, topic, qos, retain)
+                : CheckResult.ofSubscribe(rules, topic, qos);
     }
 
     /** Validates the rules. Throws like {@link #open}. */
