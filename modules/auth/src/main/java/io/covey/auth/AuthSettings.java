@@ -239,14 +239,9 @@ public final class AuthSettings {
         }
     }
 
-    /** Starts all providers with a password cache that is local to this node. */
+    /** Starts all providers with a password cache that is local to this node, and without stored users. */
     public AuthenticatorChain open(AccessControl access) {
-        return open(access, new VerifiedPasswordCache());
-    }
-
-    /** Starts all providers with a password cache that may be shared with other nodes, and without stored users. */
-    public AuthenticatorChain open(AccessControl access, VerifiedPasswordCache verified) {
-        return open(access, verified, ClusterAccounts.NONE);
+        return open(access, new VerifiedPasswordCache(), ClusterAccounts.NONE);
     }
 
     /** Starts all providers, including that of the users who are stored in the cluster. */
