@@ -90,15 +90,17 @@ final class PasswordFileAuthProvider implements AuthProvider {
 
     /** Returns a user's effective password hash, or null for an unknown user. */
     private @Nullable String hashOf(String user) {
-        ClusterAccounts.User stored = accounts.user(user);
+        return hashOf(user, accounts.user(user));
+    }
+
+    private @Nullable String hashOf(String user, ClusterAccounts.@Nullable User stored) {
         if (stored != null && (stored.isDeleted() || stored.hash() != null)) {
             return stored.hash();
         }
         return users().file.hashOf(user);
     }
 
-    private @Nullable String rulesOf(String user) {
-        ClusterAccounts.User stored = accounts.user(user);
+    private static @Nullable String rulesOf(ClusterAccounts.@Nullable User stored) {
         return stored == null ? null : stored.rules();
     }
 
@@ -138,16 +140,17 @@ final class PasswordFileAuthProvider implements AuthProvider {
 
     private AuthResult accepted(@Nullable String user, @Nullable String hash) {
         String name = Objects.requireNonNull(user, "a password hash requires a user name");
-        String rules = rulesOf(name);
+        String rules = rulesOf(accounts.user(name));
         Map<String, String> attributes = rules == null ? Map.of() : Map.of(ClientIdentity.RULES, rules);
         return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
-            String current = hashOf(name);
+            ClusterAccounts.User stored = accounts.user(name);
+            String current = hashOf(name, stored);
             if (current == null) {
                 return "the user was deleted";
             } else if (!current.equals(hash)) {
                 return "the user's password has changed";
             }
-            return Objects.equals(rulesOf(name), rules) ? null : "the user's ACL rules have changed";
+            return Objects.equals(rulesOf(stored), rules) ? null : "the user's ACL rules have changed";
         });
     }
 
