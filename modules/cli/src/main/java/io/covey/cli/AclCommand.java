@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
         })
 final class AclCommand extends AdminCommand {
     private static final String PATH = "/api/v1/acl";
-    private static final String CONFIGURATION = "/api/v1/configuration";
     private static final String KEY = "access.rules";
     private static final int DENIED = 1;
 
@@ -72,7 +71,7 @@ final class AclCommand extends AdminCommand {
         return switch (action) {
             case LIST -> list();
             case ADD, REMOVE -> change();
-            case RESET -> report(send("DELETE", with(CONFIGURATION, "key", KEY), null), "reset " + KEY);
+            case RESET -> report(send("DELETE", with(ClusterCommands.CONFIGURATION, "key", KEY), null), "reset " + KEY);
             case PUBLISH, SUBSCRIBE -> test();
         };
     }
@@ -107,7 +106,8 @@ final class AclCommand extends AdminCommand {
         } else {
             rules.remove(number - 1);
         }
-        JsonObject response = send("PATCH", CONFIGURATION, new JsonObject().put(KEY, String.join("; ", rules)));
+        JsonObject response =
+                send("PATCH", ClusterCommands.CONFIGURATION, new JsonObject().put(KEY, String.join("; ", rules)));
         if (before.getString("file").isEmpty() && rules.size() == (action == Action.ADD ? 1 : 0)) {
             System.err.println(
                     action == Action.ADD

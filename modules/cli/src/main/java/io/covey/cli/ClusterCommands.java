@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that show cluster nodes, their configuration and rejected connections. */
 final class ClusterCommands {
-    private static final String CONFIGURATION = "/api/v1/configuration";
+    static final String CONFIGURATION = "/api/v1/configuration";
 
     private ClusterCommands() {}
 

@@ -2,7 +2,6 @@ package io.covey.cli;
 
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -86,10 +85,12 @@ final class UsersCommand extends AdminCommand {
 
     private int list() throws InterruptedException {
         JsonObject response = send("GET", with(PATH, "contains", name), null);
-        for (Object each : json ? new JsonArray() : response.getJsonArray("entries")) {
-            JsonObject user = (JsonObject) each;
-            if (user.getBoolean("deleted")) {
-                user.put("source", "deleted");
+        if (!json) {
+            for (Object each : response.getJsonArray("entries")) {
+                JsonObject user = (JsonObject) each;
+                if (user.getBoolean("deleted")) {
+                    user.put("source", "deleted");
+                }
             }
         }
         return printList(response, "entries", "name", "source", "roles", "rules");
