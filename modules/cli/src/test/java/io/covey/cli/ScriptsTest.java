@@ -170,8 +170,10 @@ class ScriptsTest {
                         line.replace("`", "").substring(line.replace("`", "").lastIndexOf(' ') + 1))
                 .toList();
         assertThat(commands).contains("start", "rule", "sinks");
+        Path script = checkout.resolve("scripts/covey");
+        assertThat(run(script, "build").status()).isZero();
         for (String command : commands) {
-            assertThat(run(checkout.resolve("scripts/covey"), command).told()).endsWith("launched " + command + "\n");
+            assertThat(run(script, command)).isEqualTo(new Ended(0, "launched " + command + "\n"));
         }
     }
 
