@@ -103,17 +103,7 @@ class ReleasedDataTest {
     }
 
     static String covey(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("covey.dist") + "/*",
-                "io.covey.cli.Main"));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(printed).isZero();
-        return printed;
+        return CoveyCommand.run(0, "", List.of(arguments));
     }
 
     /** Starts the first node before the others, as a restore requires. */

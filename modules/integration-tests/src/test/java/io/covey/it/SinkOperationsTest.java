@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,19 +71,9 @@ class SinkOperationsTest {
 
     private static String covey(int status, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("covey.dist") + "/*",
-                "io.covey.cli.Main",
-                "sinks",
-                "--management",
-                "http://127.0.0.1:" + cluster.node(1).managementPort()));
+                "sinks", "--management", "http://127.0.0.1:" + cluster.node(1).managementPort()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(status);
-        return output;
+        return CoveyCommand.run(status, "", command);
     }
 
     @Test
