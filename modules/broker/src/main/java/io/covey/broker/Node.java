@@ -271,6 +271,11 @@ public final class Node {
         return new AdminPort(shards.get(operatorShard()));
     }
 
+    /** Returns this incarnation's access to sorted listings. Thread-safe. */
+    public RankingPort ranking() {
+        return new RankingPort(shards, shards.get(operatorShard()));
+    }
+
     /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(operatorShard());

@@ -137,6 +137,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     PIN_QUEUE,
                     LIST_SINK_QUEUES,
                     READ_ADMIN_CHANGES,
+                    RANK,
                     RECORD_EVENTS,
                     IDENTIFY_CLIENT,
                     REPORT_EVENT,

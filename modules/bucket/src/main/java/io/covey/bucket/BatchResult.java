@@ -36,6 +36,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     QUEUE_ON_DISK,
                     RETAINED_PAGES,
                     SINK_QUEUE_LIST,
+                    RANKED,
                     ADMIN_CHANGES -> NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,

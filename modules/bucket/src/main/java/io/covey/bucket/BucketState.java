@@ -32,6 +32,7 @@ final class BucketState {
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
     private final SubscriptionSearch receivers;
+    private final RankedSearch ranked;
     private final QueueSpiller spiller;
     private final SinkQueues sinks;
     private long batchOwner;
@@ -61,6 +62,7 @@ final class BucketState {
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         receivers = new SubscriptionSearch(index, groups);
+        ranked = new RankedSearch(sessions, groups, retained);
         spiller = new QueueSpiller(memoryAccount, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
     }
@@ -151,6 +153,7 @@ final class BucketState {
             case PURGE_QUEUE -> queries.remove((MaintenanceCommand.PurgeQueue) command);
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
+            case RANK -> ranked.run((MaintenanceCommand.Rank) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
     }

@@ -79,6 +79,7 @@ final class CommandCodec {
                 MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
             case LOAD_SPILLED ->
                 MaintenanceCommandCodec.writeLoadSpilled(out, (MaintenanceCommand.LoadSpilled) command);
+            case RANK -> RankedCodec.writeRank(out, (MaintenanceCommand.Rank) command);
             case PIN_QUEUE -> out.string(((MaintenanceCommand.PinQueue) command).clientId());
         };
     }
@@ -137,6 +138,7 @@ final class CommandCodec {
             case PURGE_QUEUE -> MaintenanceCommandCodec.readPurgeQueue(in);
             case FIND_RETAINED -> MaintenanceCommandCodec.readFindRetained(in);
             case LOAD_SPILLED -> new MaintenanceCommand.LoadSpilled(ListCodec.read(in, QueuePart::read));
+            case RANK -> RankedCodec.readRank(in);
             case PIN_QUEUE -> new MaintenanceCommand.PinQueue(in.string());
         };
     }

@@ -56,7 +56,8 @@ public enum CommandType {
     LOAD_SPILLED(105),
     PIN_QUEUE(106),
     LIST_SINK_QUEUES(107),
-    READ_ADMIN_CHANGES(108);
+    READ_ADMIN_CHANGES(108),
+    RANK(109);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;

@@ -207,6 +207,10 @@ final class DurableState {
         return list;
     }
 
+    int subscriptionCount() {
+        return subscribers.size();
+    }
+
     List<String> filters() {
         return subscriptions().stream().map(Subscription::filter).toList();
     }

@@ -259,6 +259,28 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /** Lists the first {@code max} items of a query. Returns {@link Result.Ranked}. */
+    record Rank(RankedQuery<?> query, int max) implements MaintenanceCommand {
+        /** The largest page, plus one item that shows whether more follow. */
+        public static final int MAX = 1_001;
+
+        public Rank {
+            if (max < 1 || max > MAX) {
+                throw new IllegalArgumentException("max must be between 1 and " + MAX);
+            }
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.RANK;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
     /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
     boolean isQuery();
 

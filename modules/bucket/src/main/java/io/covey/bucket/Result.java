@@ -408,6 +408,14 @@ public sealed interface Result {
         }
     }
 
+    /** The result of {@link MaintenanceCommand.Rank}: the number of matches, and the first items of the query's type. */
+    record Ranked(int total, List<?> first) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.RANKED;
+        }
+    }
+
     /** A subscription that matches a topic, and whether its session has a connection. */
     record MatchingSubscription(String clientId, boolean connected, String filter, int qos) {}
 

@@ -55,6 +55,7 @@ final class ResultCodec {
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
+            case RANKED -> RankedCodec.writeRanked(out, (Result.Ranked) result);
             case QUEUE_ON_DISK -> out;
             case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
             case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
@@ -97,6 +98,7 @@ final class ResultCodec {
             case QUEUE_CONTENTS -> readQueueContents(in);
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
+            case RANKED -> RankedCodec.readRanked(in);
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
             case ADMIN_CHANGES ->
                 new Result.AdminChanges(ListCodec.read(in, Message::read), in.varLong(), in.bool(), in.varInt());
@@ -232,22 +234,23 @@ final class ResultCodec {
 
     private static ByteWriter writeSubscriptionList(ByteWriter out, Result.SubscriptionList receivers) {
         out.varInt(receivers.selected());
-        ListCodec.write(
-                receivers.first(),
-                (to, each) -> to.string(each.clientId())
-                        .bool(each.connected())
-                        .string(each.filter())
-                        .u8(each.qos()),
-                out);
+        ListCodec.write(receivers.first(), ResultCodec::writeMatch, out);
         return out;
     }
 
+    static void writeMatch(ByteWriter out, Result.MatchingSubscription match) {
+        out.string(match.clientId())
+                .bool(match.connected())
+                .string(match.filter())
+                .u8(match.qos());
+    }
+
+    static Result.MatchingSubscription readMatch(ByteReader in) {
+        return new Result.MatchingSubscription(in.string(), in.bool(), in.string(), in.u8());
+    }
+
     private static Result readSubscriptionList(ByteReader in) {
-        return new Result.SubscriptionList(
-                in.varInt(),
-                ListCodec.read(
-                        in,
-                        from -> new Result.MatchingSubscription(from.string(), from.bool(), from.string(), from.u8())));
+        return new Result.SubscriptionList(in.varInt(), ListCodec.read(in, ResultCodec::readMatch));
     }
 
     private static ByteWriter writeQueueContents(ByteWriter out, Result.QueueContents queue) {
@@ -281,7 +284,7 @@ final class ResultCodec {
         return new Result.RetainedPage(ListCodec.read(in, Message::read), in.bool(), in.string());
     }
 
-    private static void writeLine(ByteWriter out, Result.SessionSummary line) {
+    static void writeLine(ByteWriter out, Result.SessionSummary line) {
         out.string(line.clientId())
                 .bool(line.connected())
                 .i64(line.disconnectedAtMillis())
@@ -292,7 +295,7 @@ final class ResultCodec {
                 .varLong(line.droppedByQueueLimit());
     }
 
-    private static Result.SessionSummary readLine(ByteReader in) {
+    static Result.SessionSummary readLine(ByteReader in) {
         return new Result.SessionSummary(
                 in.string(), in.bool(), in.i64(), in.varLong(), in.varInt(), in.varInt(), in.varLong(), in.varLong());
     }

@@ -41,7 +41,8 @@ public enum ResultType {
     QUEUES_LOADED(102),
     QUEUE_ON_DISK(103),
     SINK_QUEUE_LIST(104),
-    ADMIN_CHANGES(105);
+    ADMIN_CHANGES(105),
+    RANKED(106);
 
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 

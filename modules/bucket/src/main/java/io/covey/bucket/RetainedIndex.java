@@ -133,6 +133,17 @@ final class RetainedIndex {
             index++;
         }
 
+        /** Moves forward to the first value at or after the given topic, and returns the number of values skipped. */
+        int skipTo(String topic) {
+            int fromBlock = block;
+            int skipped = -index;
+            seek(topic);
+            for (int i = fromBlock; i < block; i++) {
+                skipped += blocks.get(i).size;
+            }
+            return skipped + index;
+        }
+
         /** Returns the value at this position, or null at the end. */
         @Nullable
         RetainedValue value() {

@@ -11,7 +11,7 @@ final class RetainedScan {
      * Sorts after the separator and before all other characters, and occurs in no topic. So {@code a} with this
      * appended sorts after {@code a/b}, and before {@code ab}.
      */
-    private static final char BELOW_ALL = '\u0000';
+    static final char BELOW_ALL = '\u0000';
 
     /** Sorts after all topics that begin with {@code $}. */
     private static final String AFTER_DOLLAR = "%";

@@ -176,6 +176,26 @@ final class RetainedStore {
         return cursor.value();
     }
 
+    /** Lists the first names of one topic level. Counts the topics below a name without visiting them. */
+    List<RankedQuery.Branch> level(RankedQuery.RetainedLevel level, int max) {
+        List<RankedQuery.Branch> branches = new ArrayList<>();
+        RetainedIndex.Cursor cursor = index.new Cursor();
+        cursor.seek(level.prefix() + level.from());
+        RetainedValue value = cursor.value();
+        while (value != null && value.topic().startsWith(level.prefix()) && branches.size() < max) {
+            String topic = value.topic();
+            int slash = topic.indexOf('/', level.prefix().length());
+            String path = slash < 0 ? topic : topic.substring(0, slash);
+            int count = cursor.skipTo(path + RetainedScan.BELOW_ALL);
+            if (!AdminRecords.isReserved(topic)) {
+                String name = path.substring(level.prefix().length());
+                branches.add(new RankedQuery.Branch(name, slash < 0, slash < 0 ? count - 1 : count));
+            }
+            value = cursor.value();
+        }
+        return branches;
+    }
+
     /**
      * Drops expired messages.
      *

@@ -88,7 +88,7 @@ final class SessionMaintenance {
                 session.owner() != null,
                 session.disconnectedAtMillis(),
                 session.expirySeconds(),
-                durable == null ? 0 : durable.subscriptions().size(),
+                durable == null ? 0 : durable.subscriptionCount(),
                 durable == null ? 0 : durable.queue().messages(),
                 durable == null ? 0 : durable.queue().bytes(),
                 durable == null ? 0 : durable.queue().droppedByLimit());

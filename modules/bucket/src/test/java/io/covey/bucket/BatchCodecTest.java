@@ -132,6 +132,14 @@ class BatchCodecTest {
                         3)),
                 new Result.SessionDescribed(null),
                 new Result.QueueOnDisk(),
+                new Result.Ranked(
+                        9,
+                        List.of(
+                                new Result.SessionSummary("c", false, 1, 2, 3, 4, 5, 6),
+                                new Result.MatchingSubscription("c", true, "a/#", 2),
+                                new RankedQuery.GroupSummary("$share/g/a", 1, 2, 3, 4, 5, -1),
+                                new RankedQuery.RetainedTopic("a", 7),
+                                new RankedQuery.Branch("a", true, 8))),
                 new Result.AdminChanges(List.of(), 7, true, 3),
                 new Result.SinksAppended(
                         7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),

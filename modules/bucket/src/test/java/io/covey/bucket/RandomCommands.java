@@ -141,7 +141,8 @@ final class RandomCommands {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
-        return switch (random.nextInt(13)) {
+        return switch (random.nextInt(14)) {
+            case 13 -> new MaintenanceCommand.Rank(rankedQuery(clientIds), 1 + random.nextInt(9));
             case 12 -> new MaintenanceCommand.ReadAdminChanges(random.nextInt(5));
             case 11 -> new MaintenanceCommand.ListSinkQueues();
             case 9 -> new MaintenanceCommand.PinQueue("a");
@@ -162,6 +163,18 @@ final class RandomCommands {
                         List.of(new Command.ReadRetained(filter(), ""), new Command.ReadRetained(filter(), "a")));
             case 6 -> new MaintenanceCommand.PurgeQueue("b", random.nextBoolean() ? List.of() : List.of(1L, -2L));
             default -> new MaintenanceCommand.DeleteSessions(selection);
+        };
+    }
+
+    private RankedQuery<?> rankedQuery(String clientIds) {
+        RankedQuery.SessionKey[] keys = RankedQuery.SessionKey.values();
+        return switch (random.nextInt(5)) {
+            case 0 ->
+                new RankedQuery.Sessions(filter(clientIds), keys[random.nextInt(keys.length)], random.nextBoolean());
+            case 1 -> new RankedQuery.Subscriptions("a", "");
+            case 2 -> new RankedQuery.Groups("a");
+            case 3 -> new RankedQuery.OldestRetained(filter(), "a", Long.MAX_VALUE);
+            default -> new RankedQuery.RetainedLevel(random.nextBoolean() ? "" : "a/", "a");
         };
     }
 

@@ -9,7 +9,7 @@ package io.covey.control;
  */
 public final class FeatureLevel {
     /** The level that this node announces. */
-    public static final int CURRENT = 4;
+    public static final int CURRENT = 5;
 
     /** Buckets may spill queues to disk, and nodes serve each other's reads of them. */
     public static final int SPILL = 2;
@@ -25,6 +25,9 @@ public final class FeatureLevel {
 
     /** Buckets serve the changes of administrative records, and exempt them from the limits for retained messages. */
     public static final int ADMIN_RECORDS = 4;
+
+    /** Buckets answer the queries that sort and count sessions, subscriptions and retained messages. */
+    public static final int RANKED_QUERIES = 5;
 
     private FeatureLevel() {}
 }

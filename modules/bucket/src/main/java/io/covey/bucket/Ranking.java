@@ -1,0 +1,48 @@
+package io.covey.bucket;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Counts items, and keeps the first ones in a bounded heap. */
+public final class Ranking<T> {
+    private final Comparator<T> order;
+    private final int max;
+    private final PriorityQueue<T> first;
+    private int total;
+
+    /** @param max the number of items to keep, at least 1 */
+    public Ranking(Comparator<T> order, int max) {
+        this.order = order;
+        this.max = max;
+        this.first = new PriorityQueue<>(order.reversed());
+    }
+
+    public void add(T item) {
+        total++;
+        T last = last();
+        if (last == null) {
+            first.add(item);
+        } else if (order.compare(item, last) < 0) {
+            first.remove();
+            first.add(item);
+        }
+    }
+
+    /** Returns the last item that is kept, or null while there is space for more. */
+    @Nullable
+    T last() {
+        return first.size() < max ? null : first.element();
+    }
+
+    /** Returns the number of items added. */
+    public int total() {
+        return total;
+    }
+
+    /** Returns the first items in order. */
+    public List<T> first() {
+        return first.stream().sorted(order).toList();
+    }
+}
