@@ -2,6 +2,8 @@ package io.covey.benchmarks;
 
 import io.covey.broker.BrokerEvents;
 import io.covey.observability.BrokerMetrics;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -27,13 +29,15 @@ import org.openjdk.jmh.annotations.Warmup;
 public class MetricsBenchmark {
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final BrokerEvents events = metrics.ofShard(0);
+    private final Message message = new Message(
+            "plant/1/temperature", new byte[64], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
     private long latencyMicros = 1;
 
     /** Records a QoS 1 message with one receiver. */
     @Benchmark
     public void message() {
         latencyMicros = latencyMicros * 5 % 4_093; // from 1 us to 4 ms
-        events.publishReceived(QoS.AT_LEAST_ONCE, 64);
+        events.publishReceived("sensor", message);
         events.publishAcknowledged(latencyMicros);
         events.publishSent(QoS.AT_LEAST_ONCE, 64);
         events.publishDelivered(latencyMicros >> 10);

@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public interface BrokerEvents {
     void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
 
     /** A PUBLISH was accepted for routing. */
-    void publishReceived(QoS qos, int payloadBytes);
+    void publishReceived(String clientId, Message message);
 
     /** A PUBLISH was sent. */
     void publishSent(QoS qos, int payloadBytes);

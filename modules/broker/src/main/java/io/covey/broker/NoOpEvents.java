@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {}
 
     @Override
-    public void publishReceived(QoS qos, int payloadBytes) {}
+    public void publishReceived(String clientId, Message message) {}
 
     @Override
     public void publishSent(QoS qos, int payloadBytes) {}

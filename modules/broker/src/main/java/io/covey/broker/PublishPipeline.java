@@ -122,7 +122,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         long nowMicros = answered ? shard.loop.monotonicMicros() : 0;
         Publication publication =
                 new Publication(this, message, connection.clientId(), token, packetId, null, nowMicros);
-        connection.events().publishReceived(message.qos(), message.payload().length);
+        connection.events().publishReceived(connection.clientId(), message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
             tracer.received(connection.name(), message);

@@ -51,6 +51,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private volatile List<String> bridgeNames = List.of();
     private final Map<String, BridgeMetrics> bridges = new ConcurrentHashMap<>();
     private final Meters meters = new Meters();
+    private final TopicTraffic traffic = new TopicTraffic(meters.counter(Metric.TOPIC_TREE_SKIPPED, "memory"));
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final Map<Integer, ShardMetrics> shards = new ConcurrentHashMap<>();
     private final LongAdder[] drops = new LongAdder[DropReason.values().length];
@@ -115,6 +116,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Returns the collector with which other components register their metrics. */
     public Meters meters() {
         return meters;
+    }
+
+    /** Returns the statistics by topic and publisher. */
+    public TopicTraffic traffic() {
+        return traffic;
     }
 
     @Override

@@ -304,6 +304,12 @@ public enum Metric {
             "This is the lag of the slowest or longest-offline subscriber."),
     RETAINED_MESSAGES(Kind.GAUGE, "mqtt_retained_messages", "retained messages in owned partitions", ""),
     RETAINED_BYTES(Kind.GAUGE, "mqtt_retained_bytes", "size of the messages in mqtt_retained_messages", ""),
+    TOPIC_TREE_SKIPPED(
+            Kind.COUNTER,
+            "covey_topic_tree_skipped_messages_total",
+            "messages that the dashboard's topic tree did not count, because it had no space for their topics",
+            "Delivery is not affected. The tree may use a sixteenth of the heap, up to 128 MiB.",
+            "reason"),
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",

@@ -6,6 +6,7 @@ import io.covey.broker.DropReason;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -57,6 +58,7 @@ final class ShardMetrics implements BrokerEvents {
     private static final int MARGIN = 8;
 
     private final BrokerMetrics node;
+    private final TopicTraffic.Recorder traffic;
     private final AtomicLongArray cells = new AtomicLongArray(CELLS_COUNT + 2 * MARGIN);
     private final Histogram.SingleWriter acknowledgements = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
     private final Histogram.SingleWriter deliveries = new Histogram.SingleWriter(DELIVERY_MICROS);
@@ -66,6 +68,7 @@ final class ShardMetrics implements BrokerEvents {
 
     ShardMetrics(BrokerMetrics node, Meters meters) {
         this.node = node;
+        this.traffic = node.traffic().newRecorder();
         for (QoS qos : QoS.values()) {
             String level = Integer.toString(qos.value());
             show(meters, Metric.MESSAGES_RECEIVED, RECEIVED + qos.value(), level);
@@ -100,9 +103,10 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
-    public void publishReceived(QoS qos, int payloadBytes) {
-        add(RECEIVED + qos.value(), 1);
-        add(RECEIVED_BYTES + qos.value(), payloadBytes);
+    public void publishReceived(String clientId, Message message) {
+        add(RECEIVED + message.qos().value(), 1);
+        add(RECEIVED_BYTES + message.qos().value(), message.payload().length);
+        traffic.record(clientId, message);
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.covey.broker.DropReason;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.QuotaReason;
 import io.covey.connection.ConnectionEvent;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.junit.jupiter.api.DisplayName;
@@ -18,7 +20,10 @@ class BrokerMetricsTest {
     @Test
     void countsCarryUnitsAndReasonsAndNoClientId() {
         metrics.connection("tcp", "client-1", ConnectionEvent.CONNECTED, ReasonCode.SUCCESS);
-        metrics.ofShard(0).publishReceived(QoS.AT_LEAST_ONCE, 100);
+        metrics.ofShard(0)
+                .publishReceived(
+                        "sensor",
+                        new Message("t", new byte[100], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER));
         metrics.countDropped(DropReason.QUEUE_FULL, 3);
         metrics.publishRefused(ReasonCode.QUOTA_EXCEEDED, QuotaReason.BUCKET);
         metrics.publishRefused(ReasonCode.NOT_AUTHORIZED, null);

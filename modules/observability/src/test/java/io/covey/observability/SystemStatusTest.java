@@ -7,6 +7,7 @@ import io.covey.broker.DropReason;
 import io.covey.bucket.BucketStatistics;
 import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +117,10 @@ class SystemStatusTest {
         metrics.addBuckets(() -> figures, () -> 0, () -> 0, 1);
         metrics.ofShard(0).subscriptions(2, 1);
         metrics.countExpiredSessions(8);
-        metrics.ofShard(1).publishReceived(QoS.AT_LEAST_ONCE, 12);
+        metrics.ofShard(1)
+                .publishReceived(
+                        "sensor",
+                        new Message("t", new byte[12], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER));
         metrics.ofShard(1).publishSent(QoS.AT_MOST_ONCE, 7);
         metrics.addTraffic(() -> 20, () -> 21, () -> 22, () -> 23);
         metrics.countDropped(DropReason.QUEUE_FULL, 3);

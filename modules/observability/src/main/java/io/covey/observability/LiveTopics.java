@@ -1,0 +1,196 @@
+package io.covey.observability;
+
+import io.covey.bucket.TopicOrder;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message count, rate and last two values of each topic that is published on one shard. Only the shard's event loop
+ * writes. Other threads read without locks, and may see a topic's counters a message apart.
+ */
+public final class LiveTopics {
+    /** Longer payloads are truncated. */
+    public static final int PAYLOAD_BYTES_MAX = 4_096;
+
+    /** The length to which payloads are truncated while half of the memory limit is used by payloads. */
+    static final int SHORT_PAYLOAD_BYTES = 64;
+
+    /** The estimated size of a topic without its name, including two short payloads. */
+    static final int TOPIC_BYTES = 450;
+
+    private static final long WINDOW_MILLIS = 10_000;
+
+    private final Map<String, Topic> topics = new HashMap<>();
+    private final ConcurrentNavigableMap<String, Topic> sorted = new ConcurrentSkipListMap<>(TopicOrder.LEVEL_BY_LEVEL);
+    private final LongAdder skippedTotal;
+    private long topicBytesFree;
+    private long payloadBytesFree;
+    private long skipped;
+
+    /**
+     * One message.
+     *
+     * @param payload the start of the payload
+     * @param bytes the size of the whole payload
+     */
+    @SuppressWarnings("ArrayRecordComponent") // shared with the message, to avoid a copy
+    public record Value(byte[] payload, int bytes, long atMillis, QoS qos, boolean retain, String clientId) {
+        private int longPayloadBytes() {
+            return payload.length > SHORT_PAYLOAD_BYTES ? payload.length : 0;
+        }
+    }
+
+    /**
+     * A name in the topic tree. The count and the rate include deeper levels.
+     *
+     * @param below the number of topics in deeper levels
+     * @param rate messages per second over the last ten seconds
+     * @param last the last message of the topic that ends with this name, or null if there was none
+     */
+    public record Branch(String name, int below, long messages, double rate, @Nullable Value last) {}
+
+    /** The statistics of one topic. */
+    private static final class Topic {
+        private Value last;
+        private @Nullable Value previous;
+        private long messages;
+        private long window;
+        private int inWindow;
+        private int inPreviousWindow;
+
+        private Topic(Value first) {
+            last = first;
+            count(first.atMillis);
+        }
+
+        private void count(long atMillis) {
+            long now = atMillis / WINDOW_MILLIS;
+            if (now != window) {
+                inPreviousWindow = now == window + 1 ? inWindow : 0;
+                inWindow = 0;
+                window = now;
+            }
+            inWindow++;
+            messages++;
+        }
+
+        /** Estimates the messages per second over the last ten seconds. */
+        private double rate(long nowMillis) {
+            long age = nowMillis / WINDOW_MILLIS - window;
+            double overlap = 1 - (double) (nowMillis % WINDOW_MILLIS) / WINDOW_MILLIS;
+            double count = age <= 0 ? inWindow + overlap * inPreviousWindow : age == 1 ? overlap * inWindow : 0;
+            return count * 1_000 / WINDOW_MILLIS;
+        }
+    }
+
+    /**
+     * @param bytesMax the memory limit, half for topics and half for payloads
+     * @param skippedTotal counts the messages of topics that exceed the limit
+     */
+    LiveTopics(long bytesMax, LongAdder skippedTotal) {
+        this.topicBytesFree = bytesMax / 2;
+        this.payloadBytesFree = bytesMax / 2;
+        this.skippedTotal = skippedTotal;
+    }
+
+    /** Counts a message. Call it on the shard's event loop. */
+    void record(String clientId, Message message) {
+        Topic topic = topics.get(message.topic());
+        if (topic == null) {
+            add(clientId, message);
+            return;
+        }
+        Value dropped = topic.previous;
+        payloadBytesFree += dropped == null ? 0 : dropped.longPayloadBytes();
+        topic.previous = topic.last;
+        topic.last = value(clientId, message);
+        topic.count(message.publishedAtMillis());
+    }
+
+    private void add(String clientId, Message message) {
+        if (TopicTraffic.isSelfTest(clientId)) {
+            return;
+        }
+        long bytes = TOPIC_BYTES + 2L * (message.topic().length() + clientId.length());
+        if (bytes > topicBytesFree) {
+            skipped++;
+            skippedTotal.increment();
+            return;
+        }
+        topicBytesFree -= bytes;
+        Topic topic = new Topic(value(clientId, message));
+        topics.put(message.topic(), topic);
+        sorted.put(message.topic(), topic);
+    }
+
+    private Value value(String clientId, Message message) {
+        byte[] payload = message.payload();
+        int max = payloadBytesFree >= PAYLOAD_BYTES_MAX ? PAYLOAD_BYTES_MAX : SHORT_PAYLOAD_BYTES;
+        Value value = new Value(
+                payload.length <= max ? payload : Arrays.copyOf(payload, max),
+                payload.length,
+                message.publishedAtMillis(),
+                message.qos(),
+                message.retain(),
+                clientId);
+        payloadBytesFree -= value.longPayloadBytes();
+        return value;
+    }
+
+    /** Returns the number of messages whose topics exceeded the memory limit. */
+    public long skipped() {
+        return skipped;
+    }
+
+    /**
+     * Lists the first names of one topic level.
+     *
+     * @param prefix the preceding levels, each followed by a slash
+     * @param from the first name to list
+     */
+    public List<Branch> level(String prefix, String from, int max, long nowMillis) {
+        List<Branch> branches = new ArrayList<>();
+        String first = sorted.ceilingKey(prefix + from);
+        while (first != null && first.startsWith(prefix) && branches.size() < max) {
+            int slash = first.indexOf('/', prefix.length());
+            String path = slash < 0 ? first : first.substring(0, slash);
+            String end = path + '\0'; // sorts after all topics below the path
+            Topic own = sorted.get(path);
+            int below = 0;
+            long messages = 0;
+            double rate = 0;
+            for (Topic topic : sorted.subMap(path, end).values()) {
+                below += topic == own ? 0 : 1;
+                messages += topic.messages;
+                rate += topic.rate(nowMillis);
+            }
+            branches.add(
+                    new Branch(path.substring(prefix.length()), below, messages, rate, own == null ? null : own.last));
+            first = sorted.ceilingKey(end);
+        }
+        return branches;
+    }
+
+    /** Returns up to two values of a topic, the older first. */
+    public List<Value> values(String name) {
+        Topic topic = sorted.get(name);
+        List<Value> values = new ArrayList<>();
+        if (topic != null) {
+            Value previous = topic.previous;
+            if (previous != null) {
+                values.add(previous);
+            }
+            values.add(topic.last);
+        }
+        return values;
+    }
+}
