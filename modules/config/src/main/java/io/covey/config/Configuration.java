@@ -202,9 +202,18 @@ public final class Configuration {
      * @param defaultValue the default, or the empty string if there is none
      * @param changeable whether a running node applies changes
      * @param meaning the one-line description
+     * @param unit the unit of a bare number, such as {@code seconds}, or the empty string
+     * @param choices the allowed values, or an empty list if they cannot be enumerated
      */
     public record Entry(
-            String key, String value, String source, String defaultValue, boolean changeable, String meaning) {}
+            String key,
+            String value,
+            String source,
+            String defaultValue,
+            boolean changeable,
+            String meaning,
+            String unit,
+            List<String> choices) {}
 
     /** Returns all keys for display, with secrets masked. */
     public List<Entry> entries() {
@@ -217,7 +226,9 @@ public final class Configuration {
                     value.source(),
                     setting == null || setting.defaultValue() == null ? "" : setting.defaultValue(),
                     isChangeable(key),
-                    setting == null ? "" : setting.description()));
+                    setting == null ? "" : setting.description(),
+                    setting == null ? "" : setting.range().unit().label(),
+                    setting == null ? List.of() : setting.choices()));
         });
         return entries;
     }

@@ -114,6 +114,11 @@ record Setting(
         return type == Type.SECRET;
     }
 
+    /** Returns the values of a choice or a switch, and an empty list for other types. */
+    List<String> choices() {
+        return type == Type.SWITCH ? List.of("true", "false") : type == Type.CHOICE ? allowed : List.of();
+    }
+
     /**
      * Returns whether this setting defines the given key, which has a listener or bridge name in place of {@code *}.
      */

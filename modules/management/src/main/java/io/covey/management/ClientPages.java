@@ -13,8 +13,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,11 +128,7 @@ final class ClientPages {
         }
 
         private void join(List<SessionSummary> lines, @Nullable String next, Consumer<@Nullable String> joined) {
-            List<String> counted = lines.stream()
-                    .filter(line -> line.connected() && line.subscriptions() == 0)
-                    .map(SessionSummary::clientId)
-                    .toList();
-            endpoints.find(lines.stream().map(SessionSummary::clientId).toList(), counted, (known, answers) -> {
+            findEndpoints(lines, (known, answers) -> {
                 silent.addAll(answers.silent());
                 String cursor = next;
                 for (SessionSummary line : lines) {
@@ -181,6 +179,25 @@ final class ClientPages {
         private JsonObject missing() {
             return Responses.missing(new RpcResult(List.of(), List.copyOf(silent)), partitionsMissing);
         }
+    }
+
+    /** Joins sessions with their endpoints, and keeps their order. */
+    void describe(List<SessionSummary> lines, BiConsumer<List<JsonObject>, RpcResult> done) {
+        findEndpoints(
+                lines,
+                (known, answers) -> done.accept(
+                        lines.stream()
+                                .map(line -> summary(line, known.get(line.clientId())))
+                                .toList(),
+                        answers));
+    }
+
+    private void findEndpoints(List<SessionSummary> lines, BiConsumer<Map<String, JsonObject>, RpcResult> done) {
+        List<String> counted = lines.stream()
+                .filter(line -> line.connected() && line.subscriptions() == 0)
+                .map(SessionSummary::clientId)
+                .toList();
+        endpoints.find(lines.stream().map(SessionSummary::clientId).toList(), counted, done);
     }
 
     private JsonObject summary(SessionSummary line, @Nullable JsonObject endpoint) {

@@ -1,5 +1,6 @@
 package io.covey.management;
 
+import io.covey.bucket.RankedQuery;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
@@ -35,6 +36,7 @@ public final class ClientRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
 
     private final ClientPages pages;
+    private final SortedClients sorted;
     private final ClientDetails one;
     private final ClientActions actions;
 
@@ -48,6 +50,7 @@ public final class ClientRoutes implements Routes {
             Health health) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.pages = new ClientPages(vertx, broker, endpoints, health);
+        this.sorted = new SortedClients(new Rankings(vertx, broker), pages);
         this.one = new ClientDetails(broker, endpoints, histories, health);
         this.actions = new ClientActions(vertx, broker, clusterRpc);
     }
@@ -66,6 +69,25 @@ public final class ClientRoutes implements Routes {
         ClientFilter filter = ClientFilter.of(given);
         int max = (int) given.number("limit", LISTED, 1, LISTED_MAX);
         String after = Objects.requireNonNullElse(given.text("after"), "");
+        RankedQuery.Sessions query = sorted.query(given, filter);
+        if (query == null) {
+            listPage(context, filter, after, max);
+        } else if (filter.endpoint().isAny()) {
+            sorted.list(context, query, max);
+        } else {
+            // The search finds clients in the order of their ids, so this order needs only its first page.
+            boolean inSearchOrder = query.key() == RankedQuery.SessionKey.CLIENT_ID && !query.descending();
+            select(
+                    context,
+                    filter,
+                    "",
+                    inSearchOrder ? LISTED_MAX : SELECTED_MAX,
+                    new ArrayList<>(),
+                    found -> sorted.list(context, query, max, found.clientIds(), found.page()));
+        }
+    }
+
+    private void listPage(RoutingContext context, ClientFilter filter, String after, int max) {
         pages.list(filter, after, max, page -> {
             if (page.error() != null) {
                 Responses.error(context, UNAVAILABLE, page.error());
@@ -104,7 +126,7 @@ public final class ClientRoutes implements Routes {
         String after = Objects.requireNonNullElse(given.text("after"), "");
         boolean dryRun = ParameterCheck.isDryRun(context);
         AuditLog.setWhat(context, action.describe() + " of all matching clients");
-        select(context, ClientFilter.of(given), after, new ArrayList<>(), selection -> {
+        select(context, ClientFilter.of(given), after, SELECTED_MAX, new ArrayList<>(), selection -> {
             act(
                     context,
                     action,
@@ -119,7 +141,12 @@ public final class ClientRoutes implements Routes {
 
     /** Collects the client ids page by page. */
     private void select(
-            RoutingContext context, ClientFilter filter, String after, List<String> found, Consumer<Selection> done) {
+            RoutingContext context,
+            ClientFilter filter,
+            String after,
+            int max,
+            List<String> found,
+            Consumer<Selection> done) {
         pages.list(filter, after, LISTED_MAX, page -> {
             if (page.error() != null) {
                 Responses.error(context, UNAVAILABLE, page.error());
@@ -127,10 +154,10 @@ public final class ClientRoutes implements Routes {
             }
             page.clients().forEach(client -> found.add(client.getString("clientId")));
             String next = page.next();
-            if (next == null || found.size() >= SELECTED_MAX) {
+            if (next == null || found.size() >= max) {
                 done.accept(new Selection(found, page));
             } else {
-                select(context, filter, next, found, done);
+                select(context, filter, next, max, found, done);
             }
         });
     }
@@ -163,7 +190,7 @@ public final class ClientRoutes implements Routes {
         }
     }
 
-    private static JsonObject withNodes(JsonObject missing, List<String> more) {
+    static JsonObject withNodes(JsonObject missing, List<String> more) {
         Set<String> nodes = new TreeSet<>(more);
         missing.getJsonArray("nodes").forEach(node -> nodes.add((String) node));
         return missing.copy().put("nodes", new JsonArray(List.copyOf(nodes)));

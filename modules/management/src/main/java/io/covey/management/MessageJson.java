@@ -57,8 +57,13 @@ final class MessageJson {
 
     /** Adds the payload as text if it is UTF-8, even if truncation splits a character, and otherwise as Base64. */
     static void putPayload(JsonObject json, byte[] payload, int bytesMax) {
+        putPayload(json, payload, payload.length, bytesMax);
+    }
+
+    /** Adds a payload of {@code wholeBytes} bytes, of which the array may have only the start. */
+    static void putPayload(JsonObject json, byte[] payload, int wholeBytes, int bytesMax) {
         int length = Math.min(payload.length, bytesMax);
-        int cut = length < payload.length ? CHARACTER_BYTES_MAX : 1;
+        int cut = length < wholeBytes ? CHARACTER_BYTES_MAX : 1;
         String text = null;
         for (int less = 0; text == null && less < cut && less <= length; less++) {
             text = text(payload, length - less);

@@ -2,8 +2,8 @@ package io.covey.management;
 
 import io.covey.broker.InProcessClient;
 import io.covey.broker.Node;
-import io.covey.bucket.SelfTestClient;
 import io.covey.control.EventLoop;
+import io.covey.observability.TopicTraffic;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
@@ -21,7 +21,7 @@ import java.util.UUID;
  */
 final class OperatorClient extends InProcessClient {
     /** The prefix of these clients' ids. */
-    private static final String ID = SelfTestClient.id("operator/");
+    private static final String ID = TopicTraffic.OPERATOR_PREFIX;
 
     private final Listener owner;
     private String why = "this node closed the connection";

@@ -1,11 +1,14 @@
 package io.covey.management;
 
+import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+import java.util.function.Function;
 
 /** Writes JSON responses. */
 final class Responses {
@@ -67,6 +70,22 @@ final class Responses {
                 }
             });
         }
+    }
+
+    /** Queries all nodes, and responds with their merged results and the nodes that did not respond. */
+    static void fromNodes(
+            RoutingContext context,
+            ClusterRpc rpc,
+            String kind,
+            JsonObject request,
+            Function<List<JsonObject>, JsonObject> merge) {
+        rpc.ask(kind, request, nodes -> {
+            if (nodes.all().isEmpty()) {
+                error(context, RunningBroker.UNAVAILABLE, "this node is not ready; use another node");
+            } else {
+                json(context, merge.apply(nodes.all()).put("missing", missing(nodes, 0)));
+            }
+        });
     }
 
     /** Builds the {@code missing} field of a cluster-wide response: the nodes and partitions that did not respond. */

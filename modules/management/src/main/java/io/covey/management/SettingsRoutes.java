@@ -143,7 +143,9 @@ public final class SettingsRoutes implements Routes {
                     .put("overridden", Configuration.RUNTIME_OVERRIDE.equals(entry.source()))
                     .put("default", entry.defaultValue())
                     .put("changeable", entry.changeable())
-                    .put("meaning", entry.meaning()));
+                    .put("meaning", entry.meaning())
+                    .put("unit", entry.unit())
+                    .put("choices", new JsonArray(entry.choices())));
         }
         return new JsonObject().put("settings", all);
     }

@@ -3,6 +3,7 @@ package io.covey.management;
 import io.covey.broker.Node;
 import io.covey.broker.ReceiversCallback;
 import io.covey.broker.RetainedCallback;
+import io.covey.bucket.RankedQuery;
 import io.covey.bucket.Result;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -13,6 +14,7 @@ import io.covey.protocol.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -47,11 +49,13 @@ public final class TopicRoutes implements Routes {
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
+    private final Rankings rankings;
 
     /** @param vertx provides the management event loop */
     public TopicRoutes(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.broker = broker;
         this.clusterRpc = clusterRpc;
+        this.rankings = new Rankings(vertx, broker);
         clusterRpc.on(RECEIVERS, (asked, answer) -> transientReceivers(vertx, asked, answer));
     }
 
@@ -151,7 +155,8 @@ public final class TopicRoutes implements Routes {
         String after = parameters.text("after");
         int max = (int) parameters.number("limit", LISTED, 1, LISTED_MAX);
         int payloadBytes = (int) parameters.number("payloadBytes", MessageJson.PAYLOAD_BYTES, 0, PAYLOAD_BYTES_MAX);
-        list(context, filter(parameters.text("filter")), wanted(parameters), after, max, page -> {
+        String filter = filter(parameters.text("filter"));
+        Consumer<Page> respond = page -> {
             long now = broker.operatorLoop().clusterMillis();
             JsonArray messages = new JsonArray(page.messages.stream()
                     .map(message -> MessageJson.of(message, message.qos(), true, payloadBytes, now))
@@ -162,18 +167,42 @@ public final class TopicRoutes implements Routes {
                             .put("messages", messages)
                             .put("next", page.next)
                             .put("missing", Responses.missing(new RpcResult(List.of(), List.of()), page.missing)));
-        });
+        };
+        if (parameters.oneOf("order", "topic", List.of("topic", "oldest")).equals("topic")) {
+            list(context, filter, wanted(parameters), after, max, respond);
+        } else if (after == null) {
+            listOldest(new RankedQuery.OldestRetained(filter, contains(parameters), untilMillis(parameters)), max)
+                    .onSuccess(respond::accept)
+                    .onFailure(context::fail);
+        } else {
+            throw new ApiException("after cannot be combined with order=oldest; raise limit instead");
+        }
+    }
+
+    private Future<Page> listOldest(RankedQuery.OldestRetained query, int max) {
+        return rankings.rank(query, max).compose(oldest -> rankings.retained(oldest.first().stream()
+                        .map(RankedQuery.RetainedTopic::topic)
+                        .toList())
+                .map(read -> new Page(
+                        read.messages(), null, Math.max(oldest.partitionsMissing(), read.partitionsMissing()))));
+    }
+
+    private static String contains(Parameters parameters) {
+        return Objects.requireNonNullElse(parameters.text("contains"), "").toLowerCase(Locale.ROOT);
+    }
+
+    private long untilMillis(Parameters parameters) {
+        long olderSeconds = parameters.number("olderSeconds", 0, 0, OLDER_SECONDS_MAX);
+        broker.requireServing(); // fail early: a node that has not served yet has no event loop to read the time from
+        return olderSeconds == 0
+                ? Long.MAX_VALUE
+                : broker.operatorLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);
     }
 
     /** Builds the predicate for the {@code contains} and {@code olderSeconds} parameters. */
     private Predicate<Message> wanted(Parameters parameters) {
-        String contains =
-                Objects.requireNonNullElse(parameters.text("contains"), "").toLowerCase(Locale.ROOT);
-        long olderSeconds = parameters.number("olderSeconds", 0, 0, OLDER_SECONDS_MAX);
-        broker.requireServing(); // fail early: a node that has not served yet has no event loop to read the time from
-        long untilMillis = olderSeconds == 0
-                ? Long.MAX_VALUE
-                : broker.operatorLoop().clusterMillis() - TimeUnit.SECONDS.toMillis(olderSeconds);
+        String contains = contains(parameters);
+        long untilMillis = untilMillis(parameters);
         return message -> message.publishedAtMillis() <= untilMillis
                 && (contains.isEmpty()
                         || message.topic().toLowerCase(Locale.ROOT).contains(contains));

@@ -472,6 +472,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         if (!health.hasStarted()) {
             descriptors.watch(managementVertx, settings.connections().connectionsMax());
         }
+        management.setListeners(listeners);
         health.listening(true);
         statistics.publish();
         environment.ready(settings, listeners::port, management.address(), statistics.uptimeMillis());
@@ -502,6 +503,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             stop(incarnation);
         }
         if (listeners != null) {
+            management.setListeners(null);
             try {
                 await(listeners.close(event == Event.STOP ? CLOSE_TIMEOUT : Duration.ZERO));
             } catch (IllegalStateException e) {

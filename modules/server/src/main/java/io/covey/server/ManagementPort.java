@@ -16,6 +16,7 @@ import io.covey.management.ClusterRoutes;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
+import io.covey.management.ListenerRoutes;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
@@ -26,9 +27,12 @@ import io.covey.management.RuleRoutes;
 import io.covey.management.RunningSettings;
 import io.covey.management.SettingsRoutes;
 import io.covey.management.SinkRoutes;
+import io.covey.management.SubscriptionRoutes;
 import io.covey.management.TokenRoutes;
 import io.covey.management.TopicRoutes;
+import io.covey.management.TopicTreeRoutes;
 import io.covey.management.TraceRoutes;
+import io.covey.management.TrafficRoutes;
 import io.covey.management.UserRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
@@ -37,6 +41,7 @@ import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.covey.sink.Sinks;
 import io.covey.wire.ListenerFailure;
+import io.covey.wire.MqttListeners;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -58,6 +63,7 @@ final class ManagementPort {
     private final Sinks sinks;
     private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
+    private final ListenerStatuses listeners;
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
     private volatile int port;
@@ -81,6 +87,7 @@ final class ManagementPort {
         this.vertx = vertx;
         this.settings = settings;
         this.metrics = metrics;
+        this.listeners = new ListenerStatuses(settings);
         this.localToken = new LocalToken(settings.configuration());
     }
 
@@ -151,6 +158,11 @@ final class ManagementPort {
         }
     }
 
+    /** Sets the open MQTT listeners, or null when they close. */
+    void setListeners(@Nullable MqttListeners open) {
+        listeners.setOpen(open);
+    }
+
     /** Deletes the local token file. Call it while the port is still bound, or it could be the next process's. */
     void close() {
         localToken.delete();
@@ -172,6 +184,10 @@ final class ManagementPort {
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges, spill),
                 new TopicRoutes(vertx, node, rpc),
+                new TopicTreeRoutes(vertx, node, rpc, metrics.traffic(), node::clusterMillis),
+                new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
+                new SubscriptionRoutes(vertx, node, rpc),
+                new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
                 new RuleRoutes(settings.nodeName()),

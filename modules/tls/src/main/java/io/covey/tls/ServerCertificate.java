@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +125,16 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     /** Returns when the certificate expires. */
     public Instant expires() {
         return loaded.identity.chain().get(0).getNotAfter().toInstant();
+    }
+
+    /** Returns the active certificate without its chain. */
+    public X509Certificate leaf() {
+        return loaded.identity.chain().get(0);
+    }
+
+    /** Returns the host names for which the active certificate is valid. */
+    public List<String> hostNames() {
+        return List.copyOf(loaded.names.names());
     }
 
     private @Nullable KeyWithChain identity(String alias) {
