@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DashboardTextsTest {
     private static final Path DIRECTORY = Path.of("src/main/resources/io/covey/management/dashboard");
     private static final Pattern USED = Pattern.compile("\\bt\\('([^']*)'");
-    private static final Pattern ENTRY = Pattern.compile("(?m)^  '([\\w.]+)': '(.*)',$");
+    private static final Pattern ENTRY = Pattern.compile("(?m)^  '([\\w.*-]+)': '(.*)',$");
     private static final Pattern PLACE = Pattern.compile("\\{(\\w+)");
 
     /** The ids that scripts build from values in API responses. */
@@ -87,6 +87,19 @@ class DashboardTextsTest {
     }
 
     @Test
+    void everyConfigurationKeyHasAChineseDescription() throws IOException {
+        String reference = Files.readString(Path.of("../../docs/configuration.md"));
+        List<String> keys = Pattern.compile("(?m)^\\| `([\\w.<>-]+)` \\|")
+                .matcher(reference)
+                .results()
+                .map(each -> each.group(1).replace("<name>", "*"))
+                .toList();
+
+        assertThat(keys).hasSizeGreaterThan(200);
+        assertThat(catalogue("chinese-settings.js").keySet()).hasSameElementsAs(keys);
+    }
+
+    @Test
     void noTextStandsInThePageUntranslated() throws IOException {
         for (Path file : scripts()) {
             assertThat(BARE.matcher(Files.readString(file)).results().map(each -> each.group(1)))
@@ -114,7 +127,7 @@ class DashboardTextsTest {
     }
 
     private static List<Path> scripts() throws IOException {
-        Set<String> others = Set.of("english.js", "chinese.js", "htm.js");
+        Set<String> others = Set.of("english.js", "chinese.js", "chinese-settings.js", "htm.js");
         try (var files = Files.list(DIRECTORY)) {
             return files.filter(file -> file.toString().endsWith(".js"))
                     .filter(file -> !others.contains(file.getFileName().toString()))

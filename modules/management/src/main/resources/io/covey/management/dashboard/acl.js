@@ -4,6 +4,7 @@ import {ask, useAnswer, withQuery} from './api.js';
 import {t} from './text.js';
 import {Answered, Card, Failure, Field, Notice, Said, Title, useWork} from './parts.js';
 import {Change, linesOf, write} from './change.js';
+import {Reset} from './configuration.js';
 
 /** @typedef {{rules: string[], source: string, overridden: boolean, file: string}} Acl */
 
@@ -16,8 +17,7 @@ function Edit({acl, done}) {
   return html`<div class="actions"><${Change} text=${t('acl.edit')} send=${send} done=${done}>
       <${Field} label=${t('acl.rules')} hint=${t('acl.firstMatch')}>
         <textarea name="rules" rows="8" defaultValue=${acl.rules.join('\n')} placeholder="allow publish meters/%c/#" spellcheck=${false} /><//><//>
-    ${acl.overridden && html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
-      send=${() => ask(withQuery('configuration', {key: KEY}), {method: 'DELETE'})}><p>${t('configuration.resetEffect')}</p><//>`}</div>`;
+    ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
 }
 
 /** @param {{result: {allowed: boolean, rule: string, ban: string | null}}} properties */

@@ -17,6 +17,10 @@ const ACTIONS = {
 const FAILED_MAX = 100;
 const DANGEROUS = ['end', 'purge'];
 
+export function actionName(action) {
+  return ACTIONS[action][0];
+}
+
 export function Result({result}) {
   return html`<${Notice} live kind=${result.failed.length > 0 ? 'warning' : 'good'} title=${t('actions.doneClients', {n: result.done})}>
       ${result.failed.map((one) => html`<div><${Said} text=${one.clientId} />: ${one.error}</div>`)}<//>
@@ -33,28 +37,46 @@ function Details({action, given, body, set}) {
     ${action === 'subscribe' && html`<${Field} label="QoS"><select value=${body.qos ?? 1} onChange=${(event) => set({qos: Number(event.target.value)})}>${[0, 1, 2].map((qos) => html`<option value=${qos}>${qos}</option>`)}</select><//>`}`;
 }
 
-/** @param client the client id, or undefined for all that `selection` finds */
-export function Confirm({action, client, selection = {}, given = {}, close, done}) {
+function add(all, result) {
+  all.done += result.done;
+  all.failed.push(...result.failed.slice(0, FAILED_MAX - all.failed.length));
+  all.missing.nodes = [...new Set([...all.missing.nodes, ...result.missing.nodes])];
+  all.missing.partitions = Math.max(all.missing.partitions, result.missing.partitions);
+}
+
+/**
+ * @param client the client id, or undefined for all that `selection` finds
+ * @param clients several client ids, instead of `client`
+ */
+export function Confirm({action, client, clients, selection = {}, given = {}, close, done}) {
   const [details, setDetails] = useState(given);
-  const path = client === undefined ? 'clients/actions' : `clients/${encodeURIComponent(client)}/actions`;
-  const everybody = client === undefined && Object.keys(selection).length === 0 ? {clientId: '*'} : selection;
+  const named = clients ?? (client === undefined ? undefined : [client]);
+  const path = 'clients/actions';
+  const everybody = Object.keys(selection).length === 0 ? {clientId: '*'} : selection;
   const reach = useWork(() => ask(withQuery(path, {...everybody, dryRun: 'true'}), {method: 'POST', body: {action: 'disconnect'}}));
   const work = useWork(async () => {
     const all = {done: 0, failed: [], missing: {nodes: [], partitions: 0}};
-    let next = null;
-    do { // one request reaches a bounded number
-      const result = await ask(client === undefined ? withQuery(path, {...everybody, after: next}) : path, {method: 'POST', body: {action, ...details}});
-      all.done += result.done;
-      all.failed.push(...result.failed.slice(0, FAILED_MAX - all.failed.length));
-      all.missing.nodes = [...new Set([...all.missing.nodes, ...result.missing.nodes])];
-      all.missing.partitions = Math.max(all.missing.partitions, result.missing.partitions);
-      next = result.next;
-    } while (next);
+    const request = {method: 'POST', body: {action, ...details}};
+    for (const clientId of named ?? []) {
+      try {
+        add(all, await ask(`clients/${encodeURIComponent(clientId)}/actions`, request));
+      } catch (failure) {
+        if (named.length === 1) {
+          throw failure;
+        }
+        all.failed.push({clientId, error: failure.message});
+      }
+    }
+    for (let next = named ? null : ''; next !== null;) { // one request reaches a bounded number
+      const result = await ask(withQuery(path, {...everybody, after: next}), request);
+      add(all, result);
+      next = result.next ?? null;
+    }
     done?.();
     return all;
   });
   useEffect(() => {
-    if (client === undefined) {
+    if (!named) {
       reach.run();
     }
   }, []);
@@ -66,16 +88,17 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
         work.run();
       }}>
         <p>${meaning}</p>
-        ${client !== undefined && html`<p><b><${Said} text=${client} /></b></p>`}
+        ${named && (named.length === 1 ? html`<p><b><${Said} text=${named[0]} /></b></p>`
+          : html`<pre>${named.map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}</pre>`)}
         <${Details} action=${action} given=${given} body=${details} set=${(change) => setDetails({...details, ...change})} />
-        ${client === undefined && !reach.result && !reach.failure && html`<p class="waiting">${t('actions.countingMatchingClients')}</p>`}
+        ${!named && !reach.result && !reach.failure && html`<p class="waiting">${t('actions.countingMatchingClients')}</p>`}
         ${reach.failure && html`<${Failure} failure=${reach.failure} again=${reach.run} />`}
         ${reach.result && html`<div><b>${reach.result.more && t('common.moreThanMatch', {n: reach.result.selected})} ${t('actions.affectsClients', {n: reach.result.selected})}</b>
           <pre>${reach.result.clients.slice(0, 20).map((id) => html`<div><${Said} text=${id} max=${60} /></div>`)}${reach.result.selected > 20 && html`<div>${t('common.more', {n: reach.result.selected - 20})}</div>`}</pre></div>
           <${Missing} missing=${reach.result.missing} />`}
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
         <div class="actions">
-          <button class=${`main ${DANGEROUS.includes(action) ? 'danger' : ''}`} disabled=${work.busy || client === undefined && !reach.result}>
+          <button class=${`main ${DANGEROUS.includes(action) ? 'danger' : ''}`} disabled=${work.busy || !named && !reach.result}>
             ${reach.result ? t('actions.confirm', {action: title, n: reach.result.selected}) : title}</button>
           <button type="button" onClick=${close}>${t('common.cancel')}</button>
         </div>
@@ -90,7 +113,6 @@ export function Confirm({action, client, selection = {}, given = {}, close, done
 export function Actions({client, names = ['disconnect', 'subscribe', 'unsubscribe', 'move', 'purge', 'end'], ...more}) {
   const [open, setOpen] = useState(null);
   return html`<div class="actions" role="group" aria-label=${client === undefined ? t('actions.actionsAllMatching') : t('actions.actionsClient')}>
-    ${client === undefined && html`<span class="faint">${t('actions.actionsAllMatching')}:</span>`}
     ${names.map((name) => html`<button key=${name} class=${`small ${DANGEROUS.includes(name) ? 'danger' : ''}`} onClick=${() => setOpen(name)}>${ACTIONS[name][0]}</button>`)}
     ${open && html`<${Confirm} key=${open} action=${open} client=${client} close=${() => setOpen(null)} ...${more} />`}
   </div>`;

@@ -62,7 +62,7 @@ export async function ask(path, {method = 'GET', body, signal} = {}) {
 
 /**
  * What a path answers, asked again every few seconds while the page is seen.
- * `seconds` 0 asks once. Without a path nothing is asked.
+ * `seconds` 0 asks once; a function computes it from the last response. Without a path nothing is asked.
  */
 export function useAnswer(path, seconds = 0, method = 'GET') {
   const [state, setState] = useState({answer: null, failure: null, path: null, at: 0});
@@ -80,8 +80,9 @@ export function useAnswer(path, seconds = 0, method = 'GET') {
         return;
       }
       asking = true;
+      let answer;
       try {
-        const answer = await ask(path, {method, signal: end.signal});
+        answer = await ask(path, {method, signal: end.signal});
         setState({answer, failure: null, path, at: Date.now()});
       } catch (failure) {
         if (end.signal.aborted) {
@@ -92,12 +93,12 @@ export function useAnswer(path, seconds = 0, method = 'GET') {
       } finally {
         asking = false;
       }
-      if (seconds > 0 && !document.hidden && !end.signal.aborted) {
-        timer = setTimeout(turn, seconds * 1000);
+      if (seconds && !document.hidden && !end.signal.aborted) {
+        timer = setTimeout(turn, (typeof seconds === 'function' ? seconds(answer) : seconds) * 1000);
       }
     }
     function seen() {
-      if (!document.hidden && seconds > 0) {
+      if (!document.hidden && seconds) {
         turn();
       } else {
         clearTimeout(timer);

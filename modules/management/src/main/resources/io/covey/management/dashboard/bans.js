@@ -12,6 +12,13 @@ const TYPES = {client: t('common.clientId'), user: t('common.user'), address: t(
 const SECONDS = [900, 3_600, 86_400, 7 * 86_400];
 const REFRESH_SECONDS = 10;
 
+/** The form fields `seconds` and `reason`. */
+export function BanTerms() {
+  return html`<${Field} label=${t('bans.duration')}><select name="seconds"><option value="0">${t('bans.permanent')}</option>
+      ${SECONDS.map((seconds) => html`<option value=${seconds}>${duration(seconds)}</option>`)}</select><//>
+    <${Field} label=${t('bans.reason')}><input name="reason" maxlength="500" /><//>`;
+}
+
 /** @param {{clientId?: string, kind?: string, done?: () => void}} properties */
 export function AddBan({clientId = '', kind, done}) {
   /** @param {Record<string, string>} fields */
@@ -20,9 +27,7 @@ export function AddBan({clientId = '', kind, done}) {
     <p>${t('bans.effect')}</p>
     <${Field} label=${t('bans.type')}><select name="type">${Object.entries(TYPES).map(([type, text]) => html`<option value=${type}>${text}</option>`)}</select><//>
     <${Field} label=${t('configuration.value')}><input name="value" required defaultValue=${clientId} spellcheck=${false} /><//>
-    <${Field} label=${t('bans.duration')}><select name="seconds"><option value="0">${t('bans.permanent')}</option>
-      ${SECONDS.map((seconds) => html`<option value=${seconds}>${duration(seconds)}</option>`)}</select><//>
-    <${Field} label=${t('bans.reason')}><input name="reason" maxlength="500" /><//>
+    <${BanTerms} />
   <//>`;
 }
 

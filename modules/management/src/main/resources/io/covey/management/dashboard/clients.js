@@ -1,31 +1,31 @@
 // Clients, connected or away: search, filters, and actions on all that are found.
 import {html} from './page.js';
-import {useEffect, useState} from './hooks.js';
-import {ask, useAnswer, withQuery} from './api.js';
+import {useState} from './hooks.js';
+import {useAnswer, withQuery} from './api.js';
 import {bytes, number, t} from './text.js';
-import {Answered, Badge, Card, ClientLink, Failure, Field, Said, Table, Time, Title, address, useWork} from './parts.js';
+import {Answered, Badge, Card, ClientLink, Field, Said, Table, Time, Title, address} from './parts.js';
 import {Actions} from './actions.js';
+import {Selection} from './client-selection.js';
+import {Choice, useLimit} from './controls.js';
+import {Search} from './search.js';
 
 const PER_PAGE = 50;
 const ALIVE_SECONDS = 5;
+
+/** Sorting reads every session, so a long list is refreshed less often. */
+const MANY_SESSIONS = 20_000;
+const MANY_SECONDS = 15;
+
+/** A leading minus sorts in descending order. */
+const ORDERS = [['id', t('common.clientId')], ['-id', t('clients.byIdDescending')], ['-queue', t('clients.byQueue')],
+  ['-dropped', t('clients.byDropped')], ['offline', t('clients.byOffline')]];
 const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped'];
 
 export function State({state}) {
   return state === 'connected' ? html`<${Badge} kind="good">${t('common.connected')}<//>` : html`<${Badge}>${t('clients.offline')}<//>`;
 }
 
-/** A search field that asks when typing pauses. */
-function Search({value, set, ...more}) {
-  const [typed, setTyped] = useState(value);
-  useEffect(() => setTyped(value), [value]);
-  useEffect(() => {
-    const timer = typed === value ? 0 : setTimeout(() => set(typed), 350);
-    return () => clearTimeout(timer);
-  }, [typed]);
-  return html`<input type="search" value=${typed} onInput=${(event) => setTyped(event.target.value)} autocomplete="off" spellcheck=${false} ...${more} />`;
-}
-
-function Filters({chosen, set}) {
+function Filters({chosen, order, set}) {
   const [more, setMore] = useState(FILTERS.slice(1, 5).some((name) => chosen[name]));
   const choice = (name, label, options) => html`<${Field} label=${label}>
     <select value=${chosen[name] ?? ''} onChange=${(event) => set({[name]: event.target.value})}>
@@ -35,6 +35,7 @@ function Filters({chosen, set}) {
   return html`<form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
     ${search('clientId', t('common.clientId'), t('clients.substringOrPattern'))}
     ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], ['away', t('clients.offline')]])}
+    <${Choice} label=${t('retained.order')} value=${order} options=${ORDERS} set=${(value) => set({order: value})} />
     <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('clients.queuedMessages')}</label>
     <label class="check"><input type="checkbox" checked=${chosen.dropped === 'true'} onChange=${(event) => set({dropped: event.target.checked ? 'true' : ''})} />${t('clients.droppedMessages')}</label>
     ${more ? html`
@@ -47,43 +48,63 @@ function Filters({chosen, set}) {
   </form>`;
 }
 
-function Found({clients}) {
+/** A heading that sorts by the first of these orders that is not active. */
+function sortable(text, orders, order, set) {
+  const active = orders.includes(order);
+  const descending = order.startsWith('-');
+  return {
+    sort: active ? (descending ? 'descending' : 'ascending') : undefined,
+    content: html`<button class="sort" onClick=${() => set({order: orders.find((each) => each !== order) ?? order})}>${text}${active && (descending ? ' ↓' : ' ↑')}</button>`,
+  };
+}
+
+function checkboxes(clients, selected, select) {
+  const ids = clients.map((client) => client.clientId);
+  const all = ids.every((id) => selected.includes(id));
+  return [t('clients.select'), ({clientId: id}) => html`<input type="checkbox" aria-label=${t('clients.selectClient', {id})} checked=${selected.includes(id)}
+      onChange=${() => select(selected.includes(id) ? selected.filter((each) => each !== id) : [...selected, id])} />`,
+  'select', {content: html`<input type="checkbox" aria-label=${t('clients.selectAll')} checked=${all} onChange=${() => select(all ? [] : ids)} />`}];
+}
+
+function Found({clients, order, set, selected, select}) {
+  const sorted = (text, content, kind, ...orders) => [text, content, kind, sortable(text, orders, order, set)];
   return html`<${Table} label=${t('common.clients')} rows=${clients} keyOf=${(client) => client.clientId} empty=${t('clients.noClientMatches')} columns=${[
-    [t('common.clientId'), (client) => html`<${ClientLink} id=${client.clientId} />`],
+    ...(select ? [checkboxes(clients, selected, select)] : []),
+    sorted(t('common.clientId'), (client) => html`<${ClientLink} id=${client.clientId} />`, '', 'id', '-id'),
     [t('common.state'), (client) => html`<${State} state=${client.state} />`],
-    [t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+    sorted(t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`, '', 'offline'),
     [t('common.user'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
     [t('common.address'), (client) => client.address ?? '–', 'short'],
-    [t('common.node'), (client) => client.node ?? '–', 'short'],
+    [t('common.node'), (client) => client.node ? html`<a href=${address('node', {id: client.node})}>${client.node}</a>` : '–', 'short'],
     [t('common.subscriptions'), (client) => number(client.subscriptions), 'number'],
-    [t('common.queue'), (client) => client.queueMessages > 0 ? t('clients.countAndSize', {n: client.queueMessages, size: bytes(client.queueBytes)}) : '–', 'number'],
-    [t('common.dropped'), (client) => client.dropped > 0 ? number(client.dropped) : '–', 'number'],
+    sorted(t('common.queue'), (client) => client.queueMessages > 0 ? t('clients.countAndSize', {n: client.queueMessages, size: bytes(client.queueBytes)}) : '–', 'number', '-queue'),
+    sorted(t('common.dropped'), (client) => client.dropped > 0 ? number(client.dropped) : '–', 'number', '-dropped'),
   ]} />`;
+}
+
+function refreshSeconds(answer) {
+  return answer?.total > MANY_SESSIONS || answer?.complete === false ? MANY_SECONDS : ALIVE_SECONDS;
 }
 
 export function Clients({parameters, mayChange}) {
   const chosen = Object.fromEntries(FILTERS.map((name) => [name, parameters[name]]).filter(([, value]) => value));
-  const query = withQuery('clients', {...chosen, limit: PER_PAGE});
-  const first = useAnswer(query, ALIVE_SECONDS);
-  const [further, setFurther] = useState({query, clients: [], next: undefined});
-  const more = useWork(async (next) => {
-    const answer = await ask(`${query}&after=${encodeURIComponent(next)}`);
-    setFurther((before) => ({query, clients: [...(before.query === query ? before.clients : []), ...answer.clients], next: answer.next}));
-  });
-  const set = (change) => location.replace(address('clients', {...chosen, ...change}));
+  const order = parameters.order ?? 'id';
+  const query = withQuery('clients', {...chosen, sort: order.replace('-', ''), descending: order.startsWith('-')});
+  const [limit, more] = useLimit(PER_PAGE, query);
+  const found = useAnswer(`${query}&limit=${limit}`, refreshSeconds);
+  const [selected, select] = useState([]);
+  const set = (change) => {
+    select([]);
+    location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
+  };
   return html`<${Title} text=${t('common.clients')} />
-    <${Card}><${Filters} chosen=${chosen} set=${set} /><//>
+    <${Card}><${Filters} chosen=${chosen} order=${order} set=${set} /><//>
     <${Card}>
-      <${Answered} from=${first}>${(answer) => {
-        const later = further.query === query ? further : {clients: [], next: undefined};
-        const seen = new Set(answer.clients.map((client) => client.clientId));
-        const clients = [...answer.clients, ...later.clients.filter((client) => !seen.has(client.clientId))];
-        const next = later.next === undefined ? answer.next : later.next;
-        return html`
-          <${Found} clients=${clients} />
-          ${more.failure && html`<${Failure} failure=${more.failure} />`}
-          ${next && html`<div><button onClick=${() => more.run(next)} disabled=${more.busy}>${t('clients.showMore')}</button></div>`}
-          ${mayChange && clients.length > 0 && html`<${Actions} selection=${chosen} done=${first.reload} />`}`;
-      }}<//>
+      <${Answered} from=${found}>${({clients, total, complete, next}) => html`
+        ${total > 0 && html`<p>${complete ? t('clients.total', {n: total}) : t('clients.totalIncomplete', {n: total})}</p>`}
+        <${Found} clients=${clients} order=${order} set=${set} selected=${selected} select=${mayChange && select} />
+        ${(next || total > clients.length) && more}`}<//>
+      ${selected.length > 0 && html`<${Selection} clientIds=${selected} clear=${() => select([])} changed=${found.reload} />`}
+      ${mayChange && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} done=${found.reload} /></details>`}
     <//>`;
 }

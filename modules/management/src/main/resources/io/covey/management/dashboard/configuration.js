@@ -2,9 +2,10 @@
 import {html} from './page.js';
 import {useState} from './hooks.js';
 import {ask, useAnswer, withQuery} from './api.js';
-import {t} from './text.js';
+import {bytes, duration, language, t} from './text.js';
 import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Said, Table, Title, useWork} from './parts.js';
 import {Change} from './change.js';
+import chineseSettings from './chinese-settings.js';
 
 const SECTIONS = {
   mqtt: 'MQTT',
@@ -16,9 +17,34 @@ const SECTIONS = {
   cluster: t('configuration.cluster'),
   storage: t('configuration.storage'),
   management: t('configuration.management'),
+  batch: t('configuration.batching'),
   node: t('common.node'),
   log: t('configuration.log'),
 };
+
+/** The name of each unit, and its length in seconds if it is a time. */
+const UNITS = {
+  'characters': [t('unit.characters')],
+  'per second': [t('unit.perSecond')],
+  'per minute': [t('unit.perMinute')],
+  'microseconds': [t('unit.microseconds'), 1e-6],
+  'milliseconds': [t('unit.milliseconds'), 1e-3],
+  'seconds': [t('unit.seconds'), 1],
+  'bytes': [t('unit.bytes')],
+  'bytes per second': [t('unit.bytesPerSecond')],
+};
+
+function meaning(setting) {
+  return language === 'zh-CN' && chineseSettings[setting.key.replace(/^(listeners|bridges|sinks)\.[^.]+/, '$1.*')] || setting.meaning;
+}
+
+/** Shows a value with its unit, and a large one also in a larger unit. */
+function Value({setting}) {
+  const [unit, seconds] = UNITS[setting.unit] ?? [];
+  const amount = Number(setting.value);
+  const larger = setting.unit?.startsWith('bytes') && amount >= 1024 ? bytes(amount) : amount * seconds >= 120 && duration(amount * seconds);
+  return html`<code>${setting.value || t('common.empty')}</code>${unit && html` <span class="faint">${unit}${larger && ` (${larger})`}</span>`}`;
+}
 
 /** Returns [title, settings] for each section that has any. */
 function grouped(settings) {
@@ -35,7 +61,7 @@ function Source({setting}) {
   return setting.source === 'default' ? html`<${Badge}>${t('configuration.default')}<//>` : html`<${Said} text=${setting.source} />`;
 }
 
-function Reset({setting, done}) {
+export function Reset({setting, done}) {
   return html`<${Change} text=${t('configuration.reset')} confirm=${t('configuration.reset')} done=${done}
     send=${() => ask(withQuery('configuration', {key: setting.key}), {method: 'DELETE'})}>
     <p><code>${setting.key}</code></p><p>${t('configuration.resetEffect')}</p><//>`;
@@ -57,8 +83,10 @@ function Edit({setting, close, done}) {
         event.preventDefault();
         work.run();
       }}>
-        <p>${setting.meaning}</p>
-        <${Field} label=${setting.key} hint=${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})}><input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} /><//>
+        <p>${meaning(setting)}</p>
+        <${Field} label=${setting.key} hint=${`${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})} ${UNITS[setting.unit]?.[0] ?? ''}`}>
+          ${setting.choices?.length > 0 ? html`<select value=${value} onChange=${(event) => setValue(event.target.value)}>${setting.choices.map((choice) => html`<option value=${choice}>${choice}</option>`)}</select>`
+            : html`<input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} />`}<//>
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
         <div class="actions"><button class="main" disabled=${work.busy}>${t('common.save')}</button><button type="button" onClick=${close}>${t('common.cancel')}</button></div>
       </form>`}
@@ -66,7 +94,7 @@ function Edit({setting, close, done}) {
 }
 
 export function Configuration({me, mayChange, parameters}) {
-  const [node, setNode] = useState(me.node);
+  const [node, setNode] = useState(parameters.node ?? me.node);
   const [part, setPart] = useState(parameters.search ?? '');
   const [only, setOnly] = useState(false);
   const [changing, change] = useState(null);
@@ -74,7 +102,7 @@ export function Configuration({me, mayChange, parameters}) {
   const found = useAnswer(withQuery('configuration', {node}));
   const names = nodes.answer?.nodes.map((one) => one.name) ?? [me.node];
   const wanted = (setting) => (!only || setting.source !== 'default')
-    && `${setting.key} ${setting.meaning}`.toLowerCase().includes(part.toLowerCase());
+    && `${setting.key} ${setting.meaning} ${meaning(setting)}`.toLowerCase().includes(part.toLowerCase());
   return html`<${Title} text=${t('common.configuration')} />
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
@@ -87,8 +115,8 @@ export function Configuration({me, mayChange, parameters}) {
       const sections = grouped(answer.settings.filter(wanted));
       return sections.length === 0 ? html`<p class="empty">${t('configuration.noSettingMatches')}</p>` : sections.map(([title, settings]) => html`
         <${Card} key=${title} title=${title} className="settings"><${Table} label=${title} rows=${settings} keyOf=${(setting) => setting.key} columns=${[
-          [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${setting.meaning}</div>`],
-          [t('configuration.value'), (setting) => html`<code>${setting.value || t('common.empty')}</code>`],
+          [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${meaning(setting)}</div>`],
+          [t('configuration.value'), (setting) => html`<${Value} setting=${setting} />`],
           [t('configuration.source'), (setting) => html`<${Source} setting=${setting} />`],
           ['', (setting) => mayChange && setting.changeable && html`<div class="actions tight">
             <button class="small" onClick=${() => change(setting)} aria-label=${t('configuration.change', {key: setting.key})}>${t('configuration.changeLabel')}</button>

@@ -5,29 +5,40 @@ import {useAnswer} from './api.js';
 import {choose, language, languages, t} from './text.js';
 import {Failure, Notice, address} from './parts.js';
 import {AclRules} from './acl.js';
+import {Backup} from './backup.js';
 import {Bans} from './bans.js';
 import {Bridges} from './bridges.js';
 import {Changes} from './changes.js';
 import {Client} from './client.js';
 import {Clients} from './clients.js';
 import {Configuration} from './configuration.js';
+import {Listeners} from './listeners.js';
 import {Messages} from './messages.js';
+import {NodeDetails} from './node.js';
 import {Overview} from './overview.js';
 import {Receivers} from './receivers.js';
 import {Refusals} from './refusals.js';
 import {Retained} from './retained.js';
 import {Sinks} from './sinks.js';
+import {SharedGroups, Subscriptions} from './subscriptions.js';
 import {Tokens} from './tokens.js';
+import {Topics} from './topics.js';
+import {BusiestTopics} from './traffic.js';
 import {Users} from './users.js';
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
 const PAGES = [
   ['overview', t('common.overview'), Overview, 'M3 13h7V3H3zm11 8h7V11h-7zM3 21h7v-4H3zM14 3v4h7V3z'],
+  ['node', t('common.node'), NodeDetails, '', 'overview'],
   ['clients', t('common.clients'), Clients, 'M4 4h16v11H4zm-2 13h20v3H2zM6 6v7h12V6z'],
   ['client', t('frame.client'), Client, '', 'clients'],
   ['refusals', t('common.refusedConnections'), Refusals, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm0 2a8 8 0 0 1 4.900 1.700L5.700 16.900A8 8 0 0 1 12 4zm0 16a8 8 0 0 1-4.900-1.700L18.300 7.100A8 8 0 0 1 12 20z'],
+  ['topics', t('topics.title'), Topics, 'M3 3h8v5H8v4h5v-2h8v5h-8v-1H8v4h5v-1h8v5h-8v-2H6V8H3z'],
+  ['traffic', t('traffic.title'), BusiestTopics, '', 'topics'],
   ['retained', t('common.retainedMessages'), Retained, 'M6 2h12v20l-6-4-6 4zm2 2v14.300l4-2.700 4 2.700V4z'],
-  ['receivers', t('frame.subscribers'), Receivers, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
+  ['subscriptions', t('common.subscriptions'), Subscriptions, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
+  ['groups', t('subscriptions.groups'), SharedGroups, '', 'subscriptions'],
+  ['receivers', t('frame.subscribers'), Receivers, '', 'subscriptions'],
   ['messages', t('common.mqttClient'), Messages, 'M3 4h18v13H8l-5 4zm2 2v10.800L7.300 15H19V6z'],
   ['bridges', t('common.bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
   ['sinks', t('sinks.title'), Sinks, 'M11 2h2v9l3-3 1.400 1.400L12 14.800 6.600 9.400 8 8l3 3zM3 14h2v5h14v-5h2v7H3z'],
@@ -35,6 +46,8 @@ const PAGES = [
   ['acl', t('acl.title'), AclRules, 'M12 2l8 3v6c0 5-3.400 9.400-8 11-4.600-1.600-8-6-8-11V5zm0 2.100L6 6.400V11c0 3.900 2.500 7.400 6 8.900z'],
   ['bans', t('bans.title'), Bans, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-6 8h12v4H6z'],
   ['tokens', t('tokens.title'), Tokens, 'M7 7a5 5 0 0 1 4.900 4H22v2h-2v3h-2v-3h-6.100A5 5 0 1 1 7 7zm0 3a2 2 0 1 0 0 4 2 2 0 0 0 0-4z'],
+  ['listeners', t('configuration.listeners'), Listeners, 'M8 2h2v5h4V2h2v5h2v6l-4 4v5h-4v-5l-4-4V7h2z'],
+  ['backup', t('backup.title'), Backup, 'M3 3h18v5H3zm1 7h16v11H4zm5 3v2h6v-2z'],
   ['configuration', t('common.configuration'), Configuration, 'M3 6h9v2H3zm13 0h5v2h-5zm-3-2h2v6h-2zM3 16h4v2H3zm8 0h10v2H11zm-3-2h2v6H8z'],
   ['changes', t('common.auditLog'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],
 ];

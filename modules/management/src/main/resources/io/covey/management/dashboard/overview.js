@@ -11,7 +11,7 @@ import {useHistory} from './history.js';
 const NODES_SECONDS = 5;
 const REFUSALS_SECONDS = 15;
 
-const STATES = {
+export const STATES = {
   ready: ['good', t('overview.ready')],
   notReady: ['bad', t('overview.notReady')],
   draining: ['warning', t('overview.draining')],

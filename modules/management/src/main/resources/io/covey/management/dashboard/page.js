@@ -4,6 +4,6 @@ import htm from './htm.js';
 
 export {render} from './preact.js';
 // For type-checked files, which cannot import a library that exists only in the jar.
-export {useState} from './hooks.js';
+export {useEffect, useRef, useState} from './hooks.js';
 /** @type {(strings: TemplateStringsArray, ...values: unknown[]) => object} */
 export const html = htm.bind(h);

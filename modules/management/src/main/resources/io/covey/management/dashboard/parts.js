@@ -109,14 +109,14 @@ export function Card({title, actions, children, className = ''}) {
 
 /**
  * A table that becomes a list on a phone.
- * `columns` are [heading, row => content, class]; `empty` is said where there are no rows.
+ * `columns` are [heading, row => content, class, {content, sort} of an interactive heading]; `empty` is said where there are no rows.
  */
 export function Table({label, columns, rows, keyOf, empty}) {
   if (rows.length === 0) {
     return html`<p class="empty">${empty}</p>`;
   }
   return html`<table aria-label=${label}>
-    <thead><tr>${columns.map(([heading, , kind]) => html`<th scope="col" class=${kind}>${heading}</th>`)}</tr></thead>
+    <thead><tr>${columns.map(([heading, , kind, head]) => html`<th scope="col" class=${kind} aria-sort=${head?.sort}>${head?.content ?? heading}</th>`)}</tr></thead>
     <tbody>${rows.map((row, i) => html`<tr key=${keyOf ? keyOf(row) : i}>
       ${columns.map(([heading, content, kind = '']) => {
         const cell = content(row);

@@ -4,10 +4,12 @@ import {useState} from './hooks.js';
 import {ask, useAnswer, withQuery} from './api.js';
 import {bytes, t} from './text.js';
 import {Answered, Card, Dialog, Failure, Field, Missing, Notice, Said, Table, Time, Title, useWork} from './parts.js';
+import {useLimit} from './controls.js';
+import {Search} from './search.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
 
-const READ_AT_ONCE = 1000;
+const PER_PAGE = 100;
 const PAYLOAD_BYTES = 160;
 const WHOLE_BYTES = 65_536;
 const OLD_SECONDS = {day: 86_400, week: 7 * 86_400, month: 30 * 86_400};
@@ -81,12 +83,13 @@ export function Retained({parameters, mayChange}) {
   const [older, setOlder] = useState('');
   const [opened, open] = useState(null);
   const selection = {contains, filter, olderSeconds: OLD_SECONDS[older]};
-  const found = useAnswer(withQuery('retained', {...selection, limit: READ_AT_ONCE, payloadBytes: PAYLOAD_BYTES}));
+  const [limit, more] = useLimit(PER_PAGE, JSON.stringify([selection, order]));
+  const found = useAnswer(withQuery('retained', {...selection, order, limit, payloadBytes: PAYLOAD_BYTES}));
   const close = () => open(null);
   return html`<${Title} text=${t('common.retainedMessages')}>${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-        <${Field} label=${t('retained.topicContains')}><input type="search" value=${contains} onInput=${(event) => setContains(event.target.value)} /><//>
+        <${Field} label=${t('retained.topicContains')}><${Search} value=${contains} set=${setContains} /><//>
         <${Field} label=${t('common.topicFilter')}><input type="search" placeholder="home/#" value=${filter} onChange=${(event) => setFilter(event.target.value)} /><//>
         <${Field} label=${t('retained.olderThan')}><select value=${older} onChange=${(event) => setOlder(event.target.value)}>
           <option value="">${t('retained.anyTime')}</option><option value="day">${t('retained.day')}</option><option value="week">${t('retained.week')}</option><option value="month">${t('retained.month')}</option></select><//>
@@ -94,13 +97,10 @@ export function Retained({parameters, mayChange}) {
           <option value="oldest">${t('retained.oldestFirst')}</option><option value="topic">${t('retained.byTopic')}</option></select><//>
       </form>
       <${Answered} from=${found}>${(answer) => {
-        const messages = [...answer.messages];
-        if (order === 'oldest') {
-          messages.sort((one, other) => age(other) - age(one));
-        }
+        const {messages} = answer;
         return html`
-          ${answer.next && html`<${Notice} kind="info" title=${t('retained.showingFirstBy', {n: answer.messages.length})} />`}
           <${Messages} messages=${messages} mayChange=${mayChange} open=${open} />
+          ${(answer.next || order === 'oldest' && messages.length === limit) && more}
           ${mayChange && messages.length > 1 && Object.values(selection).some(Boolean) && html`<div><button class="danger" onClick=${() => open({show: 'delete', selection: {...selection, filter: filter || '#'}})}>${t('retained.deleteAllMatching')}</button></div>`}`;
       }}<//>
     <//>

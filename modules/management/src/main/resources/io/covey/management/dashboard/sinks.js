@@ -5,6 +5,7 @@ import {bytes, duration, number, t} from './text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from './parts.js';
 import {Payload} from './payload.js';
 import {RuleTester} from './rule-tester.js';
+import {AddSection, EditSection} from './section-form.js';
 
 /**
  * @typedef {{name: string, queued: number, bytes: number, lagSeconds: number, deadLetters: number}} Backlog
@@ -26,6 +27,21 @@ const STATES = {
   full: ['bad', t('sinks.full')],
   disabled: ['', t('sinks.disabled')],
 };
+
+/** @type {import('./section-form.js').Input[]} */
+const INPUTS = [
+  {key: 'type', label: t('bans.type'), choices: ['http', 'sql', 'kafka', 'republish']},
+  {key: 'topics', label: t('bridges.topics'), example: 'sensors/#', hint: t('sinks.topicsHint')},
+  {key: 'sql', label: t('sinks.rule'), kind: 'area', example: 'SELECT clientid, payload.temp AS temp FROM "sensors/#"'},
+  {key: 'url', label: 'URL', types: ['http', 'sql'], required: true, hint: t('sinks.urlHint')},
+  {key: 'statement', label: t('sinks.statement'), kind: 'area', types: ['sql'], required: true,
+    example: 'INSERT INTO readings (device, temp) VALUES (${clientid}, ${temp})'},
+  {key: 'servers', label: t('sinks.servers'), types: ['kafka'], required: true, example: 'kafka.example:9092'},
+  {key: 'topic', label: t('sinks.targetTopic'), types: ['kafka', 'republish'], required: true},
+  {key: 'user-name', label: t('common.user'), types: ['http', 'sql', 'kafka']},
+  {key: 'password', label: t('bridges.password'), kind: 'secret', types: ['http', 'sql', 'kafka']},
+  {key: 'tls', label: 'TLS', kind: 'switch', types: ['kafka']},
+];
 
 /** @param {{sink: Sink}} properties */
 function State({sink}) {
@@ -65,7 +81,8 @@ const DEAD_LETTER_COLUMNS = [
   [t('sinks.reason'), (letter) => html`<${Said} text=${letter.reason} />`],
 ];
 
-function SinkList() {
+/** @param {{mayChange: boolean}} properties */
+function SinkList({mayChange}) {
   const found = useAnswer('sinks', REFRESH_SECONDS);
   /** @param {{sinks: Sink[], removed: Backlog[], supported: boolean}} response */
   const show = (response) => html`
@@ -73,7 +90,9 @@ function SinkList() {
     <${Table} label=${t('sinks.title')} rows=${response.sinks} empty=${t('sinks.none')} columns=${COLUMNS} />
     ${response.removed.length > 0 && html`<h2>${t('sinks.removed')}</h2>
       <${Table} label=${t('sinks.removed')} rows=${response.removed} columns=${REMOVED_COLUMNS} />`}`;
-  return html`<${Card}><${Answered} from=${found}>${show}<//><//>`;
+  return html`<${Title} text=${t('sinks.title')}>
+      ${mayChange && html`<${AddSection} kind="sinks" text=${t('sinks.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
+    <${Card}><${Answered} from=${found}>${show}<//><//>`;
 }
 
 /**
@@ -140,7 +159,8 @@ function SinkDetail({name, mayChange}) {
   });
   const actions = mayChange && html`
     <button class="small" disabled=${work.busy} onClick=${() => work.run('pause')}>${t('sinks.pause')}</button>
-    <button class="small" disabled=${work.busy} onClick=${() => work.run('resume')}>${t('sinks.resume')}</button>`;
+    <button class="small" disabled=${work.busy} onClick=${() => work.run('resume')}>${t('sinks.resume')}</button>
+    <${EditSection} section=${`sinks.${name}`} inputs=${INPUTS} done=${found.reload} removed=${() => location.assign(address('sinks'))} />`;
   /** @param {Sink} sink */
   const show = (sink) => html`
     <${Card} title=${name} actions=${actions}>
@@ -156,7 +176,6 @@ function SinkDetail({name, mayChange}) {
 
 /** @param {{parameters: {id?: string}, mayChange: boolean}} properties */
 export function Sinks({parameters, mayChange}) {
-  return html`<${Title} text=${t('sinks.title')} />
-    ${parameters.id ? html`<${SinkDetail} name=${parameters.id} mayChange=${mayChange} />`
-      : html`<${SinkList} />${mayChange && html`<${RuleTester} />`}`}`;
+  return parameters.id ? html`<${Title} text=${t('sinks.title')} /><${SinkDetail} name=${parameters.id} mayChange=${mayChange} />`
+    : html`<${SinkList} mayChange=${mayChange} />${mayChange && html`<${RuleTester} />`}`;
 }
