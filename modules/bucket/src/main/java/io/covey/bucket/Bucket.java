@@ -28,6 +28,7 @@ public final class Bucket {
     private final BucketState state;
     private final BatchRetryCache senders;
     private final SpillPlanner spilled;
+    private final ReorderBuffer reorderBuffer = new ReorderBuffer();
     private BucketVersion version = BucketVersion.ZERO;
 
     /** The node that applied the last batch as owner; 0 before the first. */
@@ -92,6 +93,7 @@ public final class Bucket {
         if (!isNext(batch, last) || senders.hasDeparted(batch.sender().node())) {
             return new BatchOutcome.Rejected(BatchRejection.SEQUENCE_GAP);
         }
+        reorderBuffer.clear(); // this replica may have been a backup
         BucketVersion after = version.next(applyContext.self() == owner, applyContext.term());
         // Use the owner's time, not the sender's: a sender with a fast clock would expire messages too early.
         long now = Math.max(timeMillis(), applyContext.timeMillis());
@@ -192,6 +194,19 @@ public final class Bucket {
         mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
         state.takeEvictionCounts(); // discard the counts: the owner reports them
         return true;
+    }
+
+    /** Keeps a batch that {@link #replicate} has rejected, in case only its predecessors are missing. */
+    public void buffer(Batch batch, ReplicationStep step) {
+        reorderBuffer.add(batch, step, version);
+    }
+
+    /**
+     * Removes and returns the buffered batch that follows this replica's version, or null. A backup calls this after
+     * each batch, and replicates and logs the result like a batch that has just arrived.
+     */
+    public ReorderBuffer.@Nullable Entry pollBuffered() {
+        return reorderBuffer.poll(version);
     }
 
     private static boolean isNext(Batch batch, BatchRetryCache.@Nullable LastBatch last) {

@@ -4,6 +4,7 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.ReorderBuffer;
 import io.covey.bucket.ReplicationStep;
 import io.covey.grid.MemberOperation;
 import io.covey.protocol.PayloadReader;
@@ -60,7 +61,17 @@ final class BackupBatchOperation extends MemberOperation {
             return false;
         }
         BucketHolder holder = locator.holder(part.partition);
-        return holds(host, part.partition, holder, part.batch, part.step);
+        boolean held = holds(host, part.partition, holder, part.batch, part.step);
+        for (ReorderBuffer.Entry next = pollBuffered(holder); next != null; next = pollBuffered(holder)) {
+            // The sender of a buffered batch gets its confirmation when it retries.
+            holds(host, part.partition, holder, new EncodedBatch(next.batch()), next.step());
+        }
+        return held;
+    }
+
+    private static ReorderBuffer.@Nullable Entry pollBuffered(@Nullable BucketHolder holder) {
+        Bucket bucket = holder == null ? null : holder.bucket();
+        return bucket == null ? null : bucket.pollBuffered();
     }
 
     /**
@@ -93,7 +104,11 @@ final class BackupBatchOperation extends MemberOperation {
             holder.discard();
             return false;
         }
-        if (!holds || !host.appendToLog(partition, bucket, step, batch)) {
+        if (!holds) {
+            bucket.buffer(decoded, step);
+            return false;
+        }
+        if (!host.appendToLog(partition, bucket, step, batch)) {
             return false;
         }
         host.load().replicated(partition, bucket);

@@ -199,6 +199,30 @@ class HazelcastBucketsTest {
                 && last instanceof GatewayResponse.Confirmed;
     }
 
+    /** Otherwise two busy senders would each need a retry for every batch, indefinitely. */
+    @Test
+    void aBackupCatchesUpCompletelyWithTheRetryOfTheBatchThatItMissed() {
+        TestMember sender = cluster.bystander(3);
+        TestMember other = cluster.owner(3);
+        session(sender, 3, "client", "gap");
+        byte[] before = Replicas.at(cluster.backup(3), 3, HazelcastBucketsTest::snapshot);
+        Batch missed = other.batch(3, append("gap/b", 1));
+        other.confirm(3, missed);
+        Replicas.at(cluster.backup(3), 3, holder -> {
+            holder.replace(Bucket.restore(
+                    new ByteReader(before), sender.settings.buckets().limits()));
+            return true;
+        });
+        Batch afterGap = sender.batch(3, append("gap/b", 2));
+        sender.answer(3, afterGap, new GatewayResponse.Unknown("unconfirmed"));
+
+        other.confirm(3, missed);
+
+        long backupDigest = digest(cluster.backup(3), 3);
+        assertThat(deliveries(sender.confirm(3, afterGap))).hasSize(1);
+        assertThat(backupDigest).isEqualTo(digest(cluster.owner(3), 3));
+    }
+
     @Test
     void aBackupThatFailsHalfWayConfirmsNothingUntilItHasTheWholeBucket() {
         TestMember sender = cluster.bystander(3);

@@ -9,6 +9,7 @@ import io.covey.bucket.BatchRejection;
 import io.covey.bucket.BatchResult;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketVersion;
+import io.covey.bucket.ReorderBuffer;
 import io.covey.bucket.ReplicationStep;
 import io.covey.control.NodeState;
 import io.covey.protocol.ByteReader;
@@ -253,8 +254,8 @@ final class SimulatedGateway implements BucketGateway {
             if (target.isBackupOf(owner, partition) && replicate(target, partition, batch, step, snapshot)) {
                 network.stream(target.process.host(), process.host(), process, () -> call.backupConfirmed(backup));
             } else if (spill instanceof SimulatedSpill && target.isBackupOf(owner, partition)) {
-                // As in a real cluster. Otherwise two busy lanes can each wait for a timeout with every batch, which is
-                // too slow for the many small loads of a spilled queue.
+                // A real backup always reports the gap. Scenarios without spilling test the harder case that the
+                // report is lost, which is too slow for the many small loads of a spilled queue.
                 network.stream(target.process.host(), process.host(), process, () -> call.fail("unconfirmed"));
             }
         };
@@ -273,7 +274,15 @@ final class SimulatedGateway implements BucketGateway {
         Bucket replica = target.replicas.get(partition);
         if (replica != null && replica.replicate(batch, step)) {
             spill.applied(target, partition, replica);
+            for (ReorderBuffer.Entry next = replica.pollBuffered(); next != null; next = replica.pollBuffered()) {
+                if (replica.replicate(next.batch(), next.step())) {
+                    spill.applied(target, partition, replica);
+                }
+            }
             return true;
+        }
+        if (replica != null) {
+            replica.buffer(batch, step);
         }
         Bucket owners = snapshot == null ? null : grid.restore(snapshot);
         if (owners == null || (replica != null && replica.version().compareTo(owners.version()) >= 0)) {
