@@ -43,7 +43,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return created;
     });
 
-    /** Counts the calls of {@link #load}. */
+    /** Counts the calls of {@link #load} and {@link #invalidate}. */
     private final AtomicInteger loadsRequested = new AtomicInteger();
 
     private volatile int loadsDone = -1;
@@ -76,6 +76,14 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
         var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Marks the cache as outdated until the next {@link #load} has finished. Call it before a new incarnation of the
+     * node joins, because the cluster may have changed the records without it.
+     */
+    public void invalidate() {
+        loadsRequested.incrementAndGet();
     }
 
     /** Starts reading all records. Call it when an incarnation of the node starts serving. */

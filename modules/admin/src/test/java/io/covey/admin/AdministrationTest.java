@@ -165,6 +165,19 @@ class AdministrationTest {
     }
 
     @Test
+    void aNodeThatRejoinsIsPendingUntilItHasReadTheRecordsAgain() {
+        a.state.load();
+        a.state.sync().join();
+
+        a.state.invalidate();
+        assertThat(a.state.pending()).isEqualTo("not loaded yet");
+
+        a.state.load();
+        a.state.sync().join();
+        assertThat(a.state.pending()).isEmpty();
+    }
+
+    @Test
     void anOverrideThatCannotBeStoredDoesNotStayActive() {
         assertThatThrownBy(() -> a.run(() -> {
                     partition.faults = () -> Fault.NOT_SERVING;

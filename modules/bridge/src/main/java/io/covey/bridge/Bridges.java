@@ -46,12 +46,12 @@ public final class Bridges {
 
     private final RemoteBrokers network;
     private final List<EventLoop> loops;
-    private final int packetBytesMax;
     private final Function<String, BridgeEvents> events;
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, Bridge> running = new HashMap<>();
     private final Placement placement = new Placement(FAILOVER_POLLS);
     private volatile List<BridgeSettings> all;
+    private int packetBytesMax;
     private @Nullable Node node;
 
     /**
@@ -110,14 +110,19 @@ public final class Bridges {
                                 || (clientId(bridge) + DeadLetters.CLIENT_ID_SUFFIX).equals(clientId));
     }
 
-    /** Applies new settings. Bridges with unchanged settings keep running. */
-    public synchronized void applySettings(List<BridgeSettings> now) {
+    /**
+     * Applies new settings. Bridges with unchanged settings keep running, unless the packet size has changed: a remote
+     * broker discards what exceeds the size that the bridge announced in CONNECT.
+     */
+    public synchronized void applySettings(List<BridgeSettings> now, int newPacketBytesMax) {
+        boolean samePacketSize = packetBytesMax == newPacketBytesMax;
+        packetBytesMax = newPacketBytesMax;
         all = List.copyOf(now);
         if (node != null) {
             node.dropBridgeLoops(LoopDetector.hasLeftThrough(all));
         }
         running.values().removeIf(bridge -> {
-            boolean stays = now.contains(bridge.settings());
+            boolean stays = samePacketSize && now.contains(bridge.settings());
             if (!stays) {
                 bridge.stop();
             }
@@ -245,18 +250,15 @@ public final class Bridges {
 
     private void startBridge(BridgeSettings bridge, Node serving) {
         int shard = Math.floorMod(bridge.name().hashCode(), loops.size());
+        int bytesMax = packetBytesMax;
         Bridge.Dependencies environment = new Bridge.Dependencies(
                 loops.get(shard),
                 wire -> serving.connect(shard, wire),
                 (address, variant, input) -> network.connect(
-                        shard,
-                        address,
-                        variant.version(),
-                        RemoteSession.packetBytesMax(variant, packetBytesMax),
-                        input),
+                        shard, address, variant.version(), RemoteSession.packetBytesMax(variant, bytesMax), input),
                 serving.retained(shard),
                 serving::command,
-                packetBytesMax,
+                bytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()));
         Bridge started = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), environment);

@@ -75,4 +75,9 @@ public interface ClientConnection extends PacketOutput {
     default boolean isTraced() {
         return !isOwn();
     }
+
+    /** Returns the size of the largest packet that this connection reads, or {@code otherwise} if it has no decoder. */
+    default int packetBytesMax(int otherwise) {
+        return otherwise;
+    }
 }

@@ -166,6 +166,11 @@ public final class Node {
         eachShard(shard -> shard.limitSessions(changed));
     }
 
+    /** Sets the queue limits by which retained messages and moved messages are paced. Thread-safe. */
+    public void limitQueues(NodeSettings.QueueSettings changed) {
+        eachShard(shard -> shard.limitQueues(changed));
+    }
+
     /**
      * Sets whether a disk that would store new messages is full. Such publishes are rejected while it is. Thread-safe.
      */

@@ -140,7 +140,7 @@ final class OfflineSubscriptionChange {
 
     private void queued(Result result, Runnable next) {
         if (result instanceof Result.Dispatched handed) {
-            full = handed.waiting() > shard.settings.queue().messagesMax() / 4;
+            full = handed.waiting() > shard.queueLimits().messagesMax() / 4;
             next.run();
         } else {
             report(null);

@@ -61,8 +61,8 @@ public final class QueueMove {
     }
 
     private void read(SessionDescription target) {
-        int room = shard.settings.queue().messagesMax() - target.queue().messages();
-        if (room <= 0 || target.queue().bytes() >= shard.settings.queue().bytesMax()) {
+        int room = shard.queueLimits().messagesMax() - target.queue().messages();
+        if (room <= 0 || target.queue().bytes() >= shard.queueLimits().bytesMax()) {
             reportFull();
             return;
         }
@@ -81,7 +81,7 @@ public final class QueueMove {
 
     /** Returns as many of these messages as fit the byte limit of the target's queue. */
     private List<QueueEntry> fitting(List<QueueEntry> entries, SessionDescription target) {
-        long room = shard.settings.queue().bytesMax() - target.queue().bytes();
+        long room = shard.queueLimits().bytesMax() - target.queue().bytes();
         List<QueueEntry> fitting = new ArrayList<>();
         for (QueueEntry entry : entries) {
             room -= entry.message().sizeBytes() + Command.BYTES;

@@ -96,6 +96,7 @@ final class Shard implements BucketCommands {
     private long nowMillis;
     private int stuck;
     private SessionSettings sessionSettings;
+    private NodeSettings.QueueSettings queueLimits;
     private boolean stopping;
     private boolean over;
 
@@ -113,6 +114,7 @@ final class Shard implements BucketCommands {
     Shard(ShardAddress self, EventLoop loop, Dependencies ports) {
         this.settings = ports.settings;
         this.sessionSettings = ports.settings.session();
+        this.queueLimits = ports.settings.queue();
         this.loop = loop;
         this.link = ports.link;
         this.authenticator = ports.authenticator;
@@ -164,6 +166,15 @@ final class Shard implements BucketCommands {
     /** Sets the limits for new connections. */
     void limitSessions(SessionSettings changed) {
         sessionSettings = changed;
+    }
+
+    /** Returns the limits of a persistent session's queue. */
+    NodeSettings.QueueSettings queueLimits() {
+        return queueLimits;
+    }
+
+    void limitQueues(NodeSettings.QueueSettings changed) {
+        queueLimits = changed;
     }
 
     /** Starts the periodic tasks. */

@@ -90,7 +90,10 @@ final class ShardConnection implements ClientInput, Subscriber {
         this.memberships = new SharedMemberships(this, shard);
         long now = shard.nowMillis();
         this.effects = new ClientEffects(this, shard, output, subscriptions);
-        SessionSettings settings = shard.sessionSettings();
+        // CONNACK must announce the limit that this connection's decoder enforces, even if it has just changed.
+        SessionSettings current = shard.sessionSettings();
+        SessionSettings settings =
+                current.withPacketBytesMax(wire.packetBytesMax(current.packets().bytesMax()));
         this.connection = new Connection(
                 output,
                 pipeline,

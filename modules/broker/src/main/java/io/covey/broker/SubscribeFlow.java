@@ -320,7 +320,7 @@ final class SubscribeFlow {
 
     /** Returns the limit of concurrent reads. It is lower for a small queue, which has to hold a page from each. */
     private int readsMax() {
-        int finding = Math.max(1, Math.min(READS_MAX, shard.settings.queue().messagesMax() / CHUNK_MESSAGES_MAX));
+        int finding = Math.max(1, Math.min(READS_MAX, shard.queueLimits().messagesMax() / CHUNK_MESSAGES_MAX));
         return finding + Math.min(emptyReads, EMPTY_READS_MAX);
     }
 
@@ -328,7 +328,7 @@ final class SubscribeFlow {
         return found.size()
                         >= Math.min(
                                 CHUNK_MESSAGES_MAX,
-                                Math.max(1, shard.settings.queue().messagesMax() / 4))
+                                Math.max(1, shard.queueLimits().messagesMax() / 4))
                 || foundBytes >= CHUNK_BYTES_MAX;
     }
 
@@ -389,7 +389,7 @@ final class SubscribeFlow {
      * whole queue.
      */
     private boolean fitsQueue(int others, long bytes) {
-        NodeSettings.QueueSettings queue = shard.settings.queue().forRetained();
+        NodeSettings.QueueSettings queue = shard.queueLimits().forRetained();
         return others == 0 || others < queue.messagesMax() / 4 && bytes <= queue.bytesMax() / 4;
     }
 
@@ -460,7 +460,7 @@ final class SubscribeFlow {
      * live messages.
      */
     private boolean queueHasCapacity() {
-        NodeSettings.QueueSettings queue = shard.settings.queue().forRetained();
+        NodeSettings.QueueSettings queue = shard.queueLimits().forRetained();
         return queued == 0
                 || queued <= queue.messagesMax() / 4
                         && queued * (enqueuedBytes / Math.max(1, enqueuedMessages)) <= queue.bytesMax() / 4;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param pressure the memory pressure level of the node
  * @param observer receives queue events for message tracing; null while no trace is active
  * @param spill set to move waiting messages to disk after the batch
+ * @param limits the node's active limits, or null for those that the bucket was created with
  */
 public record ApplyContext(
         long self,
@@ -24,7 +25,8 @@ public record ApplyContext(
         long timeMillis,
         MemoryPressure pressure,
         @Nullable QueueObserver observer,
-        @Nullable Spill spill) {
+        @Nullable Spill spill,
+        @Nullable BucketLimits limits) {
     /** The term of a node that must not change buckets. */
     public static final long NO_TERM = -1;
 
@@ -56,12 +58,12 @@ public record ApplyContext(
             long timeMillis,
             MemoryPressure pressure,
             @Nullable QueueObserver observer) {
-        this(self, term, replicasPresent, isMember, timeMillis, pressure, observer, null);
+        this(self, term, replicasPresent, isMember, timeMillis, pressure, observer, null, null);
     }
 
     /** Returns a copy with the given spill. */
     public ApplyContext with(@Nullable Spill decided) {
-        return new ApplyContext(self, term, replicasPresent, isMember, timeMillis, pressure, observer, decided);
+        return new ApplyContext(self, term, replicasPresent, isMember, timeMillis, pressure, observer, decided, limits);
     }
 
     /** Returns whether the node holds its lease, and a majority has renewed it since the last member left. */

@@ -49,7 +49,8 @@ public final class Bucket {
     public Bucket(BucketLimits limits) {
         this.limits = limits;
         senders = new BatchRetryCache();
-        state = new BucketState(limits, senders);
+        // Each batch brings its limits. Until the first one, the spill planner must not drop by outdated ones.
+        state = new BucketState(limits.withoutDrops(), senders);
         spilled = new SpillPlanner(state);
     }
 
@@ -103,7 +104,7 @@ public final class Bucket {
                 owner,
                 version,
                 after,
-                limitsFor(batch),
+                limitsFor(batch, applyContext.limits()),
                 now,
                 applyContext.pressure(),
                 applyContext.spill());
@@ -121,9 +122,13 @@ public final class Bucket {
      * hold it once. The limit is raised by that difference and replicated in the {@link ReplicationStep}, so all
      * replicas make the same decision however they share payloads.
      */
-    private BucketLimits limitsFor(Batch batch) {
+    private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active) {
+        BucketLimits base = active == null ? limits : active;
+        if (base.queueOverflow() == QueueOverflow.REFUSE && enforcesLimits(batch)) {
+            base = base.forTrimming();
+        }
         AdminRecords admin = state.retained().admin();
-        BucketLimits raised = admin.size() == 0 ? limits : limits.raisedBy(admin);
+        BucketLimits raised = admin.size() == 0 ? base : base.raisedBy(admin);
         PayloadCounts held = state.memoryAccount().payloads();
         if (held.totalBytes() == 0) {
             return raised;
@@ -135,6 +140,15 @@ public final class Bucket {
         return extra == 0
                 ? raised
                 : raised.withExtraBucketBytes(Math.min(extra, Long.MAX_VALUE - raised.bucketBytesMax()));
+    }
+
+    private static boolean enforcesLimits(Batch batch) {
+        for (int i = 0; i < batch.commands().size(); i++) {
+            if (batch.commands().get(i) instanceof MaintenanceCommand.EnforceLimits) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the part of the estimated size that does not count towards {@link BucketLimits#bucketBytesMax}. */
@@ -387,9 +401,11 @@ public final class Bucket {
     /**
      * Returns whether any session exceeds this node's limits, which happens after an operator lowers them.
      * {@link MaintenanceCommand.EnforceLimits} drops the excess. Scans every session.
+     *
+     * @param active the node's active limits, or null for those that the bucket was created with
      */
-    public boolean exceedsLimits(long expirySecondsMax) {
-        return state.exceedsLimits(limits, expirySecondsMax);
+    public boolean exceedsLimits(@Nullable BucketLimits active, long expirySecondsMax) {
+        return state.exceedsLimits((active == null ? limits : active).forTrimming(), expirySecondsMax);
     }
 
     /**

@@ -30,6 +30,12 @@ public record BucketLimits(
     /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, and a prefetch of 128 messages. */
     public static final BucketLimits DEFAULT = new BucketLimits(100_000, 64L << 20, 64L << 20, 128);
 
+    /** The {@link #queueMessagesMax} of a queue without a limit. Its length must fit an int. */
+    private static final int UNLIMITED_MESSAGES = 2_000_000_000;
+
+    /** The {@link #queueBytesMax} of a queue without a limit. */
+    private static final long UNLIMITED_BYTES = 1L << 50;
+
     /** One less than the number of Packet Identifiers, so that one is always free for the next message. */
     private static final int WINDOW_MAX = 65_534;
 
@@ -50,9 +56,30 @@ public record BucketLimits(
 
     /** Returns a copy with the given overflow policy. */
     public BucketLimits withQueueOverflow(QueueOverflow overflow) {
+        return withQueues(queueMessagesMax, queueBytesMax, overflow);
+    }
+
+    /**
+     * Returns a copy under which no queue overflows. A queue with {@link QueueLimits} of its own rejects publishes when
+     * it is full.
+     */
+    public BucketLimits withoutDrops() {
+        return withQueues(UNLIMITED_MESSAGES, UNLIMITED_BYTES, QueueOverflow.REFUSE);
+    }
+
+    /**
+     * Returns the limits to which existing queues are cut. {@link QueueOverflow#REFUSE} promises to keep acknowledged
+     * messages, so a longer queue only rejects publishes until it has shrunk.
+     */
+    BucketLimits forTrimming() {
+        return queueOverflow == QueueOverflow.REFUSE ? withoutDrops() : this;
+    }
+
+    /** Returns a copy with the given limits and overflow policy for queues. */
+    public BucketLimits withQueues(int messagesMax, long bytesMax, QueueOverflow overflow) {
         return new BucketLimits(
-                queueMessagesMax,
-                queueBytesMax,
+                messagesMax,
+                bytesMax,
                 overflow,
                 bucketBytesMax,
                 sessionsMax,

@@ -117,7 +117,7 @@ class SessionUpkeepTest {
         for (int i = 0; i < 10; i++) {
             bucket.publish("a", "m" + i);
         }
-        assertThat(bucket.owner.exceedsLimits(NEVER_EXPIRES)).isFalse();
+        assertThat(bucket.owner.exceedsLimits(null, NEVER_EXPIRES)).isFalse();
         BucketLimits lowered = new BucketLimits(4, 1 << 20, 1 << 20, 2);
         TestBucket after = new TestBucket(lowered);
         after.owner = TestBucket.copy(bucket.owner, lowered);
@@ -125,12 +125,12 @@ class SessionUpkeepTest {
         after.sender = TestBucket.SHARD_B;
         after.nowMillis = bucket.nowMillis;
 
-        assertThat(after.owner.exceedsLimits(NEVER_EXPIRES)).isTrue();
+        assertThat(after.owner.exceedsLimits(null, NEVER_EXPIRES)).isTrue();
         Result.MessagesDropped made = after.run(new MaintenanceCommand.EnforceLimits(WEEK_SECONDS));
 
         assertThat(made.messages()).isEqualTo(6);
         assertThat(after.describe("c").expirySeconds()).isEqualTo(WEEK_SECONDS);
-        assertThat(after.owner.exceedsLimits(WEEK_SECONDS)).isFalse();
+        assertThat(after.owner.exceedsLimits(null, WEEK_SECONDS)).isFalse();
         assertThat(texts(after.connect("c").entries()))
                 .containsExactly("m0", "m1", "m2", "m3"); // drop-newest is the rule
         after.close("c", after.describe("c").epoch());

@@ -112,7 +112,7 @@ class SinkQueuesTest {
     @Test
     void aBacklogIsNotAnAbandonedSession() {
         append(null, A, A);
-        assertThat(bucket.owner.exceedsLimits(1)).isFalse();
+        assertThat(bucket.owner.exceedsLimits(null, 1)).isFalse();
         bucket.run(new MaintenanceCommand.EnforceLimits(1));
         bucket.run(new MaintenanceCommand.EvictMessages(1 << 20));
         bucket.run(new MaintenanceCommand.DeleteSessions(SessionSelection.OFFLINE));

@@ -43,6 +43,10 @@ final class TestBucket {
     @Nullable
     Spill spill;
 
+    /** The owner's limits after a change at runtime. */
+    @Nullable
+    BucketLimits active;
+
     Bucket owner;
     Bucket backup;
     MemoryPressure room = MemoryPressure.ALL;
@@ -66,7 +70,8 @@ final class TestBucket {
     }
 
     ApplyContext applyContext() {
-        return new ApplyContext(self, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, room, watch, spill);
+        return new ApplyContext(
+                self, ApplyContext.STANDALONE_TERM, true, node -> true, nowMillis, room, watch, spill, active);
     }
 
     /** Applies a batch on both replicas, and compares them with each other and with a copy. */

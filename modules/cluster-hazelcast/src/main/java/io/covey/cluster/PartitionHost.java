@@ -222,7 +222,8 @@ final class PartitionHost {
                 clock.millis(),
                 load.pressure(partition, batch),
                 load.observer(),
-                spill.decide(partition, bucket));
+                spill.decide(partition, bucket),
+                load.limits());
     }
 
     /** Returns the codec for whole buckets. */

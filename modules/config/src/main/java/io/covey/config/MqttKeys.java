@@ -28,6 +28,7 @@ public final class MqttKeys {
             .describe("maximum packet size; larger packets are rejected")
             .knownAs("mqtt.max_packet_size", "mqtt/packets/max-packet-size", "max_packet_size")
             .inVerneMq("max_message_size")
+            .reloadable()
             .integer(Unit.BYTES, 1 << 20, 1 << 10, 128 << 20);
 
     public static final Key<Integer> MAX_CONNECT_SIZE = KEYS.define("mqtt.max-connect-size")
@@ -269,24 +270,28 @@ public final class MqttKeys {
                     + " spill to disk")
             .knownAs("mqtt.max_mqueue_len", "mqtt/queued-messages/max-queue-size", "max_queued_messages")
             .inVerneMq("max_offline_messages, max_online_messages")
+            .reloadable()
             .integer(0, 0, 2_000_000_000);
 
     public static final Key<Long> QUEUE_BYTES = KEYS.define("mqtt.queue.bytes")
             .describe("maximum size of the messages queued for one session; 0: no limit, or 64 MiB if queues cannot"
                     + " spill to disk")
             .knownAs("", "", "max_queued_bytes")
+            .reloadable()
             .size(0, 0, 1L << 50);
 
     public static final Key<Integer> QUEUE_TRANSIENT_MESSAGES = KEYS.define("mqtt.queue.transient-messages")
             .describe("maximum number of messages queued for a session that ends with its connection")
             .knownAs("mqtt.max_mqueue_len", "mqtt/queued-messages/max-queue-size", "max_queued_messages")
             .inVerneMq("max_online_messages")
+            .reloadable()
             .integer(10_000, 0, 100_000_000);
 
     public static final Key<Long> QUEUE_TRANSIENT_BYTES = KEYS.define("mqtt.queue.transient-bytes")
             .describe("maximum size of the messages queued for a session that ends with its connection; the"
                     + " default is per MiB of mqtt.max-packet-size")
             .knownAs("", "", "max_queued_bytes")
+            .reloadable()
             .size(8L << 20, 0, 1L << 40);
 
     public static final Key<Long> QUEUE_UNREAD_BYTES = KEYS.define("mqtt.queue.unread-bytes")
@@ -295,6 +300,7 @@ public final class MqttKeys {
                     + " default is per MiB of mqtt.max-packet-size")
             .knownAs("", "", "max_queued_bytes")
             .tuning()
+            .reloadable()
             .size(16L << 20, 0, 1L << 40);
 
     public static final Key<String> QUEUE_OVERFLOW = KEYS.define("mqtt.queue.overflow")
@@ -302,6 +308,7 @@ public final class MqttKeys {
                     + " gets 0x97")
             .knownAs("", "mqtt/queued-messages/strategy", "")
             .inVerneMq("queue_type")
+            .reloadable()
             .choice("drop-newest", List.of("drop-newest", "drop-oldest", "refuse"));
 
     public static final Key<Integer> SESSIONS = KEYS.define("mqtt.sessions")

@@ -175,6 +175,30 @@ public record SessionSettings(
         automaticFilters = List.copyOf(automaticFilters);
     }
 
+    /** Returns these settings with the given maximum packet size. */
+    public SessionSettings withPacketBytesMax(int bytesMax) {
+        if (bytesMax == packets.bytesMax()) {
+            return this;
+        }
+        return new SessionSettings(
+                times,
+                expiry,
+                new PacketLimits(
+                        bytesMax,
+                        packets.clientIdBytesMax(),
+                        packets.topicBytesMax(),
+                        packets.topicLevelsMax(),
+                        packets.payloadFormatChecked()),
+                topicAliases,
+                inFlight,
+                publishRateLimit,
+                queue,
+                subscriptionsMax,
+                retainAsPublished,
+                automaticFilters,
+                information);
+    }
+
     /** Returns these settings for an internal client, without the per-client limits and automatic subscriptions. */
     public SessionSettings forInternalClient() {
         return new SessionSettings(

@@ -84,6 +84,9 @@ final class WebSocketWire implements Closeable {
 
     private static byte[] header(boolean last, int opcode, int length, int maskBit) {
         int first = (last ? 0x80 : 0) | opcode;
+        if (length > 0xFFFF) {
+            return Bytes.join(Bytes.of(first, maskBit | 127), Bytes.u32(0), Bytes.u32(length));
+        }
         return length < 126 ? Bytes.of(first, maskBit | length) : Bytes.of(first, maskBit | 126, length >> 8, length);
     }
 

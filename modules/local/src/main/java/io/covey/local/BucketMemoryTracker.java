@@ -3,12 +3,14 @@ package io.covey.local;
 import io.covey.broker.DropReason;
 import io.covey.bucket.Batch;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.BucketLimits;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.MemoryPressure;
 import io.covey.bucket.OfflineDropCounts;
 import io.covey.bucket.QueueObserver;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
@@ -30,8 +32,8 @@ public final class BucketMemoryTracker {
     private static final long SCAN_NANOS = 5_000_000_000L;
 
     /**
-     * The interval between checks of the sessions against the limits. It can be long, because limits change only on
-     * restart.
+     * The interval between checks of the sessions against the limits. It can be long, because a change of the limits
+     * also triggers a check.
      */
     private static final long COMPARE_NANOS = 60_000_000_000L;
 
@@ -54,6 +56,10 @@ public final class BucketMemoryTracker {
     private volatile @Nullable QueueObserver observer;
     private volatile Consumer<DropReport> dropLog = drop -> {};
     private volatile BooleanSupplier spills = () -> false;
+    private volatile BooleanSupplier limitsKnown = () -> true;
+    private volatile @Nullable BucketLimits limits;
+    private volatile @Nullable BucketLimits limitsWithoutDrops;
+    private volatile boolean evicts;
 
     /**
      * The {@link System#nanoTime} of each partition's last scan for the oldest message. Each slot is confined to its
@@ -63,6 +69,9 @@ public final class BucketMemoryTracker {
 
     /** The time of each partition's last check against the limits. Each slot is confined to its partition's thread. */
     private final long[] comparedAtNanos;
+
+    /** The limits of each partition's last check. Each slot is confined to its partition's thread. */
+    private final @Nullable BucketLimits[] comparedWith;
 
     /**
      * The eviction policy for offline sessions.
@@ -133,6 +142,32 @@ public final class BucketMemoryTracker {
         this.payloads = new SharedPayloads(partitions);
         this.scannedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
+        this.comparedWith = new BucketLimits[partitions];
+        this.evicts = eviction.evicts;
+    }
+
+    /**
+     * Sets the limits that owned buckets use from their next batch on.
+     *
+     * @param evicting replaces {@link EvictionPolicy#evicts}
+     */
+    public void setLimits(BucketLimits active, boolean evicting) {
+        limitsWithoutDrops = active.withoutDrops();
+        limits = active;
+        evicts = evicting;
+    }
+
+    /**
+     * Suspends queue limits and eviction while the condition is false. A node owns buckets before it has read the
+     * cluster's overrides, and must not drop messages by the limits in its file.
+     */
+    public void dropOnlyIf(BooleanSupplier areLimitsKnown) {
+        limitsKnown = areLimitsKnown;
+    }
+
+    /** Returns the limits for the next batch of an owned bucket, or null if none were set. */
+    public @Nullable BucketLimits limits() {
+        return limitsKnown.getAsBoolean() ? limits : limitsWithoutDrops;
     }
 
     /** Returns the current memory pressure level for an owned bucket. */
@@ -172,7 +207,12 @@ public final class BucketMemoryTracker {
 
     /** Returns whether the operator prefers evicting messages to rejecting publishers. */
     boolean evicts() {
-        return eviction.evicts;
+        return evicts;
+    }
+
+    /** Returns whether messages may be evicted now. */
+    boolean mayEvict() {
+        return limitsKnown.getAsBoolean() && evicts;
     }
 
     /** Suspends eviction from memory while messages can be moved to disk instead. */
@@ -181,7 +221,7 @@ public final class BucketMemoryTracker {
     }
 
     private boolean evictsFromMemory() {
-        return eviction.evicts && !spills.getAsBoolean();
+        return mayEvict() && !spills.getAsBoolean();
     }
 
     boolean isAboveLowWatermark() {
@@ -264,13 +304,22 @@ public final class BucketMemoryTracker {
     }
 
     private boolean exceedsLimits(int partition, Bucket bucket) {
+        if (!limitsKnown.getAsBoolean()) {
+            comparedWith[partition] = null;
+            return false;
+        }
+        BucketLimits active = limits;
         ReplicaUsage before = replicas.get(partition);
         long nanos = System.nanoTime();
-        if (before != null && before.owned && nanos - comparedAtNanos[partition] < COMPARE_NANOS) {
+        if (before != null
+                && before.owned
+                && nanos - comparedAtNanos[partition] < COMPARE_NANOS
+                && Objects.equals(active, comparedWith[partition])) {
             return before.overLimits;
         }
         comparedAtNanos[partition] = nanos;
-        return bucket.exceedsLimits(eviction.expirySecondsMax);
+        comparedWith[partition] = active;
+        return bucket.exceedsLimits(active, eviction.expirySecondsMax);
     }
 
     private void report(DropReason reason, long count) {

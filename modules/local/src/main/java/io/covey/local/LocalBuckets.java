@@ -298,7 +298,8 @@ public final class LocalBuckets implements AutoCloseable {
                 clusterMillis.getAsLong(),
                 load.pressure(work.partition, work.batch),
                 load.observer(),
-                spill.decide(work.partition, bucket));
+                spill.decide(work.partition, bucket),
+                load.limits());
         BatchOutcome outcome = bucket.apply(work.batch, context);
         load.applied(work.partition, bucket);
         boolean stored = !(outcome instanceof BatchOutcome.Applied applied)

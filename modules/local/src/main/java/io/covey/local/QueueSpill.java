@@ -77,7 +77,7 @@ public final class QueueSpill implements AutoCloseable {
         reader = new QueueReader(store, host, settings.salvage());
         loader = new QueueLoader(host, policy, load, reader, partitionCount);
         budget = new DiskBudget(chunks == null ? Long.MAX_VALUE : budgetBytes(settings, chunks.volume()));
-        maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load.evicts());
+        maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load::mayEvict);
         copier = new ChunkCopier(store, partitions, reader, settings.copyBytesPerSecond());
         reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());
         load.evictUnless(this::isActive);
@@ -172,7 +172,7 @@ public final class QueueSpill implements AutoCloseable {
     private void checkBudget() {
         boolean over = maintenance.liveBytes() > budget.bytesMax();
         if (load.evicts()) {
-            if (over && overBudget.availablePermits() == 0) {
+            if (over && load.mayEvict() && overBudget.availablePermits() == 0) {
                 overBudget.release();
             }
         } else if (over != full) {
@@ -182,7 +182,7 @@ public final class QueueSpill implements AutoCloseable {
 
     private synchronized void reportFull() {
         long bytes = maintenance.liveBytes();
-        boolean now = full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax();
+        boolean now = !load.evicts() && (full ? budget.isAboveTarget(bytes) : bytes > budget.bytesMax());
         if (now == full) {
             return;
         }
@@ -192,7 +192,9 @@ public final class QueueSpill implements AutoCloseable {
                             + " storage.max-size={}",
                     budget.bytesMax());
         } else {
-            LOG.info("queues on disk are below their limit again, accepting messages; bytes={}", bytes);
+            LOG.info(
+                    "queues on disk are below their limit again or may be evicted, accepting messages; bytes={}",
+                    bytes);
         }
         full = now;
         onFull.accept(now);
@@ -212,9 +214,7 @@ public final class QueueSpill implements AutoCloseable {
             overBudget.drainPermits();
             boolean evicting = maintenance.runOnce();
             reclaimer.measure();
-            if (!load.evicts()) {
-                reportFull();
-            }
+            reportFull();
             if (!evicting && overBudget.tryAcquire(settings.maintenanceMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("queues on disk have reached their limit");
             }

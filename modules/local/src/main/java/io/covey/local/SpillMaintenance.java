@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ final class SpillMaintenance {
     private final SpillPolicy policy;
     private final QueueLoader loader;
     private final DiskBudget budget;
-    private final boolean evicts;
+    private final BooleanSupplier evicts;
     private boolean evicting;
 
     SpillMaintenance(
@@ -41,7 +42,7 @@ final class SpillMaintenance {
             SpillPolicy policy,
             QueueLoader loader,
             DiskBudget budget,
-            boolean evicts) {
+            BooleanSupplier evicts) {
         this.host = host;
         this.partitions = partitions;
         this.policy = policy;
@@ -68,7 +69,7 @@ final class SpillMaintenance {
         if (budget.isNearlyFull(liveBytes())) {
             budget.warn(liveBytes(), queues());
         }
-        evicting = evicts && (liveBytes() > budget.bytesMax() || evicting);
+        evicting = evicts.getAsBoolean() && (liveBytes() > budget.bytesMax() || evicting);
         long begun = System.nanoTime();
         while (evicting && System.nanoTime() - begun < EVICTION_NANOS_MAX) {
             evicting = budget.isAboveTarget(liveBytes()) && evict();

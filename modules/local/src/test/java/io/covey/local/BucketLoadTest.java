@@ -20,6 +20,7 @@ import io.covey.routing.Subscription;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -145,6 +146,37 @@ class BucketLoadTest {
         assertThat(load.exceedsLimits(0)).isTrue();
         load.replicated(0, bucket);
         assertThat(load.exceedsLimits(0)).isFalse();
+    }
+
+    @Test
+    void queueLimitsApplyOnlyWhileTheyAreKnownAndAreCheckedWhenTheyChange() {
+        BucketLimits one = new BucketLimits(1, 1 << 20, 1 << 20, 2);
+        AtomicBoolean known = new AtomicBoolean();
+        load.setLimits(one, true);
+        load.dropOnlyIf(known::get);
+        Result.SessionOpened opened = (Result.SessionOpened)
+                run(new Command.OpenSession("c", SHARD, false, 60, 1, null, Command.OpenSession.IMMEDIATE));
+        Subscription all = new Subscription("a", QoS.AT_LEAST_ONCE, false, false, 0, 0);
+        run(new Command.Subscribe("c", opened.epoch(), List.of(all)));
+        run(new Command.CloseSession("c", opened.epoch(), -1, false, -1));
+        run(new Command.Append(message(9_500), "p", null));
+        run(new Command.Append(message(9_500), "p", null));
+
+        load.applied(0, bucket);
+        assertThat(load.limits()).isEqualTo(one.withoutDrops());
+        assertThat(load.exceedsLimits(0)).isFalse();
+        assertThat(load.excessBytes(0)).isZero();
+
+        known.set(true);
+        load.applied(0, bucket);
+        assertThat(load.limits()).isEqualTo(one);
+        assertThat(load.exceedsLimits(0)).isTrue();
+        assertThat(load.excessBytes(0)).isPositive();
+
+        load.setLimits(BucketLimits.DEFAULT, false);
+        load.applied(0, bucket);
+        assertThat(load.exceedsLimits(0)).isFalse();
+        assertThat(load.excessBytes(0)).isZero();
     }
 
     @Test

@@ -297,6 +297,19 @@ class QueueSpillTest {
     }
 
     @Test
+    void aFullNodeAcceptsPublishersAgainWhenEvictionIsEnabled() {
+        SpillingNode node = start(1_000_000, false, false);
+        List<Boolean> full = new CopyOnWriteArrayList<>();
+        node.spill.onFull(full::add);
+        node.subscribe(0, "a");
+        node.publish(0, "a", 0, 1_300);
+
+        node.load.setLimits(BucketLimits.DEFAULT, true);
+
+        node.await(() -> full.equals(List.of(false, true, false)) && node.dropped("a", EVICTED_FOR_DISK) > 0);
+    }
+
+    @Test
     void unreadableMessagesAreAwaitedUnlessTheOperatorSalvagesTheRest() throws IOException {
         SpillingNode node = start();
         node.subscribe(0, "a");

@@ -10,7 +10,6 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.MqttKeys;
 import io.covey.config.NodeKeys;
-import io.covey.connection.SessionSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketMemoryTracker;
@@ -70,6 +69,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final ConnectionGate gate;
     private final FileDescriptors descriptors;
     private final RunningNode running;
+    private final ActiveLimits limits;
     private final Backend backend;
     private final NodeSinks sinks;
     private final GracefulLeave gracefulLeave;
@@ -83,7 +83,6 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private volatile SessionSettings sessions;
     private volatile @Nullable AuthenticatorChain authenticatorChain;
     private volatile @Nullable NodeBridges bridges;
     private volatile @Nullable Thread runner;
@@ -91,7 +90,6 @@ final class CoveyServer implements Drain, Reload.Reloadable {
 
     CoveyServer(ServerSettings settings, Environment environment) {
         this.settings = settings;
-        this.sessions = settings.node().session();
         this.environment = environment;
         this.managementVertx = LocalBackend.vertx(1, 1, !environment.hasManagementPort());
         this.load = new BucketMemoryTracker(
@@ -102,7 +100,6 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 settings.sessionMaintenance(metrics::reportEvictions));
         load.logDropsTo(metrics::logDrop);
         metrics.hideUserNames(settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
-        metrics.lookUpLimitsIn(this::activeLimit);
         this.gate = new ConnectionGate(
                 settings.connections(),
                 settings.clients(),
@@ -110,11 +107,14 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.descriptors = FileDescriptors.ofProcess(gate);
         this.running =
                 new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
+        this.limits = new ActiveLimits(settings, gate, load, running);
+        metrics.lookUpLimitsIn(limits::value);
         this.passwords = AuthCacheSync.passwords(settings.cluster());
         this.backend = environment.backend(settings, load, metrics);
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.administration = new NodeAdministration(running, settings.cluster() != null);
+        load.dropOnlyIf(() -> administration.state().pending().isEmpty());
         this.management = new ManagementPort(
                 managementVertx,
                 settings,
@@ -126,16 +126,6 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe, administration.state());
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
-    }
-
-    /** Returns the active value of a limit, which differs from the configured one if it is derived or was reloaded. */
-    private long activeLimit(String key) {
-        return switch (key) {
-            case "mqtt.memory-limit" -> settings.bucketMemoryBytes();
-            case "mqtt.output-bytes" -> settings.connections().outputBytesMax();
-            case "mqtt.message-expiry.max" -> sessions.expiry().messageSecondsMax();
-            default -> settings.configuration().number(key);
-        };
     }
 
     private void onDescriptorsExhausted() {
@@ -190,6 +180,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             watchRevocations(chain);
             while (runIncarnation(incarnation, users, deployed)) {
                 metrics.countRestart();
+                administration.state().invalidate();
                 incarnation = random.nextLong() >>> 1;
                 backend.beginIncarnation(incarnation);
             }
@@ -321,13 +312,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
 
     @Override
     public void changeLimits(Configuration now) {
-        gate.limit(LimitReader.connections(now), LimitReader.clients(now));
-        SessionSettings changed = LimitReader.session(now);
-        sessions = changed;
-        Node current = running.node();
-        if (current != null) {
-            current.limitSessions(changed);
-        }
+        limits.change(now);
     }
 
     /** Returns the node's health state. */
@@ -443,7 +428,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
 
     private Node node(long incarnation, Authenticator authenticator, List<EventLoop> loops) {
         return new Node(
-                settings.node().with(sessions),
+                limits.node(),
                 incarnation,
                 loops,
                 shard -> backend.gateway(loops.get(shard)),

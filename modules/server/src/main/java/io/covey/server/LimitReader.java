@@ -19,16 +19,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Reads the limits for sessions, connections, clients and buckets from the configuration. All but the bucket limits can
- * be applied to a running node.
+ * Reads the limits for sessions, connections, clients and buckets from the configuration. {@link ActiveLimits} applies
+ * the reloadable ones to a running node.
  */
 final class LimitReader {
     private static final long MIB = 1 << 20;
-
-    /** The limits of a queue that has none of its own. Its length must fit an int. */
-    private static final int QUEUE_MESSAGES_MAX = 2_000_000_000;
-
-    private static final long QUEUE_BYTES_MAX = 1L << 50;
 
     private LimitReader() {}
 
@@ -151,19 +146,29 @@ final class LimitReader {
     }
 
     static BucketLimits buckets(Configuration configuration, int partitions) {
-        int messages = configuration.get(MqttKeys.QUEUE_MESSAGES);
-        long bytes = configuration.get(MqttKeys.QUEUE_BYTES);
-        // In memory, one queue without a limit would fill its whole partition.
-        boolean spills = spills(configuration);
-        return new BucketLimits(
-                messages > 0 ? messages : spills ? QUEUE_MESSAGES_MAX : BucketLimits.DEFAULT.queueMessagesMax(),
-                bytes > 0 ? bytes : spills ? QUEUE_BYTES_MAX : BucketLimits.DEFAULT.queueBytesMax(),
-                overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW)),
+        BucketLimits defaults = BucketLimits.DEFAULT;
+        BucketLimits fixed = new BucketLimits(
+                defaults.queueMessagesMax(),
+                defaults.queueBytesMax(),
+                defaults.queueOverflow(),
                 configuration.get(MqttKeys.BUCKET_BYTES),
                 (int) share(configuration.get(MqttKeys.SESSIONS), partitions, Integer.MAX_VALUE),
                 (int) share(configuration.get(MqttKeys.RETAINED_MESSAGES), partitions, Integer.MAX_VALUE),
                 share(configuration.get(MqttKeys.RETAINED_BYTES), partitions, Long.MAX_VALUE),
-                BucketLimits.DEFAULT.prefetchMin());
+                defaults.prefetchMin());
+        return withQueueLimits(fixed, configuration, spills(configuration));
+    }
+
+    /** Replaces the queue limits, which are the reloadable part of a bucket's limits. */
+    static BucketLimits withQueueLimits(BucketLimits limits, Configuration configuration, boolean spills) {
+        int messages = configuration.get(MqttKeys.QUEUE_MESSAGES);
+        long bytes = configuration.get(MqttKeys.QUEUE_BYTES);
+        // In memory, one queue without a limit would fill its whole partition.
+        BucketLimits unset = spills ? limits.withoutDrops() : BucketLimits.DEFAULT;
+        return limits.withQueues(
+                messages > 0 ? messages : unset.queueMessagesMax(),
+                bytes > 0 ? bytes : unset.queueBytesMax(),
+                overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW)));
     }
 
     private static QueueOverflow overflow(String name) {

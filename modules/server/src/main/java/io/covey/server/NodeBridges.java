@@ -173,7 +173,7 @@ final class NodeBridges {
         BridgeChanges changes = BridgeChanges.between(current, BridgeSettings.all(now, formation));
         registerCertificateMetrics(current, changes.all());
         current = changes.all();
-        bridges.applySettings(changes.all());
+        bridges.applySettings(changes.all(), now.get(MqttKeys.MAX_PACKET_SIZE));
         metrics.nameBridges(changes.all().stream().map(BridgeSettings::name).toList());
         return changes;
     }

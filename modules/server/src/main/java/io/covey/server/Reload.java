@@ -65,7 +65,7 @@ final class Reload implements Runnable, RunningSettings {
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
-        /** Applies the limits to new connections. */
+        /** Applies the limits to queues and to new connections. */
         void changeLimits(Configuration now);
     }
 
@@ -147,11 +147,11 @@ final class Reload implements Runnable, RunningSettings {
         applySinks.run(); // last, because a rule that was removed for a moment would have missed messages
     }
 
-    /** Applies everything except bridges and sinks. The ACL rules come last, because only they can fail. */
+    /**
+     * Applies everything except bridges and sinks. The ACL rules come first, because only they can fail, and messages
+     * that a lowered queue limit has dropped cannot be restored.
+     */
     private void use(Configuration now, boolean rereadRules) {
-        setLevel(now);
-        target.changeLimits(now);
-        effective = now;
         if (rereadRules || RULES.stream().anyMatch(key -> isChanged(now, key.name()))) {
             target.changeRules(now);
             RULES.forEach(key -> started.put(key.name(), now.text(key)));
@@ -161,6 +161,9 @@ final class Reload implements Runnable, RunningSettings {
                 LOG.info("ACL rules reloaded");
             }
         }
+        setLevel(now);
+        target.changeLimits(now);
+        effective = now;
     }
 
     @Override

@@ -172,11 +172,18 @@ record ServerSettings(
 
     /** Returns the policy for evicting messages of offline clients when memory is low. */
     BucketMemoryTracker.EvictionPolicy sessionMaintenance(Consumer<OfflineDropCounts> lost) {
+        return new BucketMemoryTracker.EvictionPolicy(
+                evicts(buckets),
+                lost,
+                buckets.bucketBytesMax(),
+                node.session().expiry().sessionSecondsMax());
+    }
+
+    /** Returns whether messages of offline clients are evicted under these limits when memory or disk space is low. */
+    boolean evicts(BucketLimits limits) {
         // An operator who chose to reject publishes to a full queue does not want messages evicted under memory
         // pressure either.
-        boolean evicts = configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
-                && buckets.queueOverflow() != QueueOverflow.REFUSE;
-        return new BucketMemoryTracker.EvictionPolicy(
-                evicts, lost, buckets.bucketBytesMax(), node.session().expiry().sessionSecondsMax());
+        return configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
+                && limits.queueOverflow() != QueueOverflow.REFUSE;
     }
 }

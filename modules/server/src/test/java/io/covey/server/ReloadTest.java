@@ -80,6 +80,15 @@ class ReloadTest {
     }
 
     @Test
+    void theLimitsOfAnInvalidConfigurationNeverApply() {
+        Configuration invalid = configuration("mqtt.queue.messages=1", "access.rules=mistake");
+
+        new Reload(changes -> invalid, node, configuration()).run();
+
+        assertThat(node.limits).doesNotContain(invalid);
+    }
+
+    @Test
     void bridgesLimitsAndTheLevelOfTheLogFollowTheConfiguration() {
         Configuration now = configuration("log.level=warn", "bridges.plant.address=far", "mqtt.connections=7");
 

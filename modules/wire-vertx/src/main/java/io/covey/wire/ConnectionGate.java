@@ -23,6 +23,10 @@ public final class ConnectionGate {
 
     private volatile Limits limits;
     private volatile ClientLimits clientLimits;
+
+    /** The maximum packet size after a change at runtime, or 0 while each listener's own applies. */
+    private volatile int packetBytesMax;
+
     private final @Nullable AddressLimiter addresses;
     private final Observer observer;
     private final LongSupplier nanos;
@@ -182,6 +186,17 @@ public final class ConnectionGate {
     public void limit(Limits changed, ClientLimits ofClients) {
         limits = changed;
         clientLimits = ofClients;
+    }
+
+    /** Changes the maximum packet size of new connections on all listeners. Thread-safe. */
+    public void limitPackets(int bytesMax) {
+        packetBytesMax = bytesMax;
+    }
+
+    /** Returns the maximum packet size of a new connection. */
+    int packetBytesMax(ListenerSettings listener) {
+        int changed = packetBytesMax;
+        return changed == 0 ? listener.limits().packetBytesMax() : changed;
     }
 
     /** Returns a gate without limits. */

@@ -75,6 +75,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     private final ListenerSettings settings;
     private final ConnectionAcceptor acceptor;
     private final ConnectionGate gate;
+    private final int packetBytesMax;
     private final PacketDecoder decoder;
     private final ReceiveBuffer receiveBuffer;
     private final SendBuffer sendBuffer;
@@ -146,9 +147,15 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
         slowConsumerMonitor = gate.slowConsumerMonitor(loop);
         connectInspector = new ConnectInspector(this, settings, gate);
         ListenerSettings.Limits limits = settings.limits();
-        decoder = new PacketDecoder(limits.packetBytesMax(), limits.connectBytesMax(), limits.userPropertiesMax());
+        packetBytesMax = gate.packetBytesMax(settings);
+        decoder = new PacketDecoder(packetBytesMax, limits.connectBytesMax(), limits.userPropertiesMax());
         receiveBuffer = new ReceiveBuffer(channel.alloc(), decoder::decode);
         sendBuffer = new SendBuffer(channel, loop);
+    }
+
+    @Override
+    public int packetBytesMax(int otherwise) {
+        return packetBytesMax;
     }
 
     @Override
@@ -247,7 +254,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             return true;
         }
         int bytes = receiveBuffer.nextPacketBytes();
-        boolean leftToDecoder = halfOpen || bytes > settings.limits().packetBytesMax();
+        boolean leftToDecoder = halfOpen || bytes > packetBytesMax;
         if (bytes < Message.LARGE_PAYLOAD_BYTES || leftToDecoder || throttle().admits(bytes, available >= bytes)) {
             return true;
         }

@@ -132,7 +132,7 @@ public final class MqttListeners {
         Promise<NetServerInternal> done = Promise.promise();
         loop.context().runOnContext(ignored -> {
             InterceptingVertx corrected = new InterceptingVertx(vertx, accepting, takeover);
-            MqttServer.create(corrected, options(takeover.settings()))
+            MqttServer.create(corrected, options(takeover))
                     .endpointHandler(endpoint -> {
                         throw new IllegalStateException("vertx-mqtt saw a packet");
                     })
@@ -143,12 +143,16 @@ public final class MqttListeners {
         return done.future();
     }
 
-    private static MqttServerOptions options(ListenerSettings settings) {
-        MqttServerOptions options = new MqttServerOptions();
-        options.setUseWebSocket(settings.type() == ListenerSettings.Type.WEBSOCKET);
-        // [MQTT-6.0.0-2]: a frame may carry more than one packet, so it may be a little larger than the largest packet.
-        options.setWebSocketMaxFrameSize((int)
-                Math.min(Integer.MAX_VALUE, (long) settings.limits().packetBytesMax() + FRAME_BYTES_BEYOND_PACKET));
+    private static MqttServerOptions options(PipelineInitializer takeover) {
+        MqttServerOptions options = new MqttServerOptions() {
+            /** Follows the packet size, since vertx-mqtt calls this for each new connection. */
+            @Override
+            public int getWebSocketMaxFrameSize() {
+                // [MQTT-6.0.0-2]: a frame may carry more than one packet, so it may be a little larger than one.
+                return (int) Math.min(Integer.MAX_VALUE, (long) takeover.packetBytesMax() + FRAME_BYTES_BEYOND_PACKET);
+            }
+        };
+        options.setUseWebSocket(takeover.settings().type() == ListenerSettings.Type.WEBSOCKET);
         options.setPerFrameWebSocketCompressionSupported(false);
         options.setPerMessageWebSocketCompressionSupported(false);
         options.setTimeoutOnConnect(0); // Covey enforces the CONNECT timeout itself

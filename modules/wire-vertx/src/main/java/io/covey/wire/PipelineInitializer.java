@@ -66,6 +66,11 @@ final class PipelineInitializer {
         return settings;
     }
 
+    /** Returns the maximum packet size of a new connection. */
+    int packetBytesMax() {
+        return gate.packetBytesMax(settings);
+    }
+
     int connections() {
         return connections.get();
     }
