@@ -112,7 +112,7 @@ final class RetainedDeduplicator {
      */
     boolean wants(Message message, Subscription subscription, long since) {
         Long number = arrived.isEmpty() ? null : arrived.get(MessageIdentity.of(message));
-        if (number != null && number > since) {
+        if (number != null && number > since && !isOneOfSeveralCopies(message, subscription)) {
             return false;
         }
         FoundMessage now = note(message, subscription);
@@ -130,11 +130,11 @@ final class RetainedDeduplicator {
 
     private @Nullable FoundMessage note(Message message, Subscription subscription) {
         FoundMessage now = found(message);
+        boolean isOld = shard.lastMillis() - message.publishedAtMillis() > IN_FLIGHT_MILLIS;
+        if ((now == null && (isOld || foundCount >= MESSAGES_MAX)) || isOneOfSeveralCopies(message, subscription)) {
+            return null;
+        }
         if (now == null) {
-            boolean isOld = shard.lastMillis() - message.publishedAtMillis() > IN_FLIGHT_MILLIS;
-            if (isOld || foundCount >= MESSAGES_MAX) {
-                return null;
-            }
             now = new FoundMessage(MessageIdentity.of(message));
             found.computeIfAbsent(message.topic(), topic -> new ArrayList<>(1)).add(now);
             foundCount++;
@@ -145,6 +145,24 @@ final class RetainedDeduplicator {
         shard.wheel.clear(timer);
         shard.wheel.atLatest(timer, shard.lastMillis() + IN_FLIGHT_MILLIS);
         return now;
+    }
+
+    /**
+     * Returns whether the client gets separate copies of the message for this subscription and for another. They are
+     * not deduplicated, because suppressing the wrong copy would leave one subscription without the message.
+     */
+    private boolean isOneOfSeveralCopies(Message message, Subscription subscription) {
+        return subscription.separateCopy() && matchesOtherThan(List.of(subscription.filter()), message);
+    }
+
+    private boolean matchesOtherThan(List<String> filters, Message message) {
+        for (Subscription each : shard.subscriptions.subscriptions(connection)) {
+            if (!filters.contains(each.filter())
+                    && TopicFilters.matches(TopicFilters.plainFilter(each.filter()), message.topic())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -162,13 +180,7 @@ final class RetainedDeduplicator {
             return false;
         }
         // If another subscription also matches, the copy may be for that one.
-        for (Subscription each : shard.subscriptions.subscriptions(connection)) {
-            if (!known.filters.contains(each.filter())
-                    && TopicFilters.matches(TopicFilters.plainFilter(each.filter()), message.topic())) {
-                return false;
-            }
-        }
-        return true;
+        return !matchesOtherThan(known.filters, message);
     }
 
     /**

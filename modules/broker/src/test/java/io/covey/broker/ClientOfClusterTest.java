@@ -33,6 +33,7 @@ class ClientOfClusterTest {
                 usual.queue(),
                 subscriptionsMax,
                 usual.retainAsPublished(),
+                usual.copyPerSubscription(),
                 List.of(filter),
                 usual.information());
     }

@@ -37,6 +37,9 @@ final class TestClient implements ClientConnection {
     /** Everything that came, in order, publishes as {@link Got}. */
     final List<Object> got = new ArrayList<>();
 
+    /** The publishes that came, with their Subscription Identifiers. */
+    final List<Delivery> deliveries = new ArrayList<>();
+
     int receiveMaximum = 65_535;
     boolean acknowledges = true;
     boolean isWritable = true;
@@ -75,6 +78,7 @@ final class TestClient implements ClientConnection {
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         assertThat(closed).as("nothing is sent after the close").isFalse();
+        deliveries.add(delivery);
         got.add(new Got(
                 delivery.message().topic(),
                 new String(delivery.message().payload(), StandardCharsets.UTF_8),

@@ -276,6 +276,10 @@ final class CommandCodec {
         if (command instanceof Command.OpenSession open) {
             return openTag(open);
         }
+        if (command instanceof Command.Subscribe subscribe
+                && subscribe.subscriptions().stream().anyMatch(Subscription::separateCopy)) {
+            return CommandType.SUBSCRIBE_WITH_COPIES_TAG;
+        }
         return command instanceof Command.CloseSession close && close.reason() != null
                 ? CommandType.CLOSE_WITH_REASON_TAG
                 : command.type().tag();

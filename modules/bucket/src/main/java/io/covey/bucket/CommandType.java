@@ -71,6 +71,9 @@ public enum CommandType {
     /** The tag of a {@link #CLOSE_SESSION} command that also carries a reason. */
     static final int CLOSE_WITH_REASON_TAG = 29;
 
+    /** The tag of a {@link #SUBSCRIBE} command with separate copies, which an older release must not replay. */
+    static final int SUBSCRIBE_WITH_COPIES_TAG = 30;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -81,6 +84,7 @@ public enum CommandType {
         register(OPEN_WITH_USER_TAG, OPEN_SESSION);
         register(OPEN_WITH_CLIENT_TAG, OPEN_SESSION);
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
+        register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
     }
 
     private final int tag;

@@ -176,6 +176,11 @@ final class DeliveryQueue implements SpillableQueue {
         return admits(messages(), bytes, entryBytes, limits);
     }
 
+    /** Returns whether the limits allow this many more entries, of this total size. */
+    boolean admitsAll(int entries, long entriesBytes, BucketLimits limits) {
+        return admits(messages() + entries - 1, bytes, entriesBytes, limits);
+    }
+
     private boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
         return messages < sessionLimits.messagesMax(limits) && present + entryBytes <= sessionLimits.bytesMax(limits);
     }

@@ -3,6 +3,7 @@ package io.covey.bucket;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
+import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,11 +47,13 @@ final class MessageQueues {
         List<SharedGroup> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {
             matched.removeIf(durable -> origins.former().sessionHas(origin, durable.clientId()));
+            index.separate().removeIf(each -> origins.former()
+                    .sessionHas(origin, each.session().clientId()));
             shared = shared.stream()
                     .filter(group -> !origins.former().groupHas(origin, group.filter()))
                     .toList();
         }
-        int count = matched.size() + shared.size();
+        int count = matched.size() + index.separate().size() + shared.size();
         if (count == 0) {
             return NOT_MATCHED;
         }
@@ -88,49 +91,99 @@ final class MessageQueues {
                 return QuotaReason.QUEUE;
             }
         }
-        return null;
+        return admitSeparateCopies(message, limits) ? null : QuotaReason.QUEUE;
+    }
+
+    /** Returns whether each session's queue has capacity for all of its copies together. */
+    private boolean admitSeparateCopies(Message message, BucketLimits limits) {
+        List<Subscriber> separate = index.separate();
+        DurableState durable = null;
+        int entries = 0;
+        long bytes = 0;
+        for (int i = 0; i < separate.size(); i++) {
+            Subscriber subscriber = separate.get(i);
+            if (subscriber.session() != durable) {
+                durable = subscriber.session();
+                entries = index.hasMatched(durable) ? 1 : 0;
+                bytes = entries
+                        * QueuedMessage.queueBytes(message, durable.match().ids().length);
+            }
+            bytes += QueuedMessage.queueBytes(message, subscriber.ids().length);
+            if (!subscriber.session().queue().admitsAll(++entries, bytes, limits)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Result queue(Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
         RefCountedMessage held = new RefCountedMessage(message);
-        boolean expired = message.isExpired(nowMillis);
+        List<Subscriber> separate = index.separate();
         List<Result.Recipient> deliveries = List.of();
         int dropped = shared.isEmpty() ? 0 : groups.append(shared, held, nowMillis);
-        int count = matched.size();
+        int merged = matched.size();
+        int count = merged + separate.size();
         for (int i = 0; i < count; i++) {
-            DurableState durable = matched.get(i);
-            SubscriptionMatch match = durable.match();
-            QoS qos = message.qos().min(match.qos()); // [MQTT-3.8.4-8]
-            boolean retain = message.retain() && match.retainAsPublished(); // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
-            QueuedMessage entry = new QueuedMessage(held, qos, retain, match.ids());
-            DeliveryQueue queue = durable.queue();
-            long droppedBefore = queue.droppedByLimit();
-            if (expired) { // [MQTT-3.3.2-5]
-                queue.reportExpired(message);
-            } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
-                queue.reportFull(message, memoryAccount.limits());
-            } else {
-                SessionState session = durable.session();
-                long sequence = queue.add(entry, session.window());
-                queue.traceQueued(message, sequence != 0);
-                ShardAddress owner = session.owner();
-                if (sequence == 0) {
-                    sessions.reschedule(session);
-                } else if (owner != null) {
-                    deliveries = deliveries.isEmpty() ? new ArrayList<>(Math.min(count, 16)) : deliveries;
-                    deliveries.add(new Result.Recipient(
-                            owner,
-                            session.clientId(),
-                            session.epoch(),
-                            sequence,
-                            qos,
-                            retain,
-                            entry.subscriptionIds()));
-                }
+            DurableState durable =
+                    i < merged ? matched.get(i) : separate.get(i - merged).session();
+            QueuedMessage entry = i < merged ? entry(held, durable.match()) : entry(held, separate.get(i - merged));
+            long droppedBefore = durable.queue().droppedByLimit();
+            Result.Recipient recipient = add(durable, entry, nowMillis);
+            if (recipient != null) {
+                deliveries = deliveries.isEmpty() ? new ArrayList<>(Math.min(count, 16)) : deliveries;
+                deliveries.add(recipient);
             }
-            dropped += (int) (queue.droppedByLimit() - droppedBefore);
+            dropped += (int) (durable.queue().droppedByLimit() - droppedBefore);
         }
         return new Result.Appended(deliveries, count + shared.size(), dropped, null);
+    }
+
+    private static QueuedMessage entry(RefCountedMessage held, SubscriptionMatch match) {
+        return entry(held, match.qos(), match.retainAsPublished(), match.ids());
+    }
+
+    private static QueuedMessage entry(RefCountedMessage held, Subscriber separate) { // [MQTT-3.3.4-5]
+        Subscription subscription = separate.subscription();
+        return entry(held, subscription.qos(), subscription.retainAsPublished(), separate.ids());
+    }
+
+    private static QueuedMessage entry(RefCountedMessage held, QoS granted, boolean retainAsPublished, int[] ids) {
+        Message message = held.message();
+        QoS qos = message.qos().min(granted); // [MQTT-3.8.4-8]
+        boolean retain = message.retain() && retainAsPublished; // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
+        return new QueuedMessage(held, qos, retain, ids);
+    }
+
+    /** Queues or drops an entry. Returns its recipient if the entry was dispatched, otherwise null. */
+    private Result.@Nullable Recipient add(DurableState durable, QueuedMessage entry, long nowMillis) {
+        Message message = entry.held().message();
+        DeliveryQueue queue = durable.queue();
+        if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+            queue.reportExpired(message);
+            return null;
+        }
+        if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
+            queue.reportFull(message, memoryAccount.limits());
+            return null;
+        }
+        SessionState session = durable.session();
+        long sequence = queue.add(entry, session.window());
+        queue.traceQueued(message, sequence != 0);
+        if (sequence == 0) {
+            sessions.reschedule(session);
+            return null;
+        }
+        ShardAddress owner = session.owner();
+        return owner == null
+                ? null
+                : new Result.Recipient(
+                        owner,
+                        session.clientId(),
+                        session.epoch(),
+                        sequence,
+                        entry.qos(),
+                        entry.retain(),
+                        entry.subscriptionIds());
     }
 
     Result enqueue(Command.EnqueueRetained enqueue, long nowMillis) {
@@ -222,11 +275,12 @@ final class MessageQueues {
     }
 
     /**
-     * Returns an upper bound on the bytes needed to queue a message: the message once, plus one entry per session and
-     * group.
+     * Returns an upper bound on the bytes needed to queue a message: the message once, plus one entry per session,
+     * separate copy and group.
      */
-    private static long bytesFor(Message message, List<DurableState> matched, int shared) {
+    private long bytesFor(Message message, List<DurableState> matched, int shared) {
         long bytes = message.sizeBytes() + (long) shared * QueuedMessage.ownBytes(0);
+        bytes += (long) index.separate().size() * QueuedMessage.ownBytes(1);
         for (int i = 0; i < matched.size(); i++) {
             bytes += QueuedMessage.ownBytes(matched.get(i).match().ids().length);
         }

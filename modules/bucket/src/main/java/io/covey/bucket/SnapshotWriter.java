@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while the bucket has client events or the details of a client. Older
-     * versions remain readable.
+     * The newest format version, used only while a subscription gets separate copies, which an older release would
+     * merge. Older versions remain readable.
      */
-    static final int FORMAT = 7;
+    static final int FORMAT = 8;
+
+    /** The format version used while the bucket has client events or the details of a client. */
+    static final int FORMAT_WITH_EVENTS = 7;
 
     /** The format version used while messages are on disk, a queue is pinned, or the retry cache refers to spilling. */
     private static final int FORMAT_WITH_SPILL = 6;
@@ -47,9 +50,7 @@ final class SnapshotWriter {
 
     void write(BucketVersion version, long owner, long timeMillis, BatchRetryCache senders, BucketState state) {
         this.timeMillis = timeMillis;
-        format = usesEvents(senders, state)
-                ? FORMAT
-                : usesSpill(senders, state) ? FORMAT_WITH_SPILL : oldestSufficientFormat(state);
+        format = format(senders, state);
         out.u8(format);
         version.write(out);
         out.i64(owner).i64(timeMillis);
@@ -67,7 +68,7 @@ final class SnapshotWriter {
         out.varLong(state.index().routes().version());
         retained(state.retained());
         outbox(state.outbox());
-        if (format == FORMAT) {
+        if (format >= FORMAT_WITH_EVENTS) {
             ListCodec.write(List.copyOf(state.eventLog().pending()), EventCodec::write, out);
         }
         origins(state.appendOrigins());
@@ -93,6 +94,16 @@ final class SnapshotWriter {
     /** Returns whether each queue states if it has messages on disk. */
     boolean hasSpilledQueues() {
         return format >= FORMAT_WITH_SPILL;
+    }
+
+    private static int format(BatchRetryCache senders, BucketState state) {
+        if (state.index().hasSeparateCopies()) {
+            return FORMAT;
+        }
+        if (usesEvents(senders, state)) {
+            return FORMAT_WITH_EVENTS;
+        }
+        return usesSpill(senders, state) ? FORMAT_WITH_SPILL : oldestSufficientFormat(state);
     }
 
     private static boolean usesEvents(BatchRetryCache senders, BucketState state) {

@@ -10,20 +10,24 @@ import java.util.function.Consumer;
 
 /**
  * Finds the persistent sessions of a bucket whose subscriptions match a topic. If several subscriptions of one session
- * match, they are merged, so that the session gets the message once [MQTT-3.3.4-2]. Also counts the filters that are
- * the bucket's routes.
+ * match, they are merged, so that the session gets the message once [MQTT-3.3.4-2], except for those with
+ * {@link Subscription#separateCopy}. Also counts the filters that are the bucket's routes.
  */
 final class SubscriptionIndex implements Consumer<Subscriber> {
     private static final Comparator<DurableState> BY_INCARNATION = Comparator.comparingLong(DurableState::incarnation);
+    private static final Comparator<Subscriber> BY_SESSION_AND_FILTER =
+            Comparator.comparing(Subscriber::session, BY_INCARNATION).thenComparing(Subscriber::filter);
 
     private final TopicTrie<Subscriber> trie = new TopicTrie<>();
     private final RouteCounts routes = new RouteCounts(trie);
 
     private final ArrayList<DurableState> matched = new ArrayList<>();
+    private final ArrayList<Subscriber> separate = new ArrayList<>();
     private String publisher = "";
     private long matchNumber;
     private int size;
     private int sharedSize;
+    private int separateCopies;
 
     /** Returns the number of non-shared subscriptions. */
     int size() {
@@ -43,6 +47,11 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         sharedSize += added;
     }
 
+    /** Returns whether any subscription has {@link Subscription#separateCopy}. */
+    boolean hasSeparateCopies() {
+        return separateCopies > 0;
+    }
+
     RouteCounts routes() {
         return routes;
     }
@@ -51,6 +60,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         routes.touch(subscriber.filter());
         trie.add(subscriber);
         size++;
+        separateCopies += subscriber.subscription().separateCopy() ? 1 : 0;
     }
 
     /** Passes each subscription that matches the topic to the consumer. */
@@ -62,11 +72,13 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         routes.touch(subscriber.filter());
         trie.remove(subscriber);
         size--;
+        separateCopies -= subscriber.subscription().separateCopy() ? 1 : 0;
     }
 
     /** Replaces the options of a subscription, because the session has subscribed to the same filter again. */
     void replace(Subscriber subscriber, Subscription subscription) {
-        if (subscription.qos() == subscriber.subscription().qos()) {
+        if (subscription.qos() == subscriber.subscription().qos()
+                && subscription.separateCopy() == subscriber.subscription().separateCopy()) {
             subscriber.replace(subscription);
             return;
         }
@@ -84,14 +96,31 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
      */
     List<DurableState> match(String topic, String publishingClientId) {
         matched.clear();
+        separate.clear();
         publisher = publishingClientId;
         matchNumber++;
         trie.match(topic, this);
         if (matched.size() > 1) {
             matched.sort(BY_INCARNATION);
         }
+        if (separate.size() > 1) {
+            separate.sort(BY_SESSION_AND_FILTER);
+        }
         removeQos0Only();
         return matched;
+    }
+
+    /**
+     * Returns the subscriptions that the last {@link #match} found and that must queue a copy of their own, grouped by
+     * session and in the same order on all replicas. The next match overwrites the list.
+     */
+    List<Subscriber> separate() {
+        return separate;
+    }
+
+    /** Returns whether the last {@link #match} returned this session. */
+    boolean hasMatched(DurableState session) {
+        return session.match().isOf(matchNumber) && session.match().qos() != QoS.AT_MOST_ONCE;
     }
 
     @Override
@@ -100,7 +129,11 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         if (subscriber.subscription().noLocal() && session.clientId().equals(publisher)) { // [MQTT-3.8.3-3]
             return;
         }
-        if (session.match().add(subscriber, matchNumber)) {
+        if (subscriber.subscription().separateCopy()) {
+            if (subscriber.subscription().qos() != QoS.AT_MOST_ONCE) {
+                separate.add(subscriber);
+            }
+        } else if (session.match().add(subscriber, matchNumber)) {
             matched.add(session);
         }
     }

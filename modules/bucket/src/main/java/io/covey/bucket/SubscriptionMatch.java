@@ -40,6 +40,11 @@ final class SubscriptionMatch {
         return false;
     }
 
+    /** Returns whether this state belongs to the search with the given id. */
+    boolean isOf(long number) {
+        return matchNumber == number;
+    }
+
     /** Returns the highest QoS of the subscriptions. */
     QoS qos() {
         return qos;

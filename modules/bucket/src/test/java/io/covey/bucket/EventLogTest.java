@@ -83,7 +83,7 @@ class EventLogTest {
         bucket.batch(RECORD, new Command.Tick());
         bucket.batch(open("c", null), new Command.CloseSession("c", 1, -1, false, -1, "normal"));
         assertThat(bucket.outbox).isEmpty();
-        assertThat(format()).isLessThan(SnapshotWriter.FORMAT);
+        assertThat(format()).isLessThan(SnapshotWriter.FORMAT_WITH_EVENTS);
     }
 
     @Test
@@ -91,7 +91,7 @@ class EventLogTest {
         int old = format();
         bucket.batch(RECORD, open("c", null));
         publishAll();
-        assertThat(format()).isEqualTo(SnapshotWriter.FORMAT);
+        assertThat(format()).isEqualTo(SnapshotWriter.FORMAT_WITH_EVENTS);
         bucket.close("c", 1);
         assertThat(format()).isEqualTo(old);
     }

@@ -122,7 +122,7 @@ class SnapshotTest {
 
         assertThatThrownBy(() -> Bucket.restore(new ByteReader(bytes), BucketLimits.DEFAULT))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("a bucket's snapshot has format 9, this release reads up to 7");
+                .hasMessage("a bucket's snapshot has format 9, this release reads up to 8");
     }
 
     @Test

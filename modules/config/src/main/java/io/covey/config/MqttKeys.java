@@ -232,6 +232,13 @@ public final class MqttKeys {
                     + " intended for MQTT 3.1.1 bridges, which cannot request that option")
             .list("");
 
+    public static final Key<List<String>> COPY_PER_SUBSCRIPTION_CLIENTS = KEYS.define(
+                    "mqtt.copy-per-subscription-clients")
+            .describe("ids of MQTT 5 clients (* matches any characters) that receive one copy of a message for each"
+                    + " matching subscription, as Node-RED needs; other clients receive one copy in total")
+            .reloadable()
+            .list("nodered*");
+
     public static final Key<String> RESPONSE_INFORMATION = KEYS.define("mqtt.response-information")
             .describe("Response Information for MQTT 5 clients that request it, such as a topic prefix")
             .knownAs("mqtt.response_information", "", "")

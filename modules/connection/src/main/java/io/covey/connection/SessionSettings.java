@@ -10,6 +10,7 @@ import java.util.List;
  * @param subscriptionsMax the maximum number of subscriptions per session; 0 for no limit
  * @param retainAsPublished the clients whose deliveries keep the publisher's RETAIN flag, like Retain As Published in
  *     MQTT 5.0
+ * @param copyPerSubscription the MQTT 5.0 clients that get one copy of a message for each matching subscription
  * @param automaticFilters Topic Filters to which each client is subscribed when it connects; {@code %c} is replaced by
  *     the client id
  */
@@ -23,6 +24,7 @@ public record SessionSettings(
         QueueSettings queue,
         int subscriptionsMax,
         ClientIdPatterns retainAsPublished,
+        ClientIdPatterns copyPerSubscription,
         List<String> automaticFilters,
         ServerInformation information) {
 
@@ -163,6 +165,7 @@ public record SessionSettings(
             new QueueSettings(10_000, 8L << 20, 16L << 20, QueueOverflow.DROP_NEWEST),
             0,
             ClientIdPatterns.NONE,
+            new ClientIdPatterns(List.of("nodered*")),
             List.of(),
             new ServerInformation("", ""));
 
@@ -195,6 +198,7 @@ public record SessionSettings(
                 queue,
                 subscriptionsMax,
                 retainAsPublished,
+                copyPerSubscription,
                 automaticFilters,
                 information);
     }
@@ -216,6 +220,7 @@ public record SessionSettings(
                 queue,
                 0,
                 retainAsPublished,
+                ClientIdPatterns.NONE,
                 List.of(),
                 information);
     }

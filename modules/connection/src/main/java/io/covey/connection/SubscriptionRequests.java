@@ -198,7 +198,7 @@ final class SubscriptionRequests {
 
     /**
      * Builds the subscription for a request. MQTT 3 bridges get No Local and Retain As Published; configured clients
-     * get Retain As Published.
+     * get Retain As Published or separate copies.
      */
     private Subscription subscription(SubscriptionRequest request, int subscriptionId) {
         boolean bridge = parameters.bridge() && !parameters.isV5();
@@ -210,7 +210,11 @@ final class SubscriptionRequests {
                         || bridge
                         || settings.retainAsPublished().match(parameters.clientId()),
                 request.retainHandling(),
-                subscriptionId);
+                subscriptionId,
+                // An MQTT 3 client could not tell the copies apart. A Shared Subscription has its own copy anyway.
+                parameters.isV5()
+                        && settings.copyPerSubscription().match(parameters.clientId())
+                        && !TopicFilters.isShared(request.filter()));
     }
 
     /** Handles an UNSUBSCRIBE. */

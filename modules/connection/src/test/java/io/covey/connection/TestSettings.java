@@ -48,6 +48,7 @@ final class TestSettings {
                         transientQueueMessagesMax, transientQueueBytesMax, unreadBytesMax, queueOverflow),
                 subscriptionsMax,
                 retainAsPublished,
+                SessionSettings.DEFAULT.copyPerSubscription(),
                 automaticFilters,
                 new SessionSettings.ServerInformation(responseInformation, serverReference));
     }

@@ -38,6 +38,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     private int sharedTransients;
 
     private final List<SessionSubscriptions<S>> matched = new ArrayList<>();
+    private final List<Entry<S>> separate = new ArrayList<>();
     private final Consumer<Entry<S>> merge = this::merge;
     private String publisher = "";
 
@@ -221,7 +222,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
      * <p>If several subscriptions of a session match, the session gets one delivery at the highest granted QoS
      * [MQTT-3.3.4-2] with all Subscription Identifiers [MQTT-3.3.4-4]. The standard does not say which Retain As
      * Published option counts then; here one of them is enough. A No Local subscription does not match publishes of its
-     * own client [MQTT-3.8.3-3].
+     * own client [MQTT-3.8.3-3]. A subscription with {@link Subscription#separateCopy} gets a delivery of its own.
      *
      * @param publisher the publisher's client id
      */
@@ -239,6 +240,21 @@ public final class LocalSubscriptions<S extends Subscriber> {
             }
         }
         matched.clear();
+        if (!separate.isEmpty()) {
+            deliverSeparately(qos, sink);
+        }
+    }
+
+    private void deliverSeparately(QoS qos, Sink<? super S> sink) { // [MQTT-3.3.4-5]
+        for (int i = 0; i < separate.size(); i++) {
+            S session = separate.get(i).held.session;
+            Subscription subscription = separate.get(i).subscription;
+            QoS effective = qos.min(subscription.qos());
+            if (effective == QoS.AT_MOST_ONCE || !session.persistent()) {
+                sink.deliver(session, effective, subscription.retainAsPublished(), idsOf(subscription));
+            }
+        }
+        separate.clear();
     }
 
     /**
@@ -275,6 +291,10 @@ public final class LocalSubscriptions<S extends Subscriber> {
         Subscription subscription = entry.subscription;
         if (subscription.noLocal() && publisher.equals(held.session.clientId())) {
             return; // [MQTT-3.8.3-3]
+        }
+        if (subscription.separateCopy()) {
+            separate.add(entry);
+            return;
         }
         if (!held.isMatched) {
             held.isMatched = true;

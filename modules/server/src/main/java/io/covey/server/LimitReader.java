@@ -73,6 +73,7 @@ final class LimitReader {
                         overflow(configuration.get(MqttKeys.QUEUE_OVERFLOW))),
                 configuration.get(MqttKeys.SUBSCRIPTIONS_PER_CLIENT),
                 new ClientIdPatterns(configuration.get(MqttKeys.RETAIN_AS_PUBLISHED_CLIENTS)),
+                new ClientIdPatterns(configuration.get(MqttKeys.COPY_PER_SUBSCRIPTION_CLIENTS)),
                 automaticFilters(configuration),
                 new SessionSettings.ServerInformation(
                         configuration.get(MqttKeys.RESPONSE_INFORMATION),

@@ -198,6 +198,11 @@ class ServerSettingsTest {
                         "bridge-*,hub",
                         s -> s.node().session().retainAsPublished(),
                         new ClientIdPatterns(List.of("bridge-*", "hub"))),
+                to(
+                        "mqtt.copy-per-subscription-clients",
+                        "*",
+                        s -> s.node().session().copyPerSubscription(),
+                        new ClientIdPatterns(List.of("*"))),
                 to("mqtt.subscriptions-per-client", "9", s -> s.node().session().subscriptionsMax(), 9),
                 to(
                         "mqtt.response-information",
