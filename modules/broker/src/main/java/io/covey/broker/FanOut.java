@@ -152,15 +152,16 @@ final class FanOut {
             Channels channels,
             LocalSubscriptions<ShardConnection> subscriptions,
             SharedOffers loans,
-            SinkAppends sinks) {
+            SinkAppends sinks,
+            SharedPolicies policies) {
         this.sinks = sinks;
         this.loans = loans;
         this.lanes = lanes;
         this.channels = channels;
         this.subscriptions = subscriptions;
         this.wills = new DispatchedWills(lanes, channels, recent);
-        this.shared =
-                new SharedFanOut(lanes, channels, subscriptions, (topic, above0) -> destinations(topic, above0).shared);
+        this.shared = new SharedFanOut(
+                lanes, channels, subscriptions, policies, (topic, above0) -> destinations(topic, above0).shared);
     }
 
     /** Sets the tracer for dropped messages, or null for none. */

@@ -20,7 +20,8 @@ public record NodeSettings(
         BufferLimits waiting,
         Maintenance maintenance,
         QueueSettings queue,
-        SessionSettings session) {
+        SessionSettings session,
+        SharedPolicies shared) {
 
     /**
      * Batching of bucket commands.
@@ -76,7 +77,8 @@ public record NodeSettings(
             new BufferLimits(16_384, 16L << 20, 64L << 20, 64L << 20),
             new Maintenance(500, 5_000, 10_000),
             new QueueSettings(BucketLimits.DEFAULT.queueMessagesMax(), BucketLimits.DEFAULT.queueBytesMax()),
-            SessionSettings.DEFAULT);
+            SessionSettings.DEFAULT,
+            SharedPolicies.ROUND_ROBIN);
 
     /** Returns the defaults of a node in a cluster of this size. */
     public static NodeSettings clustered(int configuredMembers, int minimumMembers) {
@@ -85,32 +87,36 @@ public record NodeSettings(
 
     /** Returns a copy with other membership settings. */
     public NodeSettings with(MembershipSettings other) {
-        return new NodeSettings(other, batching, waiting, maintenance, queue, session);
+        return new NodeSettings(other, batching, waiting, maintenance, queue, session, shared);
     }
 
     /** Returns a copy with other batching settings. */
     public NodeSettings with(Batching other) {
-        return new NodeSettings(membership, other, waiting, maintenance, queue, session);
+        return new NodeSettings(membership, other, waiting, maintenance, queue, session, shared);
     }
 
     /** Returns a copy with other buffer limits. */
     public NodeSettings with(BufferLimits other) {
-        return new NodeSettings(membership, batching, other, maintenance, queue, session);
+        return new NodeSettings(membership, batching, other, maintenance, queue, session, shared);
     }
 
     /** Returns a copy with other maintenance intervals. */
     public NodeSettings with(Maintenance other) {
-        return new NodeSettings(membership, batching, waiting, other, queue, session);
+        return new NodeSettings(membership, batching, waiting, other, queue, session, shared);
     }
 
     /** Returns a copy with other queue limits. */
     public NodeSettings with(QueueSettings other) {
-        return new NodeSettings(membership, batching, waiting, maintenance, other, session);
+        return new NodeSettings(membership, batching, waiting, maintenance, other, session, shared);
     }
 
     /** Returns a copy with other connection limits. */
+    public NodeSettings with(SharedPolicies other) {
+        return new NodeSettings(membership, batching, waiting, maintenance, queue, session, other);
+    }
+
     public NodeSettings with(SessionSettings other) {
-        return new NodeSettings(membership, batching, waiting, maintenance, queue, other);
+        return new NodeSettings(membership, batching, waiting, maintenance, queue, other, shared);
     }
 
     /** Returns a copy with other linger times. */

@@ -101,7 +101,7 @@ final class OutboxDelivery implements Publication.Owner {
     /** Adds a group's message to a member's queue, or returns it to the group if the session does not accept it. */
     private void handOver(int partition, long number, DeduplicationId origin, OutboxEffect.TransferToSession over) {
         Command command = new SharedCommand.TransferToSession(
-                over.filter(), over.clientId(), over.incarnation(), over.message(), origin);
+                over.filter(), over.clientId(), over.incarnation(), over.message(), origin, over.orderedEpoch());
         EntryKey key = new EntryKey(partition, number);
         lane(shard.lanes.partitionOfClient(over.clientId())).submit(command, true, result -> {
             if (!(result instanceof Result.TransferResult handed)) {

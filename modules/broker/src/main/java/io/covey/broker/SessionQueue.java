@@ -54,11 +54,13 @@ final class SessionQueue {
 
     /** Delivers the queued messages in a command's result. */
     void handed(Result result) {
+        if (result instanceof Result.Dispatched handed) {
+            client.memberships().progressed(handed.shares()); // an ordered group waits for a closed connection's too
+        }
         if (!client.isOpen()) {
             return;
         }
         if (result instanceof Result.Dispatched handed) {
-            client.memberships().progressed(handed.shares());
             acknowledgements().moreWaits(handed.waiting() > 0);
             client.subscriptions().queued(handed.waiting());
             if (!handed.entries().isEmpty()) {

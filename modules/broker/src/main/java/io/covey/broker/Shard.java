@@ -138,7 +138,7 @@ final class Shard implements BucketCommands {
         this.channels = new Channels(self, loop, link, ports.state, events, this::arrived);
         this.registry = new ConnectionRegistry(lanes);
         this.loans = new SharedOffers(lanes, registry, subscriptions);
-        this.fanOut = new FanOut(lanes, channels, subscriptions, loans, sinkAppends);
+        this.fanOut = new FanOut(lanes, channels, subscriptions, loans, sinkAppends, settings.shared());
         this.systemTopics = new SystemTopics(fanOut);
         this.statistics = new StatisticsExchange(link, ports.state);
         this.pendingTakeovers = new PendingTakeovers(this);

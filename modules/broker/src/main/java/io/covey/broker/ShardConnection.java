@@ -474,6 +474,26 @@ final class ShardConnection implements ClientInput, Subscriber {
         return phase == Phase.OPEN && connection.deliverOffered(receipt, delivery, nowMillis);
     }
 
+    long clientPacketBytesMax() {
+        return connection.clientPacketBytesMax();
+    }
+
+    boolean acceptsSize(Message message) {
+        return phase == Phase.OPEN && connection.acceptsSize(message);
+    }
+
+    boolean isSlowMember(long nowMillis) {
+        return connection.isSlowMember(nowMillis);
+    }
+
+    boolean hasWaitingShared() {
+        return connection.hasWaitingShared();
+    }
+
+    List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
+        return connection.takeDelayedShared(nowMillis);
+    }
+
     /** Returns whether a Shared Subscription message would be sent immediately. */
     boolean canSendSharedNow() {
         return phase == Phase.OPEN && connection.canSendNow();

@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.SharedCommand;
+import io.covey.bucket.SharedStrategy;
 import io.covey.connection.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -10,13 +11,16 @@ import io.covey.protocol.QoS;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.SharedRoute;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to Shared Subscriptions whose members are all transient [MQTT 5.0, 4.8.2]. The publisher's shard picks
  * a shard round-robin, weighted by its number of members, and that shard picks a member. A message is forwarded to
- * another shard if it finds no member, or if its member leaves without completing it. Confined to the shard's event
+ * another shard if it finds no suitable member, or if its member is too slow or leaves without completing it. QoS 0
+ * messages of ordered groups pick the shard and the member by their key instead. Confined to the shard's event
  * loop.
  */
 final class SharedFanOut {
@@ -25,6 +29,14 @@ final class SharedFanOut {
      * travel.
      */
     static final int PASSES_MAX = 8;
+
+    /** How many shards a message visits in search of a member that is not slow. */
+    private static final int FAST_SEARCH_SHARDS_MAX = 4;
+
+    /** How many shards a message visits in search of a member that accepts its size. */
+    private static final int SIZE_SEARCH_SHARDS_MAX = 64;
+
+    private static final long DELAY_CHECK_MICROS = 250_000;
 
     /** How many members of one shard are offered a message. */
     private static final int ATTEMPTS_MAX = 16;
@@ -35,10 +47,23 @@ final class SharedFanOut {
     private final Lanes lanes;
     private final Channels channels;
     private final LocalSubscriptions<ShardConnection> subscriptions;
+    private final SharedPolicies policies;
     private final Routes routes;
     private final PublishDeduplicator recent = new PublishDeduplicator();
     private final TopicCache<RoundRobinCursor> turns = new TopicCache<>(TURNS_MAX);
+
+    /** The members for which messages wait. A timer checks them while there are any. */
+    private final Set<ShardConnection> backlogged = new LinkedHashSet<>();
+
+    private boolean checking;
     private @Nullable Tracer tracer;
+
+    /** What a message requires of a member that cannot take it immediately. */
+    private enum Requirement {
+        FAST_AND_LARGE_ENOUGH,
+        LARGE_ENOUGH,
+        NONE
+    }
 
     /** Provides the current routes. */
     interface Routes {
@@ -64,6 +89,10 @@ final class SharedFanOut {
             this.passes = passes;
         }
 
+        private ForwardedReceipt after(int morePasses) {
+            return new ForwardedReceipt(filter, publisher, message, morePasses);
+        }
+
         @Override
         public void completed() {
             // Nothing waits for the completion.
@@ -73,9 +102,21 @@ final class SharedFanOut {
         public void returned() {
             forward(this);
         }
+
+        @Override
+        public boolean isMovable() {
+            SharedRoute route = route(this, true);
+            return route != null && route.memberCount() > 1 && passes < fastSearchPasses(route);
+        }
     }
 
-    SharedFanOut(Lanes lanes, Channels channels, LocalSubscriptions<ShardConnection> subscriptions, Routes routes) {
+    SharedFanOut(
+            Lanes lanes,
+            Channels channels,
+            LocalSubscriptions<ShardConnection> subscriptions,
+            SharedPolicies policies,
+            Routes routes) {
+        this.policies = policies;
         this.lanes = lanes;
         this.channels = channels;
         this.subscriptions = subscriptions;
@@ -112,8 +153,14 @@ final class SharedFanOut {
         }
         publication.matched++;
         DeduplicationId origin = publication.origin;
-        int turn = origin == null ? turn(route.filter()) : (int) origin.number();
-        ShardAddress chosen = chosen(route, turn, publication.message, null);
+        int slot = slot(route.filter(), publication.publisher, publication.message);
+        ShardAddress chosen = slot >= 0
+                ? shardOfSlot(route, slot)
+                : chosen(
+                        route,
+                        origin == null ? turn(route.filter()) : (int) origin.number(),
+                        publication.message,
+                        null);
         if (chosen.equals(lanes.self)) {
             deliver(route.filter(), 0, publication.publisher, publication.message, origin);
             return null;
@@ -132,6 +179,32 @@ final class SharedFanOut {
                         passed.message,
                         origin,
                         new ShardMessage.Publishes.SharedTarget(passed.filter, passed.passes, null)));
+    }
+
+    /** Returns the key slot of a QoS 0 message in an ordered group, and otherwise -1. */
+    private int slot(String filter, String publisher, Message message) {
+        if (message.qos() != QoS.AT_MOST_ONCE) {
+            return -1; // an ordered group gets these through its bucket
+        }
+        SharedStrategy strategy = policies.strategy(filter);
+        return strategy.isOrdered() ? strategy.slot(publisher, message.topic()) : -1;
+    }
+
+    /** Picks a shard by rendezvous hashing, with one candidate per member. */
+    private static ShardAddress shardOfSlot(SharedRoute route, int slot) {
+        int best = 0;
+        long bestWeight = Long.MIN_VALUE;
+        for (int i = 0; i < route.shards().size(); i++) {
+            ShardAddress shard = route.shards().get(i);
+            for (int member = 0; member < route.members()[i]; member++) {
+                long weight = SharedStrategy.weight(shard.node() + ((long) shard.shard() << 32) + member, slot);
+                if (weight > bestWeight) {
+                    best = i;
+                    bestWeight = weight;
+                }
+            }
+        }
+        return route.shards().get(best);
     }
 
     private int turn(String filter) {
@@ -178,9 +251,19 @@ final class SharedFanOut {
             return;
         }
         ForwardedReceipt passed = new ForwardedReceipt(filter, publisher, message, passes);
-        if (!delivered(passed)) {
+        int slot = slot(filter, publisher, message);
+        if (!(slot >= 0 && deliveredByKey(passed, slot)) && !delivered(passed, Requirement.FAST_AND_LARGE_ENOUGH)) {
             forward(passed);
         }
+    }
+
+    private boolean deliveredByKey(ForwardedReceipt passed, int slot) {
+        LocalSubscriptions.SharedMember<ShardConnection> member = subscriptions.heaviestShared(
+                passed.filter,
+                each -> each.acceptsSize(passed.message)
+                        ? SharedStrategy.weight(each.clientId().hashCode(), slot)
+                        : Long.MIN_VALUE);
+        return member != null && member.session().acceptsSize(passed.message) && buffered(passed, member);
     }
 
     private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
@@ -188,37 +271,79 @@ final class SharedFanOut {
                 origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
     }
 
-    private boolean delivered(ForwardedReceipt passed) {
-        boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
-        LocalSubscriptions.SharedMember<ShardConnection> member =
-                subscriptions.nextShared(passed.filter, above0, ShardConnection::canSendSharedNow);
+    private boolean delivered(ForwardedReceipt passed, Requirement required) {
+        Message message = passed.message;
+        boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
+        LocalSubscriptions.SharedMember<ShardConnection> member = subscriptions.nextShared(
+                passed.filter, above0, each -> each.canSendSharedNow() && each.acceptsSize(message));
         if (member != null && delivered(passed, member)) {
             return true;
         }
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
-            member = subscriptions.nextShared(passed.filter, above0, ShardConnection::isOpen);
+            member = subscriptions.nextShared(passed.filter, above0, each -> meets(each, required, message));
             if (member == null) {
                 return false;
             }
             if (delivered(passed, member)) {
+                watch(member.session());
                 return true;
             }
         }
         return false;
     }
 
-    private boolean delivered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<ShardConnection> member) {
-        Message message = passed.message;
-        QoS qos = message.qos().min(member.subscription().qos()); // [MQTT-4.8.2-3]
-        boolean retain = message.retain() && member.subscription().retainAsPublished();
-        return member.session()
-                .deliverShared(
-                        passed,
-                        new Delivery(message, qos, retain, member.subscriptionIds()),
-                        lanes.loop.clusterMillis());
+    private boolean meets(ShardConnection member, Requirement required, Message message) {
+        return switch (required) {
+            case FAST_AND_LARGE_ENOUGH ->
+                member.acceptsSize(message) && !member.isSlowMember(lanes.loop.clusterMillis());
+            case LARGE_ENOUGH -> member.acceptsSize(message);
+            case NONE -> member.isOpen();
+        };
     }
 
-    /** Passes a message to another member, if there is one. */
+    private boolean delivered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<ShardConnection> member) {
+        return member.session().deliverShared(passed, delivery(passed.message, member), lanes.loop.clusterMillis());
+    }
+
+    /** Delivers a QoS 0 message even if the member is not writable, within that connection's limits. */
+    private boolean buffered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<ShardConnection> member) {
+        return member.session().deliverOffered(passed, delivery(passed.message, member), lanes.loop.clusterMillis());
+    }
+
+    private static Delivery delivery(Message message, LocalSubscriptions.SharedMember<ShardConnection> member) {
+        QoS qos = message.qos().min(member.subscription().qos()); // [MQTT-4.8.2-3]
+        boolean retain = message.retain() && member.subscription().retainAsPublished();
+        return new Delivery(message, qos, retain, member.subscriptionIds());
+    }
+
+    private void watch(ShardConnection member) {
+        if (member.hasWaitingShared() && backlogged.add(member) && !checking) {
+            checking = true;
+            lanes.loop.schedule(DELAY_CHECK_MICROS, this::moveDelayed);
+        }
+    }
+
+    /** Passes the messages that wait for slow members to other members. */
+    private void moveDelayed() {
+        long nowMillis = lanes.loop.clusterMillis();
+        for (ShardConnection member : List.copyOf(backlogged)) {
+            member.takeDelayedShared(nowMillis).forEach(SharedDeliveryCallback::returned);
+        }
+        backlogged.removeIf(member -> !member.hasWaitingShared());
+        checking = !backlogged.isEmpty();
+        if (checking) {
+            lanes.loop.schedule(DELAY_CHECK_MICROS, this::moveDelayed);
+        }
+    }
+
+    private static int fastSearchPasses(SharedRoute route) {
+        return Math.min(FAST_SEARCH_SHARDS_MAX, route.shards().size()) + 1;
+    }
+
+    /**
+     * Passes a message to another member, if there is one. The first passes look for a member that is not slow, the
+     * next for one that accepts the size, and the last for any with capacity.
+     */
     private void forward(ForwardedReceipt passed) {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         SharedRoute route = route(passed, above0);
@@ -235,19 +360,48 @@ final class SharedFanOut {
                             result -> {});
             return;
         }
+        int fastEnd = fastSearchPasses(route);
+        int sizeEnd = fastEnd + Math.min(SIZE_SEARCH_SHARDS_MAX, route.shards().size());
         int passes = passed.passes + 1;
-        ForwardedReceipt next = new ForwardedReceipt(passed.filter, passed.publisher, passed.message, passes);
-        if (passes <= PASSES_MAX) {
-            if (delivered(next)) {
+        if (passes < fastEnd && placed(passed.after(passes), Requirement.FAST_AND_LARGE_ENOUGH, route)) {
+            return;
+        }
+        passes = Math.max(passes, fastEnd);
+        if (passes < sizeEnd && placed(passed.after(passes), Requirement.LARGE_ENOUGH, route)) {
+            return;
+        }
+        passes = Math.max(passes, sizeEnd);
+        forwardToAny(passed.after(passes), route, passes < sizeEnd + PASSES_MAX);
+    }
+
+    /** Delivers a message on this shard, or else sends it to the group's next shard. Returns false if neither works. */
+    private boolean placed(ForwardedReceipt passed, Requirement required, SharedRoute route) {
+        if (delivered(passed, required)) {
+            return true;
+        }
+        List<ShardAddress> shards = route.shards();
+        ShardAddress next =
+                shards.isEmpty() ? lanes.self : shards.get((shards.indexOf(lanes.self) + 1) % shards.size());
+        if (next.equals(lanes.self) || channels.full(next) != null) {
+            return false;
+        }
+        send(next, passed, null);
+        return true;
+    }
+
+    private void forwardToAny(ForwardedReceipt next, SharedRoute route, boolean mayPass) {
+        boolean above0 = next.message.qos() != QoS.AT_MOST_ONCE;
+        if (mayPass) {
+            if (delivered(next, Requirement.NONE)) {
                 return;
             }
             boolean others = route.shards().size() > (route.shards().contains(lanes.self) ? 1 : 0);
             if (others) {
-                send(chosen(route, turn(passed.filter), passed.message, lanes.self), next, null);
+                send(chosen(route, turn(next.filter), next.message, lanes.self), next, null);
                 return;
             }
-            if (subscriptions.nextShared(passed.filter, above0, connection -> true) == null) {
-                reportLoss(passed, DropReport.Cause.GROUP_ENDED);
+            if (subscriptions.nextShared(next.filter, above0, connection -> true) == null) {
+                reportLoss(next, DropReport.Cause.GROUP_ENDED);
                 return; // the last member has left, but the routes are not updated yet
             }
         }
@@ -272,17 +426,7 @@ final class SharedFanOut {
     private boolean awaitsReader(ForwardedReceipt passed) {
         LocalSubscriptions.SharedMember<ShardConnection> member =
                 subscriptions.nextShared(passed.filter, false, ShardConnection::isOpen);
-        return member != null
-                && member.session()
-                        .deliverOffered(
-                                passed,
-                                new Delivery(
-                                        passed.message,
-                                        QoS.AT_MOST_ONCE,
-                                        passed.message.retain()
-                                                && member.subscription().retainAsPublished(),
-                                        member.subscriptionIds()),
-                                lanes.loop.clusterMillis());
+        return member != null && buffered(passed, member);
     }
 
     private @Nullable SharedRoute route(ForwardedReceipt passed, boolean above0) {

@@ -2,6 +2,8 @@ package io.covey.broker;
 
 import io.covey.bucket.Result;
 import io.covey.bucket.SharedCommand;
+import io.covey.bucket.SharedPolicy;
+import io.covey.control.FeatureLevel;
 import io.covey.protocol.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.LinkedHashSet;
@@ -61,6 +63,8 @@ final class SharedMemberships {
             filters = new LinkedHashSet<>();
         }
         filters.add(filter);
+        boolean supported = shard.lanes.state.members().featureLevel() >= FeatureLevel.SHARED_STRATEGIES;
+        SharedPolicy policy = supported ? shard.settings.shared().policy(filter) : SharedPolicy.ROUND_ROBIN;
         submit(
                 filter,
                 new SharedCommand.Join(
@@ -71,14 +75,25 @@ final class SharedMemberships {
                         shard.lanes.self,
                         connection.persistent(),
                         subscription.qos(),
-                        room(),
-                        completed),
+                        room(policy),
+                        completed,
+                        policy,
+                        supported ? packetBytesMax() : SharedCommand.Join.ANY_SIZE),
                 joined);
     }
 
-    /** Returns twice the client's Receive Maximum: one window in flight and one prefetched. */
-    private int room() {
-        return Math.min(ROOM_MAX, 2 * connection.receiveMaximum());
+    /**
+     * Returns twice the client's Receive Maximum: one window in flight and one prefetched. An ordered group prefetches
+     * nothing, because it could not take those messages back from a stalled member.
+     */
+    private int room(SharedPolicy policy) {
+        return Math.min(ROOM_MAX, (policy.strategy().isOrdered() ? 1 : 2) * connection.receiveMaximum());
+    }
+
+    /** Returns the client's Maximum Packet Size, unless the broker accepts no larger message anyway. */
+    private int packetBytesMax() {
+        long limit = connection.clientPacketBytesMax();
+        return limit < shard.sessionSettings().packets().bytesMax() ? (int) limit : SharedCommand.Join.ANY_SIZE;
     }
 
     /** Leaves a group. The connection may already have closed. */

@@ -41,6 +41,7 @@ final class TestClient implements ClientConnection {
     final List<Delivery> deliveries = new ArrayList<>();
 
     int receiveMaximum = 65_535;
+    int packetBytesMax;
     boolean acknowledges = true;
     boolean isWritable = true;
     boolean reads = true;
@@ -90,6 +91,16 @@ final class TestClient implements ClientConnection {
             later(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         } else if (acknowledges && delivery.qos() == QoS.EXACTLY_ONCE) {
             later(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+        }
+    }
+
+    /** Acknowledges the QoS 1 messages received so far, and all later messages. */
+    void acknowledgeAll() {
+        acknowledges = true;
+        for (Object each : got) {
+            if (each instanceof Got message) {
+                later(new PubAck(message.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+            }
         }
     }
 
@@ -151,11 +162,13 @@ final class TestClient implements ClientConnection {
     }
 
     TestClient connect(String clientId, boolean cleanStart, long expirySeconds, Connect.@Nullable Will will) {
-        Properties properties = Properties.builder()
+        Properties.Builder properties = Properties.builder()
                 .add(Property.SESSION_EXPIRY_INTERVAL, expirySeconds)
-                .add(Property.RECEIVE_MAXIMUM, receiveMaximum)
-                .build();
-        packet(new Connect(ProtocolVersion.V5, false, cleanStart, 60, properties, clientId, will, null, null));
+                .add(Property.RECEIVE_MAXIMUM, receiveMaximum);
+        if (packetBytesMax > 0) {
+            properties.add(Property.MAXIMUM_PACKET_SIZE, packetBytesMax);
+        }
+        packet(new Connect(ProtocolVersion.V5, false, cleanStart, 60, properties.build(), clientId, will, null, null));
         time.pass(20);
         return this;
     }

@@ -2,6 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -99,6 +100,22 @@ final class Backlog {
     QueuedMessage removeLast() {
         EntryRing ring = spilled == null ? head : spilled.tail();
         return left(ring, ring.removeLast());
+    }
+
+    /** Removes the entries at these positions of the head. The time depends only on the highest position. */
+    void removeFromHead(BitSet positions, Consumer<QueuedMessage> removed) {
+        int free = positions.length() - 1;
+        for (int i = free; i >= 0; i--) {
+            QueuedMessage entry = head.at(i);
+            if (positions.get(i)) {
+                removed.accept(left(head, entry));
+            } else {
+                head.replace(free--, entry);
+            }
+        }
+        for (; free >= 0; free--) {
+            head.removeFirst();
+        }
     }
 
     /** Removes the entries in memory that match, oldest first, and passes each to {@code removed}. Returns their count. */

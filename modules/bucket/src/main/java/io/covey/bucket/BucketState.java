@@ -136,8 +136,8 @@ final class BucketState {
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
-            case LEAVE -> groups.leave((SharedCommand.Leave) command);
-            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command);
+            case LEAVE -> groups.leave((SharedCommand.Leave) command, nowMillis);
+            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command, nowMillis);
             case REPORT_PROGRESS -> groups.progress((SharedCommand.ReportProgress) command, nowMillis);
             case SETTLE_OFFERS -> groups.settle((SharedCommand.SettleOffers) command, nowMillis);
             case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.TransferToSession) command, nowMillis);

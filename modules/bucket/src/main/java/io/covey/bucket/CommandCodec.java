@@ -120,12 +120,13 @@ final class CommandCodec {
             case RECORD_EVENTS -> EventCodec.readRecord(in);
             case IDENTIFY_CLIENT -> EventCodec.readIdentify(in);
             case REPORT_EVENT -> EventCodec.readReport(in);
-            case JOIN -> SharedCommandCodec.readJoin(in);
+            case JOIN -> SharedCommandCodec.readJoin(in, tag == CommandType.JOIN_WITH_POLICY_TAG);
             case LEAVE -> SharedCommandCodec.readLeave(in);
             case MEMBER_OFFLINE -> SharedCommandCodec.readMemberOffline(in);
             case REPORT_PROGRESS -> SharedCommandCodec.readReportProgress(in);
             case SETTLE_OFFERS -> SharedCommandCodec.readSettleOffers(in);
-            case TRANSFER_TO_SESSION -> SharedCommandCodec.readTransferToSession(in);
+            case TRANSFER_TO_SESSION ->
+                SharedCommandCodec.readTransferToSession(in, tag == CommandType.ORDERED_TRANSFER_TAG);
             case DECLINE_TRANSFER -> SharedCommandCodec.readDeclineTransfer(in);
             case RETURN_TO_GROUP -> SharedCommandCodec.readReturnToGroup(in);
             case EVICT_MESSAGES -> MaintenanceCommandCodec.readEvictMessages(in);
@@ -279,6 +280,12 @@ final class CommandCodec {
         if (command instanceof Command.Subscribe subscribe
                 && subscribe.subscriptions().stream().anyMatch(Subscription::separateCopy)) {
             return CommandType.SUBSCRIBE_WITH_COPIES_TAG;
+        }
+        if (command instanceof SharedCommand.Join join && join.hasPolicy()) {
+            return CommandType.JOIN_WITH_POLICY_TAG;
+        }
+        if (command instanceof SharedCommand.TransferToSession transfer && transfer.isOrdered()) {
+            return CommandType.ORDERED_TRANSFER_TAG;
         }
         return command instanceof Command.CloseSession close && close.reason() != null
                 ? CommandType.CLOSE_WITH_REASON_TAG

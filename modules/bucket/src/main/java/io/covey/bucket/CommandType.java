@@ -74,6 +74,12 @@ public enum CommandType {
     /** The tag of a {@link #SUBSCRIBE} command with separate copies, which an older release must not replay. */
     static final int SUBSCRIBE_WITH_COPIES_TAG = 30;
 
+    /** The tag of a {@link #JOIN} command that also carries a policy and a packet size. */
+    static final int JOIN_WITH_POLICY_TAG = 72;
+
+    /** The tag of a {@link #TRANSFER_TO_SESSION} command of an ordered group. */
+    static final int ORDERED_TRANSFER_TAG = 73;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -85,6 +91,8 @@ public enum CommandType {
         register(OPEN_WITH_CLIENT_TAG, OPEN_SESSION);
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
+        register(JOIN_WITH_POLICY_TAG, JOIN);
+        register(ORDERED_TRANSFER_TAG, TRANSFER_TO_SESSION);
     }
 
     private final int tag;

@@ -538,6 +538,18 @@ final class DeliveryQueue implements SpillableQueue {
         });
     }
 
+    /** Like {@link #listDispatchedQos1}, but also removes the entries. */
+    void takeDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
+        long end = nextSequence();
+        for (long sequence = lowestSequence; sequence < end; sequence++) {
+            QueuedMessage entry = dispatchedAt(sequence);
+            if (entry != null && entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
+                out.add(entry.held().message());
+                release(sequence);
+            }
+        }
+    }
+
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
     void listDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
         for (int i = 0; i < dispatched.size(); i++) {

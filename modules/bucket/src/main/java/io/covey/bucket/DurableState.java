@@ -175,18 +175,29 @@ final class DurableState {
 
     /** Returns the progress reports that are due for Shared Subscription groups, and marks them as reported. */
     List<Result.ShareProgress> takeProgress() {
-        if (shares.isEmpty()) {
-            return List.of();
-        }
         List<Result.ShareProgress> due = List.of();
         for (int i = 0; i < shares.size(); i++) {
-            SharedSubscriptionState share = shares.get(i);
-            if (share.markReportedIfDue()) {
-                due = due.isEmpty() ? new ArrayList<>(1) : due;
-                due.add(new Result.ShareProgress(share.filter(), share.completed()));
+            due = withProgress(due, shares.get(i));
+        }
+        for (int i = 0; i < unsubscribed.size(); i++) {
+            SharedSubscriptionState share = unsubscribed.get(i);
+            // An ordered group still waits for these messages. It could not tell their count from a new share's.
+            if (share.isOrdered() && share(share.filter()) == null) {
+                due = withProgress(due, share);
             }
         }
+        unsubscribed = withEntries(unsubscribed);
         return due;
+    }
+
+    private static List<Result.ShareProgress> withProgress(
+            List<Result.ShareProgress> due, SharedSubscriptionState share) {
+        if (!share.markReportedIfDue()) {
+            return due;
+        }
+        List<Result.ShareProgress> more = due.isEmpty() ? new ArrayList<>(1) : due;
+        more.add(new Result.ShareProgress(share.filter(), share.completed()));
+        return more;
     }
 
     /** Returns how many messages of each Shared Subscription the session has completed. */

@@ -65,7 +65,7 @@ final class MessageQueues {
         if (origin != null) {
             origins.record(origin, nowMillis);
         }
-        return queue(message, matched, shared, nowMillis);
+        return queue(append, matched, shared, nowMillis);
     }
 
     /**
@@ -116,11 +116,12 @@ final class MessageQueues {
         return true;
     }
 
-    private Result queue(Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
+    private Result queue(Command.Append append, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
+        Message message = append.message();
         RefCountedMessage held = new RefCountedMessage(message);
         List<Subscriber> separate = index.separate();
         List<Result.Recipient> deliveries = List.of();
-        int dropped = shared.isEmpty() ? 0 : groups.append(shared, held, nowMillis);
+        int dropped = shared.isEmpty() ? 0 : groups.append(shared, held, append.publisher(), nowMillis);
         int merged = matched.size();
         int count = merged + separate.size();
         for (int i = 0; i < count; i++) {

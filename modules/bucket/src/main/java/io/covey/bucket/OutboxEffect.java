@@ -18,8 +18,20 @@ public sealed interface OutboxEffect {
     record PublishWill(String clientId, Message message) implements OutboxEffect {}
 
     /** Transfers a Shared Subscription message to a member's persistent session with {@link SharedCommand.TransferToSession}. */
-    record TransferToSession(String filter, String clientId, long incarnation, Message message)
-            implements OutboxEffect {}
+    record TransferToSession(String filter, String clientId, long incarnation, Message message, long orderedEpoch)
+            implements OutboxEffect {
+        /** The {@code orderedEpoch} in a round-robin group. Otherwise, only the connection with that epoch accepts. */
+        public static final long UNORDERED = -1;
+
+        /** Creates a transfer of a round-robin group. */
+        public TransferToSession(String filter, String clientId, long incarnation, Message message) {
+            this(filter, clientId, incarnation, message, UNORDERED);
+        }
+
+        boolean isOrdered() {
+            return orderedEpoch != UNORDERED;
+        }
+    }
 
     /**
      * Offers a Shared Subscription message directly to a member's connection, bypassing the session queue. The effect
@@ -89,8 +101,14 @@ public sealed interface OutboxEffect {
         if (this instanceof PublishWill publish) {
             publish.message.write(out.u8(1).string(publish.clientId));
         } else if (this instanceof TransferToSession over) {
-            out.u8(2).string(over.filter).string(over.clientId).varLong(over.incarnation);
+            out.u8(over.isOrdered() ? 6 : 2)
+                    .string(over.filter)
+                    .string(over.clientId)
+                    .varLong(over.incarnation);
             over.message.write(out);
+            if (over.isOrdered()) {
+                out.varLong(over.orderedEpoch);
+            }
         } else if (this instanceof OfferToConnection offer) {
             out.u8(3).string(offer.filter).string(offer.clientId).varLong(offer.epoch);
             offer.shard.write(out);
@@ -113,7 +131,8 @@ public sealed interface OutboxEffect {
             case 4 ->
                 new ReturnToGroup(in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool());
             case 5 -> new PublishEvents(in.i64(), ListCodec.read(in, EventCodec::read));
-            default -> throw new UnknownFormatException("an outbox effect", tag, 5);
+            case 6 -> new TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in), in.varLong());
+            default -> throw new UnknownFormatException("an outbox effect", tag, 6);
         };
     }
 }

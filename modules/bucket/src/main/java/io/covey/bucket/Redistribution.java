@@ -192,6 +192,7 @@ public final class Redistribution {
                 .filter(Objects::nonNull)
                 .forEach(shard -> nodes.add(shard.node()));
         nodes.stream().distinct().forEach(group::removeNode);
+        group.rounds().endAll(); // they refer to outbox numbers, which change
     }
 
     private OutboxEffect withNewIncarnation(OutboxEffect effect) {

@@ -25,6 +25,7 @@ public sealed interface SharedCommand extends Command.SharedBase {
      * @param window the member's window: the maximum number of unacknowledged messages assigned to it
      * @param completed how many of the group's messages the session has completed ({@link Result.ShareProgress}), or -1
      *     if unknown
+     * @param packetBytesMax the client's Maximum Packet Size, or {@link #ANY_SIZE}
      */
     record Join(
             String filter,
@@ -35,8 +36,43 @@ public sealed interface SharedCommand extends Command.SharedBase {
             boolean durable,
             QoS qos,
             int window,
-            long completed)
+            long completed,
+            SharedPolicy policy,
+            int packetBytesMax)
             implements SharedCommand {
+        /** The packet size of a member that accepts every message. */
+        public static final int ANY_SIZE = 0;
+
+        /** Joins a round-robin group as a member that accepts every message. */
+        public Join(
+                String filter,
+                String clientId,
+                long incarnation,
+                long epoch,
+                ShardAddress shard,
+                boolean durable,
+                QoS qos,
+                int window,
+                long completed) {
+            this(
+                    filter,
+                    clientId,
+                    incarnation,
+                    epoch,
+                    shard,
+                    durable,
+                    qos,
+                    window,
+                    completed,
+                    SharedPolicy.ROUND_ROBIN,
+                    ANY_SIZE);
+        }
+
+        /** Returns whether the command has fields that releases without strategies do not know. */
+        boolean hasPolicy() {
+            return !policy.equals(SharedPolicy.ROUND_ROBIN) || packetBytesMax != ANY_SIZE;
+        }
+
         /** Validates the filter up front, because a bucket must not throw in the middle of a batch. */
         public Join {
             check(TopicFilters.isValidShared(filter), "filter");
@@ -100,9 +136,27 @@ public sealed interface SharedCommand extends Command.SharedBase {
     /**
      * Queues a group's message in one member's session. Sent to the bucket of that session, which returns
      * {@link Result.TransferResult}. A retry gets the same result.
+     *
+     * @param orderedEpoch see {@link OutboxEffect.TransferToSession}
      */
-    record TransferToSession(String filter, String clientId, long incarnation, Message message, DeduplicationId origin)
+    record TransferToSession(
+            String filter,
+            String clientId,
+            long incarnation,
+            Message message,
+            DeduplicationId origin,
+            long orderedEpoch)
             implements SharedCommand {
+        /** Creates a transfer of a round-robin group. */
+        public TransferToSession(
+                String filter, String clientId, long incarnation, Message message, DeduplicationId origin) {
+            this(filter, clientId, incarnation, message, origin, OutboxEffect.TransferToSession.UNORDERED);
+        }
+
+        boolean isOrdered() {
+            return orderedEpoch != OutboxEffect.TransferToSession.UNORDERED;
+        }
+
         public TransferToSession {
             check(message.qos() != QoS.AT_MOST_ONCE, "qos");
         }

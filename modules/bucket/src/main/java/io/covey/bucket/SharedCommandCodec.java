@@ -24,6 +24,10 @@ final class SharedCommandCodec {
         out.u8(join.qos().value() | (join.durable() ? 4 : 0))
                 .varInt(join.window())
                 .i64(join.completed());
+        if (join.hasPolicy()) {
+            join.policy().write(out);
+            out.varInt(join.packetBytesMax());
+        }
         return out;
     }
 
@@ -71,12 +75,17 @@ final class SharedCommandCodec {
         writeHead(over.filter(), over.clientId(), out).varLong(over.incarnation());
         over.message().write(out);
         DeduplicationId.write(over.origin(), out);
-        return out;
+        return over.isOrdered() ? out.varLong(over.orderedEpoch()) : out;
     }
 
-    static Command readTransferToSession(ByteReader in) {
+    static Command readTransferToSession(ByteReader in, boolean ordered) {
         return new SharedCommand.TransferToSession(
-                in.string(), in.string(), in.varLong(), Message.read(in), requiredOrigin(in));
+                in.string(),
+                in.string(),
+                in.varLong(),
+                Message.read(in),
+                requiredOrigin(in),
+                ordered ? in.varLong() : OutboxEffect.TransferToSession.UNORDERED);
     }
 
     static ByteWriter writeDeclineTransfer(ByteWriter out, SharedCommand.DeclineTransfer decline) {
@@ -105,7 +114,7 @@ final class SharedCommandCodec {
                 DeduplicationId.read(in));
     }
 
-    static Command readJoin(ByteReader in) {
+    static Command readJoin(ByteReader in, boolean hasPolicy) {
         String filter = in.string();
         String clientId = in.string();
         long incarnation = in.varLong();
@@ -121,7 +130,9 @@ final class SharedCommandCodec {
                 (flags & 4) != 0,
                 QoS.of(flags & 3),
                 in.varInt(),
-                in.i64());
+                in.i64(),
+                hasPolicy ? SharedPolicy.read(in) : SharedPolicy.ROUND_ROBIN,
+                hasPolicy ? in.varInt() : SharedCommand.Join.ANY_SIZE);
     }
 
     private static DeduplicationId requiredOrigin(ByteReader in) {

@@ -4,6 +4,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -46,11 +47,16 @@ final class SharedGroup implements SpillableQueue {
      */
     private final TreeMap<Long, PendingOffer> offered = new TreeMap<>();
 
+    private final SharedRounds rounds;
+    private SharedPolicy policy = SharedPolicy.ROUND_ROBIN;
     private long bytes;
     private long earliestExpiryMillis = Message.NEVER;
 
     /** How many members get messages through the queue of their session. */
     private int queuedMembers;
+
+    /** How many members have a Maximum Packet Size. */
+    private int limitedMembers;
 
     /** An unsettled message that was offered to a connection, with its delivery QoS. */
     record PendingOffer(String clientId, long epoch, ShardAddress shard, QoS qos, QueuedMessage entry) {}
@@ -60,6 +66,7 @@ final class SharedGroup implements SpillableQueue {
         this.memoryAccount = memoryAccount;
         this.outbox = outbox;
         this.waiting = new Backlog(memoryAccount);
+        this.rounds = new SharedRounds(this, outbox);
         memoryAccount.add(baseBytes(filter));
     }
 
@@ -73,6 +80,26 @@ final class SharedGroup implements SpillableQueue {
 
     Collection<SharedMember> members() {
         return members.values();
+    }
+
+    SharedPolicy policy() {
+        return policy;
+    }
+
+    SharedStrategy strategy() {
+        return policy.strategy();
+    }
+
+    SharedRounds rounds() {
+        return rounds;
+    }
+
+    /**
+     * Returns whether the group's messages may wait although a member has window space. Such a group needs the newest
+     * snapshot format.
+     */
+    boolean isSelective() {
+        return strategy().isOrdered() || !rounds.isEmpty() || limitedMembers > 0;
     }
 
     Set<SharedMember> ready() {
@@ -105,7 +132,10 @@ final class SharedGroup implements SpillableQueue {
 
     /** Returns how many messages to load from disk for the members. */
     int refillCount() {
-        return ready.isEmpty() || !outbox.admitsShared() ? 0 : REFILL_COUNT;
+        if (ready.isEmpty() || !outbox.admitsShared()) {
+            return 0;
+        }
+        return strategy().isOrdered() ? RoundPlanner.LOOKAHEAD : REFILL_COUNT;
     }
 
     long earliestExpiryMillis() {
@@ -118,11 +148,11 @@ final class SharedGroup implements SpillableQueue {
     }
 
     /**
-     * Returns whether any member has a persistent queue, in which case nodes route all matching QoS 1 and 2 publishes
-     * to this group.
+     * Returns whether nodes route all matching QoS 1 and 2 publishes to this group, because a member has a persistent
+     * queue or the group is ordered.
      */
     boolean isRouted() {
-        return queuedMembers > 0;
+        return queuedMembers > 0 || strategy().isOrdered() && !members.isEmpty();
     }
 
     /** Returns whether any member can receive messages, now or after resuming its session. */
@@ -130,9 +160,9 @@ final class SharedGroup implements SpillableQueue {
         return queuedMembers > 0 || members.values().stream().anyMatch(member -> member.shard != null);
     }
 
-    /** Returns whether messages are waiting although a member has window space, which only a full outbox can cause. */
+    /** Returns whether messages are waiting although a member has window space, which only a full outbox can cause. A selective group is retried at each Tick instead. */
     boolean isBlockedByOutbox() {
-        return waiting.first() != null && !ready.isEmpty();
+        return !isSelective() && waiting.first() != null && !ready.isEmpty();
     }
 
     // Adds or updates a member. A join with a stale epoch is ignored.
@@ -142,10 +172,18 @@ final class SharedGroup implements SpillableQueue {
         if (present != null && present.epoch > join.epoch()) {
             return;
         }
+        policy = join.policy();
+        if (!strategy().isOrdered()) {
+            members.values().forEach(member -> member.overdue = false);
+        }
+        reportProgress(join.clientId(), join.incarnation(), join.completed());
         if (present != null && present.incarnation == join.incarnation()) {
-            queuedMembers -= present.isQueued() ? 1 : 0;
+            if (strategy() == SharedStrategy.STICKY && join.epoch() > present.epoch) {
+                members.put(present.clientId, members.remove(present.clientId)); // it is now the newest connection
+            }
+            count(present, -1);
             present.update(join);
-            queuedMembers += present.isQueued() ? 1 : 0;
+            count(present, 1);
             updateReady(present);
             return;
         }
@@ -159,15 +197,28 @@ final class SharedGroup implements SpillableQueue {
     void add(SharedMember member) {
         members.put(member.clientId, member);
         memoryAccount.add(member.bytes());
-        queuedMembers += member.isQueued() ? 1 : 0;
+        count(member, 1);
         updateReady(member);
+    }
+
+    private void count(SharedMember member, int by) {
+        queuedMembers += member.isQueued() ? by : 0;
+        limitedMembers += member.packetBytesMax == SharedCommand.Join.ANY_SIZE ? 0 : by;
+    }
+
+    /** Passes a session's count of completed messages to its round, if it has one. */
+    void reportProgress(String clientId, long incarnation, long completed) {
+        SharedRound round = rounds.of(clientId, incarnation);
+        if (round != null) {
+            round.progress(completed);
+        }
     }
 
     void remove(SharedMember member) {
         members.remove(member.clientId);
         ready.remove(member);
         memoryAccount.add(-member.bytes());
-        queuedMembers -= member.isQueued() ? 1 : 0;
+        count(member, -1);
         if (!hasReceiver()) {
             clearWaiting();
         }
@@ -207,8 +258,9 @@ final class SharedGroup implements SpillableQueue {
         for (int i = lost.size() - 1; i >= 0; i--) {
             PendingOffer offer = Objects.requireNonNull(offered.remove(lost.get(i)));
             if (offer.qos == QoS.AT_LEAST_ONCE && hasReceiver()) {
-                requeue(offer.entry);
+                takeBack(lost.get(i), offer);
             } else {
+                completeInRound(lost.get(i), offer);
                 lose(offer.entry, hasReceiver() ? DropReport.Cause.MEMBER_LOST : DropReport.Cause.GROUP_ENDED, 0);
             }
         }
@@ -328,7 +380,42 @@ final class SharedGroup implements SpillableQueue {
         trackExpiry(entry);
     }
 
-    private void requeue(QueuedMessage offeredEntry) {
+    /** Returns an entry for a message that a session has returned, and charges it like an offered one. */
+    QueuedMessage hold(Message message) {
+        QueuedMessage entry =
+                new QueuedMessage(new RefCountedMessage(message), message.qos(), message.retain(), NO_IDS);
+        hold(entry);
+        return entry;
+    }
+
+    /** Charges an entry that is outside the queue. */
+    void hold(QueuedMessage entry) {
+        entry.retain(memoryAccount);
+        memoryAccount.countQueued(1, entry.queueBytes());
+    }
+
+    private void takeBack(long number, PendingOffer offer) {
+        SharedRound round = rounds.containing(offer.clientId, number);
+        if (round == null) {
+            requeueOrLose(offer.entry);
+        } else {
+            round.takeBack(number, offer.entry);
+        }
+    }
+
+    private void completeInRound(long number, PendingOffer offer) {
+        SharedRound round = rounds.containing(offer.clientId, number);
+        if (round != null) {
+            round.completeOne();
+        }
+    }
+
+    /** Puts an entry that was outside the queue at its front, unless no member could ever receive it. */
+    void requeueOrLose(QueuedMessage offeredEntry) {
+        if (!hasReceiver()) {
+            lose(offeredEntry, DropReport.Cause.GROUP_ENDED, 0);
+            return;
+        }
         waiting.addFirst(offeredEntry);
         bytes += offeredEntry.queueBytes();
         trackExpiry(offeredEntry);
@@ -341,8 +428,7 @@ final class SharedGroup implements SpillableQueue {
     }
 
     private void charge(QueuedMessage entry) {
-        entry.retain(memoryAccount);
-        memoryAccount.countQueued(1, entry.queueBytes());
+        hold(entry);
         bytes += entry.queueBytes();
     }
 
@@ -364,6 +450,11 @@ final class SharedGroup implements SpillableQueue {
         return entry;
     }
 
+    /** Removes the entries at these positions from the queue, to give them to members. */
+    void takeWaiting(BitSet positions) {
+        waiting.removeFromHead(positions, entry -> bytes -= entry.queueBytes());
+    }
+
     private void clearWaiting() {
         memoryAccount.drops().record(new DropReport(filter, DropReport.Cause.GROUP_ENDED, 0, "", clearSpilled()));
         while (!waiting.isEmpty()) {
@@ -373,25 +464,30 @@ final class SharedGroup implements SpillableQueue {
     }
 
     /**
-     * Assigns waiting messages round-robin to the members that have window space.
+     * Assigns waiting messages to the members that have window space.
      *
      * @return false if messages remain because the outbox is full
      */
     boolean assign(long nowMillis) {
         waiting.requestRead();
+        rounds.endCompleted();
         for (QueuedMessage next = waiting.first(); next != null; next = waiting.first()) {
             if (next.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 reportExpired(next.held().message());
                 drop(takeFirst());
                 continue;
             }
-            if (ready.isEmpty()) {
+            if (strategy().isOrdered()) {
+                rounds.start(nowMillis);
+                return true;
+            }
+            SharedMember member = nextReady(next.held().message());
+            if (member == null) {
                 return true;
             }
             if (!outbox.admitsShared()) {
                 return false;
             }
-            SharedMember member = ready.iterator().next();
             ready.remove(member);
             give(member, takeFirst());
             updateReady(member);
@@ -399,11 +495,28 @@ final class SharedGroup implements SpillableQueue {
         return true;
     }
 
-    private void give(SharedMember member, QueuedMessage entry) {
+    /**
+     * Returns the next member with window space that accepts the size of a message, or null. If no connected member
+     * accepts it, any member will do, and its connection drops and counts the message.
+     */
+    private @Nullable SharedMember nextReady(Message message) {
+        for (SharedMember member : ready) {
+            if (member.accepts(message)) {
+                return member;
+            }
+        }
+        return ready.isEmpty()
+                        || members.values().stream().anyMatch(each -> each.shard != null && each.accepts(message))
+                ? null
+                : ready.iterator().next();
+    }
+
+    void give(SharedMember member, QueuedMessage entry) {
         Message message = entry.held().message();
         member.assigned++;
         if (member.isQueued()) {
-            outbox.add(new OutboxEffect.TransferToSession(filter, member.clientId, member.incarnation, message));
+            long epoch = strategy().isOrdered() ? member.epoch : OutboxEffect.TransferToSession.UNORDERED;
+            outbox.add(new OutboxEffect.TransferToSession(filter, member.clientId, member.incarnation, message, epoch));
             drop(entry);
             return;
         }
@@ -420,6 +533,7 @@ final class SharedGroup implements SpillableQueue {
             PendingOffer offer = offered.remove(number);
             if (offer != null) {
                 drop(offer.entry);
+                completeInRound(number, offer);
                 countCompleted(offer);
             }
         }
@@ -427,11 +541,7 @@ final class SharedGroup implements SpillableQueue {
         for (int i = returned.length - 1; i >= 0; i--) {
             PendingOffer offer = offered.remove(returned[i]);
             if (offer != null) {
-                if (hasReceiver()) {
-                    requeue(offer.entry);
-                } else {
-                    lose(offer.entry, DropReport.Cause.GROUP_ENDED, 0);
-                }
+                takeBack(returned[i], offer);
                 countCompleted(offer);
             }
         }
@@ -464,9 +574,12 @@ final class SharedGroup implements SpillableQueue {
 
     /** Restores an unsettled offer from a snapshot. */
     void add(long number, PendingOffer offer) {
-        offer.entry.retain(memoryAccount);
-        memoryAccount.countQueued(1, offer.entry.queueBytes());
+        hold(offer.entry);
         offered.put(number, offer);
+    }
+
+    void restorePolicy(SharedPolicy restored) {
+        policy = restored;
     }
 
     /** Restores the round-robin order of {@link #ready} from a snapshot. */
@@ -479,6 +592,7 @@ final class SharedGroup implements SpillableQueue {
 
     /** Drops all messages, because the last member has left. */
     void end() {
+        rounds.endAll();
         clearWaiting();
         // Connections still deliver the messages offered to them. Any that they return are reported as dropped at that
         // point.

@@ -45,11 +45,14 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    Result markOffline(SharedCommand.MemberOffline offline) {
+    Result markOffline(SharedCommand.MemberOffline offline, long nowMillis) {
         SharedGroup group = groups.get(offline.filter());
         SharedMember member = group == null ? null : group.member(offline.clientId());
         if (group != null && member != null && member.epoch == offline.epoch()) {
             group.markOffline(member);
+            if (group.isSelective()) {
+                assign(group, nowMillis);
+            }
         }
         return EmptyResults.DONE;
     }
@@ -72,14 +75,18 @@ final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    Result leave(SharedCommand.Leave leave) {
+    Result leave(SharedCommand.Leave leave, long nowMillis) {
         SharedGroup group = groups.get(leave.filter());
         SharedMember member = group == null ? null : group.member(leave.clientId());
         if (group != null
                 && member != null
                 && member.incarnation == leave.incarnation()
                 && member.epoch <= leave.epoch()) {
+            boolean selective = group.isSelective();
             remove(group, member);
+            if (selective) {
+                assign(group, nowMillis);
+            }
         }
         return EmptyResults.DONE;
     }
@@ -106,11 +113,17 @@ final class SharedGroups {
     Result progress(SharedCommand.ReportProgress progress, long nowMillis) {
         SharedGroup group = groups.get(progress.filter());
         SharedMember member = group == null ? null : group.member(progress.clientId());
-        if (group != null && member != null && member.incarnation == progress.incarnation()) {
+        if (group == null) {
+            return EmptyResults.DONE;
+        }
+        group.reportProgress(progress.clientId(), progress.incarnation(), progress.completed());
+        if (member != null && member.incarnation == progress.incarnation()) {
             member.stalled = false;
             member.raiseCompleted(progress.completed());
             group.updateReady(member);
             assign(group, nowMillis);
+        } else if (!group.rounds().isEmpty()) {
+            assign(group, nowMillis); // the round of a member that has unsubscribed may be over
         }
         return EmptyResults.DONE;
     }
@@ -122,7 +135,12 @@ final class SharedGroups {
         outbox.finish(new long[] {decline.number()});
         SharedGroup group = groups.get(over.filter());
         if (group != null) {
-            group.requeue(over.message());
+            SharedRound round = group.rounds().containing(over.clientId(), decline.number());
+            if (round == null) {
+                group.requeue(over.message());
+            } else {
+                round.takeBack(decline.number(), group.hold(over.message()));
+            }
             SharedMember member = group.member(over.clientId());
             if (member != null && member.incarnation == over.incarnation()) {
                 applyDecline(group, member, decline);
@@ -138,7 +156,7 @@ final class SharedGroups {
     }
 
     private void applyDecline(SharedGroup group, SharedMember member, SharedCommand.DeclineTransfer decline) {
-        member.assigned = Math.max(member.completed, member.assigned - 1);
+        member.unassign(1);
         if (decline.gone()) {
             remove(group, member);
         } else if (decline.offlineEpoch() < 0) {
@@ -170,15 +188,30 @@ final class SharedGroups {
             remove(group, member);
         }
         if (group.hasReceiver()) {
-            List<Message> messages = back.messages();
-            for (int i = messages.size() - 1; i >= 0; i--) {
-                group.requeue(messages.get(i));
-            }
+            requeue(group, back);
             assign(group, nowMillis);
         } else {
             reportEnded(back.filter(), back.messages().size());
         }
         return EmptyResults.DONE;
+    }
+
+    private static void requeue(SharedGroup group, SharedCommand.ReturnToGroup back) {
+        SharedRound round = group.rounds().of(back.clientId(), back.incarnation());
+        List<Message> messages = back.messages();
+        for (int i = messages.size() - 1; i >= 0; i--) {
+            if (round == null) {
+                group.requeue(messages.get(i));
+            } else {
+                round.takeBackOlder(group.hold(messages.get(i)));
+            }
+        }
+        SharedMember member = group.member(back.clientId());
+        boolean ordered = round != null || group.strategy().isOrdered();
+        if (ordered && member != null && member.incarnation == back.incarnation()) {
+            member.unassign(messages.size());
+            group.updateReady(member);
+        }
     }
 
     /** Reports messages that return to a group which has no member left to receive them. */
@@ -229,12 +262,14 @@ final class SharedGroups {
      *
      * @return how many messages were dropped because queues were full
      */
-    int append(List<SharedGroup> to, RefCountedMessage held, long nowMillis) {
+    int append(List<SharedGroup> to, RefCountedMessage held, String publisher, long nowMillis) {
         long droppedBefore = memoryAccount.droppedByQueueLimit();
         for (int i = 0; i < to.size(); i++) {
             SharedGroup group = to.get(i);
             Message message = held.message();
-            QueuedMessage entry = new QueuedMessage(held, message.qos(), message.retain(), NO_IDS);
+            SharedStrategy strategy = group.strategy();
+            int[] slot = strategy.isOrdered() ? new int[] {strategy.slot(publisher, message.topic())} : NO_IDS;
+            QueuedMessage entry = new QueuedMessage(held, message.qos(), message.retain(), slot);
             if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
                 group.reportExpired(message);
                 traceDropped(group, message, QueueObserver.DropKind.EXPIRED);
@@ -278,8 +313,12 @@ final class SharedGroups {
             if (group.earliestExpiryMillis() <= nowMillis) {
                 group.expire(nowMillis);
             }
+            boolean selective = group.isSelective();
+            group.rounds().endStalled(nowMillis, group.policy().stallMillis());
             if (retrying) {
                 group.clearStalls();
+            }
+            if (retrying || selective) {
                 assign(group, nowMillis);
             }
         }

@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,12 @@ final class SharedMember {
      */
     boolean stalled;
 
+    /** The client's Maximum Packet Size, or {@link SharedCommand.Join#ANY_SIZE}. */
+    int packetBytesMax;
+
+    /** Whether an ordered group has stopped waiting for this member. It stays so until it has caught up or rejoins. */
+    boolean overdue;
+
     SharedMember(SharedCommand.Join join) {
         this(join.clientId(), join.incarnation(), join.qos());
         completed = Math.max(0, join.completed());
@@ -50,7 +57,9 @@ final class SharedMember {
         durable = join.durable();
         qos = join.qos();
         window = join.window();
+        packetBytesMax = join.packetBytesMax();
         stalled = false;
+        overdue = false;
         if (newConnection) {
             completed = assigned;
         } else {
@@ -62,6 +71,23 @@ final class SharedMember {
     void raiseCompleted(long count) {
         completed = Math.max(completed, count);
         assigned = Math.max(assigned, completed);
+        overdue &= assigned > completed;
+    }
+
+    /** Takes back messages that the member's session does not count as completed. */
+    void unassign(int count) {
+        assigned = Math.max(completed, assigned - count);
+        overdue &= assigned > completed;
+    }
+
+    /** Returns how many more messages fit into the window. */
+    long space() {
+        return window - (assigned - completed);
+    }
+
+    /** Returns whether a message is within the client's Maximum Packet Size [MQTT-3.1.2-25]. */
+    boolean accepts(Message message) {
+        return packetBytesMax == SharedCommand.Join.ANY_SIZE || message.packetBytesMax() <= packetBytesMax;
     }
 
     boolean isQueued() {
@@ -70,7 +96,7 @@ final class SharedMember {
 
     /** Returns whether the group may give this member a message now. */
     boolean isReady() {
-        return shard != null && !stalled && assigned - completed < window;
+        return shard != null && !stalled && space() > 0;
     }
 
     long bytes() {

@@ -47,11 +47,18 @@ final class SharedMessageTransfer {
         if (session.owner() == null) {
             return refused(rejection, false, session.epoch(), nowMillis); // another member may have a connection
         }
+        if (over.isOrdered() && over.orderedEpoch() != session.epoch()) {
+            // The earlier connection may have returned older messages, which this one must not overtake.
+            return refused(rejection, false, over.orderedEpoch(), nowMillis);
+        }
+        // An ordered message is exempt from the quota, since the next one might fit and overtake it.
         if (origins.isDuplicate(rejection)
-                || memoryAccount.checkSessionQuota(over.message().sizeBytes()) != null) {
+                || !over.isOrdered()
+                        && memoryAccount.checkSessionQuota(over.message().sizeBytes()) != null) {
             return refused(rejection, false, -1, nowMillis);
         }
         origins.record(origin, nowMillis);
+        share.setOrdered(over.isOrdered());
         return new Result.TransferResult(true, false, -1, queue(over.message(), durable, subscriber, share, nowMillis));
     }
 
@@ -78,7 +85,8 @@ final class SharedMessageTransfer {
             SharedSubscriptionState share,
             long nowMillis) {
         SessionState session = durable.session();
-        if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+        // An ordered group waits for the count, which is reported when the connection drops the expired message.
+        if (message.isExpired(nowMillis) && !share.isOrdered()) { // [MQTT-3.3.2-5]
             durable.queue().reportExpired(message);
             share.countCompleted();
             return List.of();
@@ -104,7 +112,7 @@ final class SharedMessageTransfer {
 
     /**
      * Returns unsent messages to their groups after a disconnect. Sent messages stay queued for the client's next
-     * connection.
+     * connection, except the QoS 1 messages of an ordered group, whose later messages wait for them.
      */
     static void returnUnsent(DurableState durable, Outbox outbox) {
         if (!durable.hasShares()) {
@@ -112,7 +120,11 @@ final class SharedMessageTransfer {
         }
         for (SharedSubscriptionState share : durable.shares()) {
             List<Message> messages = new ArrayList<>();
+            if (share.isOrdered()) {
+                durable.queue().takeDispatchedQos1(share, messages);
+            }
             durable.queue().takeWaiting(share, messages);
+            share.countReturned(messages.size());
             if (!messages.isEmpty()) {
                 returnToGroup(durable, share, messages, false, outbox);
             }

@@ -17,6 +17,9 @@ final class SharedSubscriptionState {
     private long reported;
     private int entries;
 
+    /** Whether the last message came from an ordered group, which needs exact counts (ADR 0024). */
+    private boolean ordered;
+
     /** The share's index in the snapshot that is being written. */
     private int snapshotIndex;
 
@@ -28,13 +31,26 @@ final class SharedSubscriptionState {
         return filter;
     }
 
-    /** Returns how many messages the session has completed, dropped or returned to the group. */
+    /** Returns how many messages the session has completed, dropped or returned to a round-robin group. */
     long completed() {
         return completed;
     }
 
     long reported() {
         return reported;
+    }
+
+    boolean isOrdered() {
+        return ordered;
+    }
+
+    void setOrdered(boolean now) {
+        ordered = now;
+    }
+
+    /** Corrects the count after messages were removed to be returned. An ordered group counts those itself. */
+    void countReturned(int messages) {
+        completed -= ordered ? messages : 0;
     }
 
     /** Returns whether the queue has messages of the group. */
@@ -59,7 +75,7 @@ final class SharedSubscriptionState {
 
     /** Returns whether a progress report to the group is due, and if so marks the current count as reported. */
     boolean markReportedIfDue() {
-        boolean due = completed - reported >= REPORT_BATCH_SIZE || entries == 0 && completed > reported;
+        boolean due = completed - reported >= (ordered ? 1 : REPORT_BATCH_SIZE) || entries == 0 && completed > reported;
         reported = due ? completed : reported;
         return due;
     }

@@ -109,9 +109,11 @@ final class SnapshotReader {
         shares.clear();
         for (int i = ListCodec.count(in); i > 0; i--) {
             String filter = in.string();
-            boolean subscribed = in.bool();
+            int flags = in.u8();
+            boolean subscribed = (flags & 1) != 0;
             SharedSubscriptionState share =
                     subscribed ? Objects.requireNonNull(durable.share(filter)) : new SharedSubscriptionState(filter);
+            share.setOrdered((flags & 2) != 0);
             share.restoreCounters(in.varLong(), in.varLong());
             if (!subscribed) {
                 durable.restoreUnsubscribed(share);
@@ -123,17 +125,21 @@ final class SnapshotReader {
     private void groups(SharedGroups groups) {
         for (int i = ListCodec.count(in); i > 0; i--) {
             SharedGroup group = groups.restore(in.string());
-            ListCodec.read(in, SnapshotReader::member).forEach(group::add);
+            ListCodec.read(in, this::member).forEach(group::add);
             group.restoreReady(ListCodec.read(in, ByteReader::string));
             for (int k = ListCodec.count(in); k > 0; k--) {
                 group.add(in.varLong(), loan());
             }
             group.readWaiting(this);
+            if (format >= 8) {
+                group.restorePolicy(SharedPolicy.read(in));
+                group.rounds().read(this);
+            }
             groups.finishRestore(group);
         }
     }
 
-    private static SharedMember member(ByteReader in) {
+    private SharedMember member(ByteReader in) {
         String clientId = in.string();
         long incarnation = in.varLong();
         long epoch = in.varLong();
@@ -146,6 +152,10 @@ final class SnapshotReader {
         member.window = in.varInt();
         member.assigned = in.varLong();
         member.completed = in.varLong();
+        if (format >= 8) {
+            member.packetBytesMax = in.varInt();
+            member.overdue = in.bool();
+        }
         return member;
     }
 

@@ -6,6 +6,7 @@ import io.covey.routing.ShardAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while a subscription gets separate copies, which an older release would
-     * merge. Older versions remain readable.
+     * The newest format version, used only while a subscription gets separate copies, or a Shared Subscription has
+     * a strategy or a member with a packet size. Older versions remain readable.
      */
     static final int FORMAT = 8;
 
@@ -97,7 +98,7 @@ final class SnapshotWriter {
     }
 
     private static int format(BatchRetryCache senders, BucketState state) {
-        if (state.index().hasSeparateCopies()) {
+        if (state.index().hasSeparateCopies() || usesStrategies(senders, state)) {
             return FORMAT;
         }
         if (usesEvents(senders, state)) {
@@ -106,21 +107,41 @@ final class SnapshotWriter {
         return usesSpill(senders, state) ? FORMAT_WITH_SPILL : oldestSufficientFormat(state);
     }
 
+    private static boolean usesStrategies(BatchRetryCache senders, BucketState state) {
+        return state.groups().groups().stream().anyMatch(SharedGroup::isSelective)
+                || state.outbox().entries().values().stream().anyMatch(SnapshotWriter::isOrderedTransfer)
+                || senders.senders().values().stream()
+                        .anyMatch(last -> hasEffect(last.result(), SnapshotWriter::isOrderedTransfer))
+                || state.sessions().sessions().stream().anyMatch(SnapshotWriter::hasOrderedShare);
+    }
+
+    private static boolean isOrderedTransfer(OutboxEffect effect) {
+        return effect instanceof OutboxEffect.TransferToSession transfer && transfer.isOrdered();
+    }
+
+    private static boolean hasOrderedShare(SessionState session) {
+        DurableState durable = session.durable();
+        return durable != null
+                && durable.hasShares()
+                && durable.shares().stream().anyMatch(SharedSubscriptionState::isOrdered);
+    }
+
     private static boolean usesEvents(BatchRetryCache senders, BucketState state) {
         return state.outbox().hasEvents()
                 || !state.eventLog().pending().isEmpty()
-                || senders.senders().values().stream().anyMatch(last -> hasEvents(last.result()))
+                || senders.senders().values().stream()
+                        .anyMatch(last -> hasEffect(last.result(), OutboxEffect.PublishEvents.class::isInstance))
                 || state.sessions().sessions().stream().anyMatch(session -> session.client() != null);
     }
 
-    private static boolean hasEvents(BatchResult result) {
-        return hasEvents(result.outbox())
+    private static boolean hasEffect(BatchResult result, Predicate<OutboxEffect> wanted) {
+        return hasEffect(result.outbox(), wanted)
                 || result.results().stream()
-                        .anyMatch(each -> each instanceof Result.TickResult tick && hasEvents(tick.outbox()));
+                        .anyMatch(each -> each instanceof Result.TickResult tick && hasEffect(tick.outbox(), wanted));
     }
 
-    private static boolean hasEvents(List<OutboxEntry> entries) {
-        return entries.stream().anyMatch(entry -> entry.effect() instanceof OutboxEffect.PublishEvents);
+    private static boolean hasEffect(List<OutboxEntry> entries, Predicate<OutboxEffect> wanted) {
+        return entries.stream().map(OutboxEntry::effect).anyMatch(wanted);
     }
 
     private static boolean usesSpill(BatchRetryCache senders, BucketState state) {
@@ -205,7 +226,7 @@ final class SnapshotWriter {
             SharedSubscriptionState share = shares.get(i);
             share.indexInSnapshot(i);
             out.string(share.filter())
-                    .bool(i < durable.subscribedShares())
+                    .u8((i < durable.subscribedShares() ? 1 : 0) | (share.isOrdered() ? 2 : 0))
                     .varLong(share.completed())
                     .varLong(share.reported());
         }
@@ -221,6 +242,10 @@ final class SnapshotWriter {
             out.varInt(group.offered().size());
             group.offered().forEach(this::loan);
             group.backlog().write(this);
+            if (format >= FORMAT) {
+                group.policy().write(out);
+                group.rounds().write(this);
+            }
         }
     }
 
@@ -232,6 +257,9 @@ final class SnapshotWriter {
             shard.write(out);
         }
         out.varInt(member.window).varLong(member.assigned).varLong(member.completed);
+        if (format >= FORMAT) {
+            out.varInt(member.packetBytesMax).bool(member.overdue);
+        }
     }
 
     private void loan(long number, SharedGroup.PendingOffer loan) {

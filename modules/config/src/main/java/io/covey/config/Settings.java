@@ -28,6 +28,7 @@ final class Settings {
                     AuthKeys.KEYS,
                     AccessKeys.KEYS,
                     MqttKeys.KEYS,
+                    SharedSubscriptionKeys.KEYS,
                     BridgeKeys.KEYS,
                     SinkKeys.KEYS,
                     TargetKeys.KEYS,

@@ -7,6 +7,7 @@ import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Disconnect;
+import io.covey.protocol.Message;
 import io.covey.protocol.PacketType;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
@@ -461,6 +462,31 @@ public final class Connection {
         }
         live().deliveries.deliverOffered(receipt, delivery, nowMillis);
         return true;
+    }
+
+    /** Returns the client's Maximum Packet Size. */
+    public long clientPacketBytesMax() {
+        return phase == ConnectionPhase.CONNECTED ? live().deliveries.packetBytesMax() : Long.MAX_VALUE;
+    }
+
+    /** Returns whether the client is connected and accepts a message of this size. */
+    public boolean acceptsSize(Message message) {
+        return phase == ConnectionPhase.CONNECTED && live().deliveries.acceptsSize(message);
+    }
+
+    /** Returns whether Shared Subscription messages have recently waited too long for the client. */
+    public boolean isSlowMember(long nowMillis) {
+        return phase == ConnectionPhase.CONNECTED && live().deliveries.shared().isSlow(nowMillis);
+    }
+
+    /** Returns whether Shared Subscription messages wait for the client's window. */
+    public boolean hasWaitingShared() {
+        return phase == ConnectionPhase.CONNECTED && live().deliveries.shared().hasWaiting();
+    }
+
+    /** Removes the Shared Subscription messages that other members should get. Call it periodically while any wait. */
+    public List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
+        return phase == ConnectionPhase.CONNECTED ? live().deliveries.takeDelayedShared(nowMillis) : List.of();
     }
 
     /** Returns whether a message could be sent immediately. Shared Subscriptions prefer such members. */

@@ -13,6 +13,7 @@ import io.covey.protocol.PubRel;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -238,6 +239,40 @@ final class OutboundDeliveries {
             await(entry);
             waitingBytes += delivery.message().sizeBytes();
         }
+    }
+
+    SharedDeliveries shared() {
+        return shared;
+    }
+
+    /** Removes and returns the Shared Subscription messages that other members should get, if the client is too slow. */
+    List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
+        ArrayDeque<QueueEntry> entries = waiting;
+        if (entries == null || !shared.detectDelay(nowMillis)) {
+            return List.of();
+        }
+        List<SharedDeliveryCallback> taken = new ArrayList<>();
+        for (int left = entries.size(); left > 0; left--) {
+            QueueEntry entry = entries.remove();
+            SharedDeliveryCallback receipt = shared.takeMovable(entry);
+            if (receipt == null) {
+                entries.add(entry);
+            } else {
+                dequeued(entry);
+                taken.add(receipt);
+            }
+        }
+        return taken;
+    }
+
+    /** Returns the client's Maximum Packet Size. */
+    long packetBytesMax() {
+        return parameters.maximumPacketBytes();
+    }
+
+    /** Returns whether a message is certain to be within the client's Maximum Packet Size. */
+    boolean acceptsSize(Message message) {
+        return packetBytesMax() == ConnectionParameters.NO_PACKET_LIMIT || message.packetBytesMax() <= packetBytesMax();
     }
 
     /** Returns whether a message could be sent immediately. */

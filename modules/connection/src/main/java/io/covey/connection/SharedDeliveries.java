@@ -14,11 +14,28 @@ import org.jspecify.annotations.Nullable;
  * the connection closes. Bounded by the session's window and queue. Allocated lazily.
  */
 final class SharedDeliveries {
+    /** How long a message may wait for a member before it moves to another one. */
+    static final long DELAY_MILLIS_MAX = 1_000;
+
+    /** How long such a member then gets only the messages that it can take immediately. */
+    private static final long SLOW_MILLIS = 5_000;
+
     /** The receipts of queued messages, keyed by the identity of their queue entry. */
     private @Nullable IdentityHashMap<QueueEntry, SharedDeliveryCallback> waiting;
 
     /** The receipts of sent messages by sequence, in send order. */
     private @Nullable Map<Long, SentMessage> sent;
+
+    /** The waiting entry by which the delay of the queue is measured, and the time from which it counts. */
+    private @Nullable QueueEntry probe;
+
+    private long probeSinceMillis;
+    private @Nullable QueueEntry newest;
+
+    /** Until this time, and until the client completes a message, other members are preferred. */
+    private long slowUntilMillis = Long.MIN_VALUE;
+
+    private boolean stalled;
 
     private record SentMessage(SharedDeliveryCallback receipt, QoS qos) {}
 
@@ -30,6 +47,39 @@ final class SharedDeliveries {
             waiting = receipts;
         }
         receipts.put(entry, receipt);
+        newest = entry;
+    }
+
+    /** Returns whether the client was recently found too slow for its share of a group's messages. */
+    boolean isSlow(long nowMillis) {
+        return stalled || nowMillis < slowUntilMillis;
+    }
+
+    boolean hasWaiting() {
+        return waiting != null && !waiting.isEmpty();
+    }
+
+    /** Returns whether a message has waited too long, and if so marks the client as slow. Call it periodically. */
+    boolean detectDelay(long nowMillis) {
+        if (probe == null || !isWaiting(probe)) {
+            probe = newest;
+            probeSinceMillis = nowMillis;
+            return false;
+        }
+        if (nowMillis - probeSinceMillis < DELAY_MILLIS_MAX) {
+            return false;
+        }
+        probe = null;
+        stalled = true;
+        slowUntilMillis = nowMillis + SLOW_MILLIS;
+        return true;
+    }
+
+    /** Removes a waiting entry's receipt and returns it, if the message may move to another member. */
+    @Nullable
+    SharedDeliveryCallback takeMovable(QueueEntry entry) {
+        SharedDeliveryCallback receipt = waiting == null ? null : waiting.get(entry);
+        return waiting != null && receipt != null && receipt.isMovable() ? waiting.remove(entry) : null;
     }
 
     /** Returns whether a queued message belongs to a Shared Subscription. */
@@ -44,6 +94,10 @@ final class SharedDeliveries {
     void sends(QueueEntry entry, long sequence) {
         SharedDeliveryCallback receipt = waiting == null ? null : waiting.remove(entry);
         if (receipt != null) {
+            if (!hasWaiting()) { // do not keep their messages in memory
+                probe = null;
+                newest = null;
+            }
             sends(receipt, entry.qos(), sequence);
         }
     }
@@ -60,6 +114,7 @@ final class SharedDeliveries {
 
     /** Completes the receipt of a sequence that the client has acknowledged. */
     void done(long sequence) {
+        stalled = false;
         SentMessage done = sent == null ? null : sent.remove(sequence);
         if (done != null) {
             done.receipt.completed();

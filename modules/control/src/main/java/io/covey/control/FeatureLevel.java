@@ -32,5 +32,8 @@ public final class FeatureLevel {
     /** Buckets queue a separate copy of a message for each subscription that asks for it. */
     public static final int SEPARATE_COPIES = 5;
 
+    /** Shared Subscriptions have strategies, and know the packet sizes of their members. */
+    public static final int SHARED_STRATEGIES = 5;
+
     private FeatureLevel() {}
 }

@@ -22,6 +22,9 @@ public final class Message {
      */
     public static final int LARGE_PAYLOAD_BYTES = 64 << 10;
 
+    /** The property, and one more byte for each of the two lengths that include it. */
+    private static final int SUBSCRIPTION_ID_BYTES_MAX = 7;
+
     private static final int[] NO_SUBSCRIPTION_IDS = {};
 
     private final String topic;
@@ -148,6 +151,11 @@ public final class Message {
             known[variant] = head;
         }
         return head;
+    }
+
+    /** Returns an upper bound for the size of the MQTT 5.0 PUBLISH, with one Subscription Identifier. */
+    public long packetBytesMax() {
+        return (long) head(ProtocolVersion.V5, true).bytes().length + SUBSCRIPTION_ID_BYTES_MAX + payload.length;
     }
 
     public void write(ByteWriter out) {

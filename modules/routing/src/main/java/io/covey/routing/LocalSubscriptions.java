@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -271,6 +272,17 @@ public final class LocalSubscriptions<S extends Subscriber> {
                 member -> (!above0 || (member.wants() & ShardRoute.WANTS_QOS_ABOVE_0) != 0)
                         && suitable.test(member.held.session));
         return entry == null ? null : new SharedMember<>(entry.held.session, entry.subscription);
+    }
+
+    /** Returns the member of a group that has the highest weight, or null if the group has none on this shard. */
+    public @Nullable SharedMember<S> heaviestShared(String filter, ToLongFunction<? super S> weight) {
+        Entry<S> best = null;
+        for (Entry<S> entry : shared.of(filter)) {
+            if (best == null || weight.applyAsLong(entry.held.session) > weight.applyAsLong(best.held.session)) {
+                best = entry;
+            }
+        }
+        return best == null ? null : new SharedMember<>(best.held.session, best.subscription);
     }
 
     /** A member of a Shared Subscription. */

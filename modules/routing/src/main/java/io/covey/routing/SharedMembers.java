@@ -47,6 +47,12 @@ final class SharedMembers<M> {
         });
     }
 
+    /** Returns the members of a group. The list must not be modified. */
+    List<M> of(String filter) {
+        Group<M> group = groups.get(filter);
+        return group == null ? List.of() : group.members;
+    }
+
     /** Returns the next suitable member of a group, or null if none is suitable. */
     @Nullable
     M next(String filter, Predicate<? super M> suitable) {

@@ -1,12 +1,15 @@
 package io.covey.server;
 
+import io.covey.broker.SharedPolicies;
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
+import io.covey.bucket.SharedStrategy;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.MqttKeys;
+import io.covey.config.SharedSubscriptionKeys;
 import io.covey.config.StorageKeys;
 import io.covey.connection.ClientIdPatterns;
 import io.covey.connection.SessionSettings;
@@ -15,8 +18,10 @@ import io.covey.protocol.TopicFilters;
 import io.covey.storage.ChunkStore;
 import io.covey.wire.ClientLimits;
 import io.covey.wire.ConnectionGate;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * Reads the limits for sessions, connections, clients and buckets from the configuration. {@link ActiveLimits} applies
@@ -37,6 +42,31 @@ final class LimitReader {
             }
         }
         return filters;
+    }
+
+    static SharedPolicies sharedPolicies(Configuration configuration) {
+        Map<String, SharedStrategy> byName = new HashMap<>();
+        for (String entry : configuration.get(SharedSubscriptionKeys.GROUPS)) {
+            int equals = entry.lastIndexOf('=');
+            String name = entry.substring(0, Math.max(0, equals)).strip();
+            String strategy =
+                    entry.substring(equals + 1).strip().toLowerCase(Locale.ROOT).replace('_', '-');
+            if (!name.matches("[^/+#]+")
+                    || !SharedSubscriptionKeys.STRATEGIES.contains(strategy)
+                    || byName.put(name, strategy(strategy)) != null) {
+                throw configuration.notAllowed(
+                        SharedSubscriptionKeys.GROUPS,
+                        entry,
+                        "NAME=STRATEGY once per group, with one of "
+                                + String.join(", ", SharedSubscriptionKeys.STRATEGIES));
+            }
+        }
+        return new SharedPolicies(strategy(configuration.get(SharedSubscriptionKeys.STRATEGY)), byName, (int)
+                configuration.get(SharedSubscriptionKeys.STALL_TIMEOUT).toMillis());
+    }
+
+    private static SharedStrategy strategy(String name) {
+        return SharedStrategy.valueOf(name.replace('-', '_').toUpperCase(Locale.ROOT));
     }
 
     static SessionSettings session(Configuration configuration) {

@@ -143,7 +143,8 @@ record ServerSettings(
     private static NodeSettings withTimings(NodeSettings node, Configuration configuration) {
         // A standalone node sends no batches over the network, so it gains nothing from lingering.
         int lingerMicros = node.membership().single() ? 0 : configuration.micros(ClusterKeys.BATCH_LINGER);
-        return node.withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
+        return node.with(LimitReader.sharedPolicies(configuration))
+                .withLingering(lingerMicros, configuration.micros(ClusterKeys.BATCH_LAZY_LINGER))
                 .withWaitingBytesMax(configuration.get(MqttKeys.WAITING_BYTES))
                 .withLease(configuration.millis(ClusterKeys.LEASE))
                 .withStuckAfter(configuration.millis(MqttKeys.SESSION_STUCK_AFTER));

@@ -221,7 +221,7 @@ final class BugInjector {
             DeduplicationId origin = over.origin();
             DeduplicationId fresh = new DeduplicationId(origin.source() + ++handedOver, origin.incarnation(), 1, 1);
             return new SharedCommand.TransferToSession(
-                    over.filter(), over.clientId(), over.incarnation(), over.message(), fresh);
+                    over.filter(), over.clientId(), over.incarnation(), over.message(), fresh, over.orderedEpoch());
         }
         if (tampering == Tampering.GIVEN_BACK_NEVER && command instanceof SharedCommand.ReturnToGroup back) {
             return new SharedCommand.ReturnToGroup(

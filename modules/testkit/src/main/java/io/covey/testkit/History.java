@@ -106,10 +106,12 @@ final class History {
     private final RetainedHistory retained;
     private final boolean overflows;
     private final boolean refuses;
+    private final boolean orderedGroups;
     private long deliveries;
 
     History(EventQueue events, Scenario scenario) {
         this.events = events;
+        this.orderedGroups = scenario.strategy().isOrdered();
         this.refuses = scenario.overflow() == QueueOverflow.REFUSE;
         this.overflows = scenario.has(Scenario.Feature.SMALL_QUEUES);
         this.wills = new WillChecker(events, this);
@@ -200,7 +202,7 @@ final class History {
      */
     void share(String client, String filter, boolean keepsItsSession, Predicate<SimulatedSocket> isOver) {
         SharedGroupChecker groupChecker =
-                groupCheckers.computeIfAbsent(filter, f -> new SharedGroupChecker(this, f, isOver));
+                groupCheckers.computeIfAbsent(filter, f -> new SharedGroupChecker(this, f, orderedGroups, isOver));
         groupChecker.admit(client, keepsItsSession);
         groupCheckerByClient.put(client, groupChecker);
     }

@@ -2,6 +2,7 @@ package io.covey.testkit;
 
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
+import io.covey.bucket.SharedStrategy;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -125,6 +126,15 @@ record Scenario(
         int prefetchMin = spill == null ? limits.prefetchMin() : spill.prefetchMin();
         return new BucketLimits(queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), prefetchMin)
                 .withQueueOverflow(overflow);
+    }
+
+    /** Returns the strategy of all groups. It follows from the features, and is round robin in half of the runs. */
+    SharedStrategy strategy() {
+        long bits =
+                features.stream().mapToLong(feature -> 1L << feature.ordinal()).sum();
+        SharedStrategy[] all = SharedStrategy.values();
+        int draw = Math.floorMod(SharedStrategy.weight(bits, 0), 2 * (all.length - 1));
+        return draw < all.length ? all[draw] : SharedStrategy.ROUND_ROBIN;
     }
 
     boolean has(Feature feature) {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /**
  * Checks a Shared Subscription group [MQTT 5.0, 4.8.2]. A message acknowledged while the group had members must be
  * delivered to exactly one of them. A QoS 2 message that was sent to one session must not go to another, even after
- * that session has ended; a QoS 1 message may.
+ * that session has ended; a QoS 1 message may. An ordered group must first send the messages of a publisher and topic in order.
  */
 final class SharedGroupChecker {
     /** The maximum time until other nodes detect a node's failure. */
@@ -28,6 +28,11 @@ final class SharedGroupChecker {
     private final History history;
     private final String group;
     private final String filter;
+    private final boolean ordered;
+
+    /** The highest number sent to any member, by publisher, topic and QoS. */
+    private final Map<String, Long> newest = new HashMap<>();
+
     private final Predicate<SimulatedSocket> isOver;
     private final Map<String, Boolean> matching = new HashMap<>();
 
@@ -42,7 +47,8 @@ final class SharedGroupChecker {
     private record Sent(SimulatedSocket socket, QoS qos) {}
 
     /** @param isOver whether a node may consider a connection closed, or other nodes may consider its node dead */
-    SharedGroupChecker(History history, String filter, Predicate<SimulatedSocket> isOver) {
+    SharedGroupChecker(History history, String filter, boolean ordered, Predicate<SimulatedSocket> isOver) {
+        this.ordered = ordered;
         this.history = history;
         this.group = filter;
         this.filter = TopicFilters.plainFilter(filter);
@@ -73,6 +79,13 @@ final class SharedGroupChecker {
                         + earlier.socket.clientId() + " at " + earlier.qos);
             }
         }
+        if (ordered && before.isEmpty() && message.qos != QoS.AT_MOST_ONCE) {
+            long highest = newest.merge(key.orderingKey() + " " + message.qos, key.number(), Math::max);
+            if (highest > key.number()) {
+                throw new InvariantViolated("[message ordering] " + group + " sent " + key + " to " + socket.clientId()
+                        + " after number " + highest);
+            }
+        }
         before.add(new Sent(socket, qos));
     }
 
@@ -82,7 +95,9 @@ final class SharedGroupChecker {
             return true;
         }
         boolean keeper = keeps.getOrDefault(earlier.socket.clientId(), false);
-        return earlier.qos == QoS.AT_LEAST_ONCE && !keeper && isOver.test(earlier.socket); // [MQTT-4.8.2-5]
+        return earlier.qos == QoS.AT_LEAST_ONCE
+                && (ordered || !keeper)
+                && isOver.test(earlier.socket); // [MQTT-4.8.2-5]
     }
 
     /** Checks a message that a member received, either for the first time or as a QoS 1 duplicate. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.broker.Node;
 import io.covey.broker.NodeSettings;
+import io.covey.broker.SharedPolicies;
 import io.covey.connection.AuthenticationStep;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
@@ -46,6 +47,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
     private @Nullable Consumer<String> trace;
     private IntConsumer ownerChanges = host -> {};
     private final InFlightBatches calls;
+    private final SharedPolicies sharedPolicies;
     private final SingleOwnerChecker ownership = new SingleOwnerChecker(this::mayNotKnow);
     private final @Nullable SimulatedProcess[] processes;
     private final SimulatedWallClocks wallClocks;
@@ -80,6 +82,8 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         VersionHistory lineage = new VersionHistory(partitions, !tampering.isForClientsToSee());
         this.grid = new SimulatedGrid(events, network, partitions, scenario, this, lineage);
         this.calls = new InFlightBatches(events);
+        // Longer than the faults last, because order is not promised after this timeout.
+        this.sharedPolicies = new SharedPolicies(scenario.strategy(), Map.of(), 80_000);
         this.bugInjector = new BugInjector(tampering, this::deliver);
         SpillScenario settings = scenario.spill();
         this.spill = settings == null
@@ -172,7 +176,8 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
             loops.add(new SimulatedLoop(events, process, bugInjector, () -> clusterMillis(member)));
         }
         Node node = new Node(
-                NodeSettings.clustered(processes.length, processes.length / 2 + 1),
+                NodeSettings.clustered(processes.length, processes.length / 2 + 1)
+                        .with(sharedPolicies),
                 process.id(),
                 loops,
                 shard -> new SimulatedGateway(
