@@ -62,6 +62,23 @@ public final class ListenerKeys {
             .inVerneMq("listener.*.require_certificate")
             .choice("required", List.of("required", "optional"));
 
+    public static final Key<List<String>> TLS_VERSIONS = KEYS.define("listeners.*.tls-versions")
+            .describe("TLS versions that the listener accepts: 1.2, 1.3 or both")
+            .knownAs("listeners.ssl.*.ssl_options.versions", "tls-tcp-listener/tls/protocols", "tls_version")
+            .list("1.2, 1.3");
+
+    public static final Key<List<String>> CIPHER_SUITES = KEYS.define("listeners.*.cipher-suites")
+            .describe("cipher suites that the listener accepts, by IANA name and most preferred first, with at least"
+                    + " one for each TLS version; empty: the defaults")
+            .knownAs("listeners.ssl.*.ssl_options.ciphers", "tls-tcp-listener/tls/cipher-suites", "ciphers")
+            .list("");
+
+    public static final Key<Integer> TLS_RECORD_SIZE = KEYS.define("listeners.*.tls-record-size")
+            .describe("maximum data in a TLS record that the listener sends after the handshake; lower it for clients"
+                    + " with a small buffer that do not send max_fragment_length")
+            .tuning()
+            .integer(Unit.BYTES, 16_384, 512, 16_384);
+
     public static final Key<String> TLS_LIBRARY = KEYS.define("listeners.*.tls-library")
             .describe("auto prefers BoringSSL, whose handshakes are faster; java also accepts Ed25519 and"
                     + " P-521 client certificates from a CA with another key type")

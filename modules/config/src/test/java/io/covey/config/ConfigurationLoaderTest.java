@@ -69,8 +69,8 @@ class ConfigurationLoaderTest {
         assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("cluster.memebers=a:1")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessage("unknown key 'cluster.memebers' (from --set); the nearest known key is 'cluster.members'");
-        assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("tls_version=x")))
-                .hasMessage("unknown key 'tls_version' (from --set); see docs/configuration.md for all keys");
+        assertThatThrownBy(() -> ConfigurationLoader.load(null, Map.of(), List.of("psk_hint=x")))
+                .hasMessage("unknown key 'psk_hint' (from --set); see docs/configuration.md for all keys");
     }
 
     @ParameterizedTest

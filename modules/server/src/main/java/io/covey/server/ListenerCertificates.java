@@ -46,7 +46,8 @@ final class ListenerCertificates {
                     ListenerKeys.KEY_FILE,
                     ListenerKeys.CERTIFICATES,
                     ListenerKeys.CLIENT_CA_FILE,
-                    ListenerKeys.CRL_FILE)) {
+                    ListenerKeys.CRL_FILE,
+                    ListenerKeys.CIPHER_SUITES)) {
                 rejectWithoutTls(configuration, file.named(name), listener);
             }
             return null;
@@ -68,7 +69,8 @@ final class ListenerCertificates {
                 () -> certificates.revision() + (trustManager == null ? 0 : trustManager.revision()),
                 identity(configuration, name),
                 chain -> trustManager == null ? null : trustManager.revocation(chain),
-                () -> javaTls || (trustManager != null && trustManager.hasEdDsaOrP521Key()));
+                () -> javaTls || (trustManager != null && trustManager.hasEdDsaOrP521Key()),
+                TlsProfileReader.read(configuration, name));
     }
 
     /** Returns how client certificates map to user names and client ids, or null if the values in CONNECT are used. */

@@ -86,11 +86,16 @@ record HandshakeFailure(String why, String remedy) {
                     "the client reports that the listener's certificate has expired",
                     "Renew the certificate, or correct the client's clock");
         }
-        if (messageText.contains("protocol")
-                || messageText.contains("cipher suites in common")
-                || messageText.contains("no_shared_cipher")) {
+        if (messageText.contains("cipher suites in common") || messageText.contains("no_shared_cipher")) {
             return new HandshakeFailure(
-                    "the client offers no supported TLS version and cipher suite", "Use TLS 1.2 or 1.3");
+                    "the client offers no cipher suite that the listener enables and its certificate fits",
+                    "Check listeners.*.cipher-suites; a client with only RSA or only ECDSA suites needs a certificate"
+                            + " with that key type");
+        }
+        if (messageText.contains("protocol")) {
+            return new HandshakeFailure(
+                    "the client offers no TLS version that the listener enables",
+                    "Use a version in listeners.*.tls-versions; TLS 1.1 and older are not supported");
         }
         return new HandshakeFailure(
                 "the TLS handshake failed: " + cause.getMessage(),

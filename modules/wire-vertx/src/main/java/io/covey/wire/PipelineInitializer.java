@@ -8,7 +8,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.impl.ConnectionGroup;
@@ -162,7 +161,7 @@ final class PipelineInitializer {
             return;
         }
         TlsHandshake handshake = new TlsHandshake(settings, gate, mqtt, () -> serve(pipeline, mqtt));
-        SslHandler handler = tls.next(pipeline.channel());
+        ClientHelloReader handler = new ClientHelloReader(tls);
         if (pipeline.get(ProxyProtocolDecoder.RESULT) == null) {
             pipeline.addFirst("handshake", handshake);
             pipeline.addFirst("tls", handler);

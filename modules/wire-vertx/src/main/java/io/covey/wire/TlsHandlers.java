@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.SimpleKeyManagerFactory;
 import java.security.KeyStore;
 import java.security.SecureRandom;
@@ -31,11 +32,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the TLS handlers for one listener's connections. Uses BoringSSL if it is available and supports the
- * listener's key types, and otherwise the JDK's TLS. Thread-safe.
+ * listener's key types and cipher suites, and otherwise the JDK's TLS. The JDK also serves each client that needs a
+ * feature that BoringSSL lacks ({@link ClientHello}). Thread-safe.
  */
 final class TlsHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandlers.class);
-    private static final int HANDSHAKE_SECONDS_MAX = 10;
 
     /**
      * The lifetime of a TLS context. A leaked session ticket key exposes the sessions resumed with it, so the key is
@@ -59,8 +60,11 @@ final class TlsHandlers {
 
     /**
      * The active TLS context. It caches sessions, which clients can resume without presenting their certificate again.
+     *
+     * @param javaContext the context for clients that need the JDK's TLS; may be {@code context}
      */
-    private record ActiveContext(SslContext context, SslProvider provider, int revision, long sinceNanos) {}
+    private record ActiveContext(
+            SslContext context, SslContext javaContext, SslProvider provider, int revision, long sinceNanos) {}
 
     TlsHandlers(TlsSettings settings, ListenerSettings listener) {
         this.settings = settings;
@@ -75,21 +79,38 @@ final class TlsHandlers {
     private SslProvider provider() {
         return OpenSsl.isAvailable()
                         && !settings.javaTls().getAsBoolean()
+                        && hasConfiguredSuitesInBoringSsl()
                         && JAVA_KEY_TYPES.stream()
                                 .allMatch(each -> settings.certificate().getServerAliases(each, null) == null)
                 ? SslProvider.OPENSSL
                 : SslProvider.JDK;
     }
 
+    private boolean hasConfiguredSuitesInBoringSsl() {
+        TlsProfile profile = settings.profile();
+        List<String> suites = profile.enabledSuites();
+        boolean restrictsTls13 =
+                profile.protocols().contains(TlsProfile.TLS_1_3) && !suites.containsAll(TlsProfile.TLS_1_3_SUITES);
+        return profile.cipherSuites().isEmpty()
+                || (!restrictsTls13 && suites.stream().allMatch(OpenSsl::isCipherSuiteAvailable));
+    }
+
     private ActiveContext begin() {
         int revision = settings.revision().getAsInt();
         SslProvider provider = provider();
+        SslContext javaContext = context(SslProvider.JDK);
+        SslContext context = provider == SslProvider.JDK ? javaContext : context(provider);
+        return new ActiveContext(context, javaContext, provider, revision, System.nanoTime());
+    }
+
+    private SslContext context(SslProvider provider) {
         SslContextBuilder builder = (provider == SslProvider.JDK
                         ? SslContextBuilder.forServer(settings.certificate())
                         : SslContextBuilder.forServer(
                                 new OpenSslCachingX509KeyManagerFactory(new KeyManagerAdapter(settings.certificate()))))
                 .sslProvider(provider)
-                .protocols("TLSv1.3", "TLSv1.2")
+                .protocols(settings.profile().protocols())
+                .ciphers(settings.profile().enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(applicationProtocols());
         X509ExtendedTrustManager authorities = settings.authorities();
         if (authorities == null) {
@@ -108,9 +129,9 @@ final class TlsHandlers {
                         random(OpenSslSessionTicketKey.HMAC_KEY_SIZE),
                         random(OpenSslSessionTicketKey.AES_KEY_SIZE)));
             }
-            return new ActiveContext(context, provider, revision, System.nanoTime());
+            return context;
         } catch (SSLException noTls) {
-            throw new IllegalStateException("cannot create a TLS 1.2 and 1.3 context", noTls);
+            throw new IllegalStateException("cannot create a TLS context", noTls);
         }
     }
 
@@ -134,15 +155,17 @@ final class TlsHandlers {
                 });
     }
 
-    SslHandler next(Channel channel) {
+    SslHandler next(Channel channel, ClientHello hello) {
         ActiveContext present = current;
         if (present.revision != settings.revision().getAsInt()
                 || System.nanoTime() - present.sinceNanos > CONTEXT_NANOS_MAX) {
             present = begin();
             current = present;
         }
-        SslHandler handler = present.context.newHandler(channel.alloc());
-        handler.setHandshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+        SslHandler handler = (hello.needsJavaTls() ? present.javaContext : present.context).newHandler(channel.alloc());
+        int recordBytes = settings.profile().recordBytesMax();
+        handler.setWrapDataSize(
+                hello.fragmentBytesMax() == 0 ? recordBytes : Math.min(recordBytes, hello.fragmentBytesMax()));
         return handler;
     }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     library again and discards cached TLS sessions
  * @param identity how client identities are derived from certificates; null to use the values in CONNECT
  * @param javaTls whether the listener must use the JDK's TLS instead of BoringSSL; read again for each revision
+ * @param profile the versions, cipher suites and record size
  */
 public record TlsSettings(
         X509KeyManager certificate,
@@ -25,7 +26,8 @@ public record TlsSettings(
         IntSupplier revision,
         @Nullable CertificateIdentity identity,
         RevocationCheck revocation,
-        BooleanSupplier javaTls) {
+        BooleanSupplier javaTls,
+        TlsProfile profile) {
     /** Checks the certificate chain of a connected client again. */
     @FunctionalInterface
     public interface RevocationCheck {

@@ -23,13 +23,13 @@ class HandshakeFailureTest {
         "PKIX path building failed: unable to find valid certification path to requested target, not signed by a trusted CA",
         "PKIX path validation failed: validity check failed, outside its validity period",
         "PKIX path validation failed: TrustAnchor with subject x is not a CA certificate, client-ca-file is not a CA certificate",
-        "Client requested protocol TLSv1.1 is not enabled or supported in server context, no supported TLS version",
-        "no cipher suites in common, no supported TLS version",
+        "Client requested protocol TLSv1.1 is not enabled or supported in server context, offers no TLS version",
+        "no cipher suites in common, offers no cipher suite",
         "error:100000c0:SSL routines:OPENSSL_internal:PEER_DID_NOT_RETURN_A_CERTIFICATE, sent no certificate",
         "error:10000070:SSL routines:OPENSSL_internal:BAD_PACKET_LENGTH, the client does not trust",
         "error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA, the client does not trust",
-        "error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER, no supported TLS version",
-        "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL, no supported TLS version",
+        "error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER, offers no cipher suite",
+        "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL, offers no TLS version",
         "certificate revoked, has been revoked"
     })
     void whatTheClientDidIsToldInWords(String message, String words) {

@@ -132,7 +132,8 @@ class MqttListenersTest {
                 },
                 null,
                 chain -> null,
-                () -> false);
+                () -> false,
+                TlsProfile.DEFAULT);
         Vertx vertx = Vertx.vertx();
         VertxEventLoops loops = WireFixture.await(VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis));
 
