@@ -23,9 +23,10 @@ record AuthRequest(Connect connect, Peer peer) {
         return password == null ? NO_PASSWORD : password;
     }
 
-    /** Returns whether the client sent neither a user name nor a password. */
+    /** Returns whether the client sent neither a user name nor a password. Some libraries send empty ones instead. */
     boolean isAnonymous() {
-        return connect.userName() == null && connect.password() == null;
+        String user = connect.userName();
+        return (user == null || user.isEmpty()) && password().length == 0;
     }
 
     /** Returns the client's IP address. */

@@ -48,7 +48,7 @@ class PasswordLogInTest {
         assertThat(authenticator.ask("anna", null)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(authenticator.ask("ben", "secret")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
         assertThat(authenticator.ask(null, "secret")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-        assertThat(authenticator.ask("", "")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+        assertThat(authenticator.ask("", "secret")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 
     @Test
@@ -58,6 +58,16 @@ class PasswordLogInTest {
         TestLogIn lenient = open(true, 8);
         assertThat(lenient.ask(null, null)).isEqualTo(ReasonCode.SUCCESS);
         assertThat(lenient.ask("anna", "wrong")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+
+    @Test
+    void anEmptyUserNameIsAnonymous() throws Exception {
+        assertThat(open(false, 8).ask("", "")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+
+        TestLogIn lenient = open(true, 8);
+        assertThat(lenient.ask("", null)).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(lenient.ask("", "")).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(lenient.ask("", "a token")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
 
     /** The second CONNECT is answered at once, on the caller's thread, since thousands of clients may reconnect when a node fails. */
