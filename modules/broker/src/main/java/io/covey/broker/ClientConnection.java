@@ -80,4 +80,9 @@ public interface ClientConnection extends PacketOutput {
     default int packetBytesMax(int otherwise) {
         return otherwise;
     }
+
+    /** Returns about how many bytes of an incomplete packet have arrived. */
+    default int partialPacketBytes() {
+        return 0;
+    }
 }

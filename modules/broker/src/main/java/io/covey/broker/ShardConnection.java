@@ -276,6 +276,7 @@ final class ShardConnection implements ClientInput, Subscriber {
                 shutDown(ReasonCode.SERVER_UNAVAILABLE);
                 return;
             }
+            connection.receiving(output.partialPacketBytes(), now);
             connection.tick(now);
             long next = connection.nextDeadlineMillis();
             wakeAt(Math.max(now + 1, opens ? Math.min(next, opening.untilMillis()) : next));

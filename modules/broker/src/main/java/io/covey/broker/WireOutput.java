@@ -150,4 +150,9 @@ final class WireOutput implements PacketOutput {
     String listener() {
         return wire.listener();
     }
+
+    /** Returns about how many bytes of an incomplete packet the client has sent. */
+    int partialPacketBytes() {
+        return wire.partialPacketBytes();
+    }
 }

@@ -572,6 +572,13 @@ public final class Connection {
         }
     }
 
+    /** Reports how many bytes of an incomplete packet have arrived. Call it before {@link #tick}. */
+    public void receiving(int partialPacketBytes, long nowMillis) {
+        if (phase == ConnectionPhase.CONNECTED) {
+            keepAlive.extendFor(partialPacketBytes, nowMillis);
+        }
+    }
+
     /** Handles the loss of the network connection. */
     public void lost(long nowMillis) {
         switch (phase) {

@@ -9,8 +9,14 @@ final class KeepAlive {
 
     private static final long MILLIS_PER_SECOND = 1000;
 
+    /** The bytes, per second of the Keep Alive, by which a packet must grow in each period to count as activity. */
+    private static final long PROGRESS_BYTES_MIN = 32;
+
     private long limitMillis;
     private long lastPacketMillis;
+
+    /** The size of the incomplete packet when it last counted as activity. */
+    private int partialBytes;
 
     /** Returns {@code nowMillis + millis}, or {@link #NONE} on overflow. */
     static long after(long millis, long nowMillis) {
@@ -42,6 +48,20 @@ final class KeepAlive {
     /** Resets the timer when a packet arrives. */
     void reset(long nowMillis) {
         lastPacketMillis = nowMillis;
+        partialBytes = 0;
+    }
+
+    /**
+     * Restarts an expired timer if an incomplete packet has grown enough meanwhile, because a client cannot send PINGREQ
+     * in the middle of a packet. The minimum rate and the packet size bound how long a packet can take.
+     */
+    void extendFor(int partialPacketBytes, long nowMillis) {
+        long keepAliveSeconds = limitMillis * 2 / 3 / MILLIS_PER_SECOND;
+        if (nowMillis >= deadlineMillis()
+                && partialPacketBytes - partialBytes >= keepAliveSeconds * PROGRESS_BYTES_MIN) {
+            lastPacketMillis = nowMillis;
+            partialBytes = partialPacketBytes;
+        }
     }
 
     /** Returns the time at which the client times out, or {@link #NONE}. */

@@ -32,6 +32,34 @@ class KeepAliveTest {
         client.assertDisconnected(ReasonCode.KEEP_ALIVE_TIMEOUT);
     }
 
+    private static void passWhileReceiving(TestClient client, int partialPacketBytes) {
+        client.connection.receiving(partialPacketBytes, client.nowMillis + 7_500);
+        client.passMillis(7_500);
+    }
+
+    @Test
+    void aPacketThatKeepsGrowingCountsAsActivityUntilItOnlyTrickles() {
+        TestClient client = connected(new TestSettings(), 5);
+
+        passWhileReceiving(client, 160);
+        passWhileReceiving(client, 320);
+        assertThat(client.effects.closed).isFalse();
+
+        passWhileReceiving(client, 479);
+        client.assertDisconnected(ReasonCode.KEEP_ALIVE_TIMEOUT);
+    }
+
+    @Test
+    void eachPacketIsMeasuredFromItsOwnStart() {
+        TestClient client = connected(new TestSettings(), 5);
+        passWhileReceiving(client, 10_000);
+        client.send(publish(0, 0, "a"));
+
+        passWhileReceiving(client, 160);
+
+        assertThat(client.effects.closed).isFalse();
+    }
+
     @Test
     void silentClientBeforeV5IsClosed() {
         TestClient client = new TestClient().version(V3_1_1);

@@ -52,6 +52,7 @@ final class Conformance {
             |---|---|---|
             | of MQTT 5.0 answers a PUBLISH with 0x10, No matching subscribers, as Mosquitto's bridge does | 0x10 is for servers only: Protocol Error | counts as success |
             | subscribes to a filter that is empty or ill-formed | the packet is malformed, and the connection is closed | that filter is refused in SUBACK (0x8F; before MQTT 5.0 0x80); the packet's other filters are subscribed, and the connection stays open |
+            | needs longer than 1.5 times its Keep Alive to send one packet | the connection is closed | stays connected while the packet grows, in each such period, by 32 bytes per second of its Keep Alive; a failure in the middle of a packet is noticed up to one period later |
             | subscribes to `$queue/filter` | an ordinary filter | a Shared Subscription, as with EMQX; in reports it is `$share/$queue/filter` |
 
             """;

@@ -126,6 +126,9 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     /** The approximate number of bytes received of an incomplete WebSocket frame. */
     private int frameBytes;
 
+    /** The approximate number of bytes received of an incomplete TLS record. */
+    private int recordBytes;
+
     /** The number of bytes that {@link PartialPacketTracker} has accounted for this connection. */
     private int unfinishedBytes;
 
@@ -178,6 +181,7 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
             ByteBuf arrived = (ByteBuf) bytes;
             loop.traffic().bytesReceived(arrived.readableBytes());
             frameBytes = 0;
+            recordBytes = 0;
             receiveBuffer.add(arrived); // [MQTT-4.2-1]
             decode();
             holdUntilAnswered();
@@ -292,6 +296,18 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
     /** Records more received bytes of an incomplete WebSocket frame. */
     void frameGrows(int bytes) {
         frameBytes += bytes;
+        recordBytes = 0;
+    }
+
+    /** Records more received bytes of an incomplete TLS record. */
+    void recordGrows(int bytes) {
+        recordBytes = Math.min(recordBytes + bytes, TlsProfile.DEFAULT.recordBytesMax());
+    }
+
+    @Override
+    public int partialPacketBytes() {
+        // Capped, so that WebSocket pings cannot pass for an endless packet.
+        return (int) Math.min((long) receiveBuffer.bytes() + frameBytes + recordBytes, packetBytesMax);
     }
 
     /** Updates the accounting of partially received packets. Call this after every read and on close. */

@@ -169,6 +169,7 @@ final class PipelineInitializer {
             pipeline.addAfter(ProxyProtocolDecoder.RESULT, "handshake", handshake);
             pipeline.addAfter(ProxyProtocolDecoder.RESULT, "tls", handler);
         }
+        pipeline.addBefore("tls", "records", new PartialRecordCounter(mqtt));
     }
 
     private void serve(ChannelPipeline pipeline, MqttChannel mqtt) {
