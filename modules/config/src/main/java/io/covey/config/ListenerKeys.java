@@ -117,6 +117,12 @@ public final class ListenerKeys {
             .inVerneMq("listener.*.proxy_protocol")
             .bool(false);
 
+    public static final Key<String> FORWARDED_HEADER = KEYS.define("listeners.*.forwarded-header")
+            .describe("HTTP header from which a WebSocket listener takes the client's address, if the connection comes"
+                    + " from one of proxy-addresses")
+            .knownAs("listeners.ws.*.websocket.proxy_address_header", "", "")
+            .choice("none", List.of("none", "x-forwarded-for", "forwarded"));
+
     public static final Key<List<String>> PROXY_ADDRESSES = KEYS.define("listeners.*.proxy-addresses")
             .describe("addresses of trusted proxies, such as 10.0.0.7 or 10.0.0.0/8; with proxy-protocol,"
                     + " connections from other addresses are refused")

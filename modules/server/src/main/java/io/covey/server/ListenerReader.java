@@ -48,6 +48,7 @@ final class ListenerReader {
                     .at(paths(configuration, listener))
                     .forPagesOf(origins(configuration, ListenerKeys.ALLOWED_ORIGINS.named(listener.name())))
                     .behind(ProxyAddresses.of(configuration, listener))
+                    .forwardedBy(ProxyAddresses.forwardedHeader(configuration, listener))
                     .namedByProxies(ListenerCertificates.ofProxies(configuration, listener));
             listeners.add(tls == null ? plain : plain.secured(tls));
         }

@@ -40,6 +40,21 @@ class ListenerReaderTest {
     }
 
     @Test
+    void aForwardedHeaderNeedsWebSocketAndTrustedProxies() {
+        String header = "listeners.tcp.forwarded-header=forwarded";
+        String web = "listeners.tcp.type=websocket";
+        String proxies = "listeners.tcp.proxy-addresses=10.0.0.7";
+
+        assertThat(tcp(List.of(header, web, proxies)).forwarded()).isNotNull();
+        assertThat(tcp(List.of(web, proxies)).forwarded()).isNull();
+        assertThatThrownBy(() -> settings(List.of(header, web)))
+                .hasMessageStartingWith("listeners.tcp.proxy-addresses: missing while listeners.tcp.forwarded-header");
+        assertThatThrownBy(() -> settings(List.of(header, proxies))).hasMessageContaining("type is tcp");
+        assertThatThrownBy(() -> settings(List.of(header, web, proxies, "listeners.tcp.proxy-protocol=true")))
+                .hasMessageContaining("uses the PROXY protocol");
+    }
+
+    @Test
     void withoutTlsOnlyAProxyTellsNamesOfCertificates() {
         List<String> proxied = List.of("listeners.tcp.proxy-protocol=true", "listeners.tcp.proxy-addresses=10.0.0.7");
         String named = "listeners.tcp.certificate-identity=user-name";

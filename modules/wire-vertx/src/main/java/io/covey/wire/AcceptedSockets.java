@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Closes an accepted connection immediately if the process is short of file descriptors or the client's address has
@@ -34,6 +35,8 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     /** Whether clients connect directly. Behind a proxy, the client's address is known only after the PROXY header. */
     private final boolean direct;
 
+    private final @Nullable ForwardedHeader forwarded;
+
     private final ConnectionGate gate;
     private final AcceptThrottle acceptThrottle;
     private final ChannelFutureListener onClose = this::closed;
@@ -49,6 +52,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         acceptThrottle = new AcceptThrottle(loops, gate);
         this.listener = settings.name();
         this.direct = settings.proxies().isEmpty();
+        this.forwarded = settings.forwarded();
         this.gate = gate;
     }
 
@@ -100,7 +104,9 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         if (!gate.socketOpened()) {
             refuse(connection);
             gate.refused(listener, ConnectionGate.Refusal.DESCRIPTORS);
-        } else if (direct && !admits(connection)) {
+        } else if (direct
+                && (forwarded == null || !forwarded.trusts(connection.remoteAddress()))
+                && !admits(connection)) {
             refuse(connection);
         } else {
             connection.closeFuture().addListener(onClose);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxies the trusted proxies, which must send a PROXY protocol header; empty if clients connect directly
  * @param proxiedIdentity how a plaintext listener derives the identity from a client certificate that the proxy
  *     verified; null to use the values in CONNECT
+ * @param forwarded how trusted HTTP proxies pass the address of a WebSocket client; null to use the peer's address
  */
 public record ListenerSettings(
         String name,
@@ -28,7 +29,8 @@ public record ListenerSettings(
         @Nullable TlsSettings tls,
         List<AddressRange> proxies,
         @Nullable CertificateIdentity proxiedIdentity,
-        List<String> allowedOrigins) {
+        List<String> allowedOrigins,
+        @Nullable ForwardedHeader forwarded) {
     /** The default paths of common client libraries and other brokers. */
     private static final List<String> USUAL_PATHS = List.of("/mqtt", "/ws", "/");
 
@@ -106,7 +108,17 @@ public record ListenerSettings(
     /** Returns the settings of a TCP listener with the default limits. */
     public static ListenerSettings tcp(String name, String host, int port) {
         return new ListenerSettings(
-                name, Type.TCP, List.of(host), port, USUAL_PATHS, Limits.DEFAULT, null, List.of(), null, List.of());
+                name,
+                Type.TCP,
+                List.of(host),
+                port,
+                USUAL_PATHS,
+                Limits.DEFAULT,
+                null,
+                List.of(),
+                null,
+                List.of(),
+                null);
     }
 
     /** Returns the settings of a WebSocket listener with the default paths and limits. */
@@ -121,48 +133,95 @@ public record ListenerSettings(
                 null,
                 List.of(),
                 null,
-                List.of());
+                List.of(),
+                null);
     }
 
     /** Returns a copy with the given limits. */
     public ListenerSettings with(Limits other) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, other, tls, proxies, proxiedIdentity, allowedOrigins);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                other,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded);
     }
 
     /** Returns a copy with the given bind addresses. */
     public ListenerSettings on(List<String> addresses) {
         return new ListenerSettings(
-                name, type, addresses, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, allowedOrigins);
+                name,
+                type,
+                addresses,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded);
     }
 
     /** Returns a copy with the given WebSocket paths. */
     public ListenerSettings at(List<String> paths) {
         return new ListenerSettings(
-                name, type, hosts, port, paths, limits, tls, proxies, proxiedIdentity, allowedOrigins);
+                name, type, hosts, port, paths, limits, tls, proxies, proxiedIdentity, allowedOrigins, forwarded);
     }
 
     /** Returns a copy with the given TLS settings. */
     public ListenerSettings secured(TlsSettings by) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, by, proxies, proxiedIdentity, allowedOrigins);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                by,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded);
     }
 
     /** Returns a copy that expects the PROXY protocol from the given addresses. */
     public ListenerSettings behind(List<AddressRange> others) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, others, proxiedIdentity, allowedOrigins);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                others,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded);
     }
 
     /** Returns a copy that takes client identities from certificates verified by the proxies. */
     public ListenerSettings namedByProxies(@Nullable CertificateIdentity identity) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, proxies, identity, allowedOrigins);
+                name, type, hosts, port, webSocketPaths, limits, tls, proxies, identity, allowedOrigins, forwarded);
     }
 
     /** Returns a copy that allows only the given WebSocket origins. */
     public ListenerSettings forPagesOf(List<String> origins) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, origins);
+                name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, origins, forwarded);
+    }
+
+    /** Returns a copy that takes the addresses of WebSocket clients from the given header. */
+    public ListenerSettings forwardedBy(@Nullable ForwardedHeader header) {
+        return new ListenerSettings(
+                name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, allowedOrigins, header);
     }
 }

@@ -49,6 +49,15 @@ record UpgradeRefusal(HttpResponseStatus status, String reason, String why, Stri
                 "listeners." + settings.name() + ".allowed-origins");
     }
 
+    static UpgradeRefusal notForwarded(ForwardedHeader header, ListenerSettings settings) {
+        return new UpgradeRefusal(
+                HttpResponseStatus.BAD_REQUEST,
+                "websocket_request",
+                "a trusted proxy sent no valid client address",
+                "Configure the proxy to append the client's IP address to the header " + header.name(),
+                "listeners." + settings.name() + ".forwarded-header");
+    }
+
     private static String shown(String given) {
         return given.length() > SHOWN_MAX ? given.substring(0, SHOWN_MAX) + "..." : given;
     }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.mqtt.MqttServerOptions;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -67,6 +68,17 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof FullHttpRequest request) {
             UpgradeRefusal refusal = refusal(request);
+            ForwardedHeader forwarded = settings.forwarded();
+            if (refusal == null && forwarded != null && forwarded.trusts(mqtt.remote())) {
+                InetSocketAddress client = forwarded.client(request.headers().getAll(forwarded.name()));
+                if (client == null) { // the proxy's own address may have privileges
+                    refusal = UpgradeRefusal.notForwarded(forwarded, settings);
+                } else if (!admit(client)) {
+                    request.release();
+                    MqttChannel.closeNow(context.channel());
+                    return;
+                }
+            }
             if (refusal == null) {
                 request.setUri(CODEC_PATH);
                 context.fireChannelRead(message);
@@ -77,6 +89,12 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             context.writeAndFlush(answer(refusal)).addListener(ChannelFutureListener.CLOSE);
         }
         ReferenceCountUtil.release(message);
+    }
+
+    /** Adopts the address that a proxy has forwarded. Returns false if that address has reached a limit. */
+    private boolean admit(InetSocketAddress client) {
+        mqtt.applyProxyHeader(new ProxyProtocolDecoder.Origin(client, null));
+        return gate.enter(settings.name(), client, mqtt.channel());
     }
 
     private static FullHttpResponse answer(UpgradeRefusal refusal) {
