@@ -42,7 +42,8 @@ class UnitTest {
     @ParameterizedTest
     @MethodSource("durationsAndSizes")
     void everyDurationAndSizeAcceptsASuffixWithinItsRange(Setting setting) {
-        String key = setting.key().replace("*", "remote");
+        // Only the default listener needs no port.
+        String key = setting.key().replace("listeners.*", "listeners.tcp").replace("*", "remote");
         String suffix = SUFFIXES.get(setting.range().unit());
 
         assertThat(load(key, setting.max() + suffix).number(key)).isEqualTo(setting.max());
