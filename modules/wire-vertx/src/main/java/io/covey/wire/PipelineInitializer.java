@@ -101,8 +101,8 @@ final class PipelineInitializer {
             listening.childHandler(new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel channel) {
+                    ownConnections.add(channel); // first, so that a shutdown waits for each connection that is served
                     take(channel);
-                    ownConnections.add(channel);
                 }
             });
         }
