@@ -10,7 +10,6 @@ import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -26,10 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that report the cluster's nodes, their load history and their bridges. */
+/** The routes that report the cluster's nodes and their bridges. */
 public final class ClusterRoutes implements Routes {
-    private static final int MINUTES = 15;
-    private static final int MINUTES_MAX = 60;
     private static final String NODE = "node";
 
     private final String clusterName;
@@ -43,13 +40,12 @@ public final class ClusterRoutes implements Routes {
     private final Supplier<SpillUsage> spill;
     private final long startedNanos = System.nanoTime();
 
-    /** @param vertx provides the management event loop */
     public ClusterRoutes(
-            Vertx vertx,
             String clusterName,
             RunningBroker broker,
             ClusterRpc clusterRpc,
             BrokerMetrics metrics,
+            LoadHistory history,
             Health health,
             Drain drain,
             Supplier<List<BridgeStatus>> bridges,
@@ -60,19 +56,16 @@ public final class ClusterRoutes implements Routes {
         this.metrics = metrics;
         this.health = health;
         this.drain = drain;
-        this.history = new LoadHistory(metrics);
+        this.history = history;
         this.bridges = bridges;
         this.spill = spill;
-        vertx.setPeriodic(TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT), timer -> history.sample());
         clusterRpc.on("nodes", (asked, answer) -> answer.accept(describe()));
-        clusterRpc.on("history", (asked, answer) -> answer.accept(history.last(asked.getInteger("minutes"))));
         clusterRpc.on("bridges", (asked, answer) -> answer.accept(new JsonObject().put("bridges", describeBridges())));
     }
 
     @Override
     public void mount(Router router) {
         router.get("/api/v1/nodes").handler(this::nodes);
-        router.get("/api/v1/history").handler(this::history);
         router.get("/api/v1/bridges").handler(this::bridges);
     }
 
@@ -172,19 +165,6 @@ public final class ClusterRoutes implements Routes {
 
     private static JsonObject absent(String name, String state, String why) {
         return new JsonObject().put("name", name).put("state", state).put("reasons", new JsonArray(List.of(why)));
-    }
-
-    private void history(RoutingContext context) {
-        int minutes = (int) Parameters.of(context).number("minutes", MINUTES, 1, MINUTES_MAX);
-        clusterRpc.ask(
-                "history",
-                new JsonObject().put("minutes", minutes),
-                answers -> Responses.json(
-                        context,
-                        new JsonObject()
-                                .put("secondsPerPoint", LoadHistory.SECONDS_PER_POINT)
-                                .put("nodes", new JsonArray(answers.all()))
-                                .put("missing", Responses.missing(answers, 0))));
     }
 
     private JsonArray describeBridges() {

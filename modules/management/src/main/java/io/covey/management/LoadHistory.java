@@ -5,33 +5,28 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.LatencyWindow;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
-import java.time.Instant;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one hour of this node's load samples for the dashboard's charts. Confined to the management event loop. */
-final class LoadHistory {
+/** Samples this node's load, and keeps the latest sample. Confined to the management event loop. */
+public final class LoadHistory {
     static final int SECONDS_PER_POINT = 5;
-
-    /** The number of samples in one hour. */
-    private static final int POINTS = 720;
 
     private static final double P99 = 0.99;
 
     private final Meters meters;
     private final LatencyWindow acknowledgements;
     private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    private final float[][] points = new float[Series.values().length][POINTS];
-    private int written;
+    private final float[] latest = new float[Series.values().length];
     private long sampledNanos = System.nanoTime();
     private double received;
     private double sent;
     private double dropped;
 
-    /** The recorded time series, each with its JSON field name. */
+    /** The recorded time series, each with its JSON field name. Their order is stored, so only append. */
     enum Series {
         CONNECTIONS("connections"),
         RECEIVED("receivedPerSecond"),
@@ -53,13 +48,14 @@ final class LoadHistory {
         }
     }
 
-    LoadHistory(BrokerMetrics metrics) {
+    public LoadHistory(BrokerMetrics metrics) {
         this.meters = metrics.meters();
         this.acknowledgements = new LatencyWindow(meters, Metric.PUBLISH_ACKNOWLEDGE_SECONDS);
+        Arrays.fill(latest, Float.NaN);
     }
 
-    /** Takes a sample. Call this every {@link #SECONDS_PER_POINT} seconds. */
-    void sample() {
+    /** Takes a sample, and returns one value per {@link Series}, or NaN where nothing was measured. */
+    float[] sample() {
         long nanos = System.nanoTime();
         double seconds = Math.max(1e-3, (nanos - sampledNanos) / (double) TimeUnit.SECONDS.toNanos(1));
         sampledNanos = nanos;
@@ -77,7 +73,7 @@ final class LoadHistory {
         set(Series.ACKNOWLEDGE, acknowledgements.next(P99));
         set(Series.PROCESSOR, machine.getProcessCpuLoad());
         set(Series.HEAP, heapBytes());
-        written++;
+        return latest.clone();
     }
 
     static long heapBytes() {
@@ -86,7 +82,7 @@ final class LoadHistory {
     }
 
     private void set(Series series, double value) {
-        points[series.ordinal()][written % POINTS] = (float) value;
+        latest[series.ordinal()] = value < 0 ? Float.NaN : (float) value;
     }
 
     /**
@@ -95,40 +91,19 @@ final class LoadHistory {
      */
     void putNewest(JsonObject to) {
         for (Series series : Series.values()) {
-            Object newest = written == 0 ? null : number(at(series, written - 1));
+            Object newest = number(latest[series.ordinal()]);
             if (newest != null || series == Series.ACKNOWLEDGE) {
                 to.put(series.field, newest);
             }
         }
     }
 
-    /** Returns all series for the given number of minutes, oldest sample first. */
-    JsonObject last(int minutes) {
-        int count = Math.min(Math.min(written, POINTS), (int) TimeUnit.MINUTES.toSeconds(minutes) / SECONDS_PER_POINT);
-        JsonObject all = new JsonObject();
-        for (Series series : Series.values()) {
-            JsonArray values = new JsonArray();
-            for (int point = written - count; point < written; point++) {
-                values.add(number(at(series, point)));
-            }
-            all.put(series.field, values);
-        }
-        long ageNanos = System.nanoTime() - sampledNanos;
-        return new JsonObject()
-                .put("endsAt", Instant.now().minusNanos(ageNanos).toString())
-                .put("series", all);
-    }
-
-    private float at(Series series, int point) {
-        return points[series.ordinal()][point % POINTS];
-    }
-
     /**
      * Converts a sample to JSON. JSON has no infinity, so a latency above the largest histogram bound is reported as
      * that bound.
      */
-    private static @Nullable Object number(float value) {
-        return Float.isNaN(value) || value < 0 ? null : Float.isInfinite(value) ? 10_000 : round(value);
+    static @Nullable Object number(float value) {
+        return Float.isNaN(value) ? null : Float.isInfinite(value) ? 10_000 : round(value);
     }
 
     private static Object round(float value) {

@@ -42,11 +42,11 @@ class ClusterRoutesTest {
         port.open(
                 new NamedOperators(),
                 new ClusterRoutes(
-                        port.vertx,
                         "covey",
                         new StartingBroker(),
                         port.clusterRpc,
                         port.metrics,
+                        new LoadHistory(port.metrics),
                         port.health,
                         (Drain) port.health,
                         List::of,

@@ -5,6 +5,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ManagementKeys;
+import io.covey.config.StorageKeys;
 import io.covey.management.AclRoutes;
 import io.covey.management.AdminRequests;
 import io.covey.management.BackupRoutes;
@@ -16,6 +17,8 @@ import io.covey.management.ClusterRoutes;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
+import io.covey.management.HistoryRoutes;
+import io.covey.management.LoadHistory;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
@@ -39,6 +42,7 @@ import io.covey.sink.Sinks;
 import io.covey.wire.ListenerFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -60,6 +64,7 @@ final class ManagementPort {
     private final LocalToken localToken;
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
+    private volatile @Nullable HistoryRoutes history;
     private volatile int port;
 
     /**
@@ -151,9 +156,16 @@ final class ManagementPort {
         }
     }
 
-    /** Deletes the local token file. Call it while the port is still bound, or it could be the next process's. */
+    /**
+     * Deletes the local token file and saves the load history. Call it while the port is still bound, or the files
+     * could be the next process's.
+     */
     void close() {
         localToken.delete();
+        HistoryRoutes recorded = history;
+        if (recorded != null) {
+            recorded.save();
+        }
     }
 
     private List<Routes> routes(
@@ -165,12 +177,14 @@ final class ManagementPort {
             BackupRoutes.Source backup) {
         String cluster = settings.configuration().get(ClusterKeys.NAME);
         ClientHistories histories = new ClientHistories(vertx, rpc, metrics.history(), health);
+        LoadHistory load = new LoadHistory(metrics);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges, spill),
+                new ClusterRoutes(cluster, node, rpc, metrics, load, health, drain, bridges, spill),
+                history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
@@ -192,6 +206,16 @@ final class ManagementPort {
         }
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         return all;
+    }
+
+    private HistoryRoutes history(ClusterRpc rpc, LoadHistory load, Health health) {
+        Configuration configuration = settings.configuration();
+        Path directory = configuration.get(StorageKeys.DURABILITY).equals("memory")
+                ? null
+                : Path.of(configuration.get(StorageKeys.DIRECTORY));
+        HistoryRoutes routes = new HistoryRoutes(vertx, rpc, load, directory, health::hasStarted);
+        history = routes;
+        return routes;
     }
 
     private ExpectedNodes roster(ClusterRpc rpc, RunningNode node) {

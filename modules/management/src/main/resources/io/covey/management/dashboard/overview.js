@@ -1,15 +1,23 @@
 // The first page: what is wrong, in words; how much there is to do; each node.
 import {html} from './page.js';
-import {useMemo, useState} from './hooks.js';
+import {useMemo, useRef, useState} from './hooks.js';
 import {useAnswer} from './api.js';
 import {bytes, duration, number, percent, t} from './text.js';
-import {Answered, Badge, Card, Field, Notice, Said, Table, Title, address} from './parts.js';
+import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from './parts.js';
 import {findings} from './findings.js';
 import {Plot} from './plot.js';
 import {useHistory} from './history.js';
 
 const NODES_SECONDS = 5;
 const REFUSALS_SECONDS = 15;
+
+const PERIODS = [
+  [15, t('overview.minutes', {n: 15})],
+  [60, t('overview.hours', {n: 1})],
+  [360, t('overview.hours', {n: 6})],
+  [1440, t('overview.hours', {n: 24})],
+  [10_080, t('overview.days', {n: 7})],
+];
 
 const STATES = {
   ready: ['good', t('overview.ready')],
@@ -36,32 +44,47 @@ function Findings({nodes, refusals, bridges, sinks}) {
     <${Notice} key=${one.key} kind=${one.kind} title=${one.title}>${one.text && html`<div>${one.text}</div>`}${one.href && html`<a href=${one.href}>${one.link}</a>`}<//>`)}</section>`;
 }
 
-function Plots({history}) {
+function Charts({history, chosen}) {
+  const plots = useMemo(() => {
+    const shown = history.nodes.has(chosen) ? [chosen] : [...history.nodes.keys()];
+    const each = (name) => shown.map((node) => ({label: node, values: history.nodes.get(node)[name]}));
+    const total = (name) => history.times.map((_, i) => {
+      const values = shown.map((node) => history.nodes.get(node)[name][i]).filter((value) => value !== null);
+      return values.length > 0 ? values.reduce((one, other) => one + other) : null;
+    });
+    return [
+      [t('overview.messagesPerSecond'), [
+        {label: t('overview.received'), values: total('receivedPerSecond')},
+        {label: t('overview.sent'), values: total('sentPerSecond')},
+        {label: t('overview.dropped'), values: total('droppedPerSecond')},
+      ], number],
+      [t('overview.connections'), each('connections'), number],
+      [t('overview.publishAcknowledgementLatency'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
+      [t('overview.queuedMessages'), each('queueMessages'), number],
+    ];
+  }, [history, chosen]);
+  return html`<div class="cards">${plots.map(([title, series, show]) => html`
+    <${Card} key=${title} title=${title}><${Plot} label=${title} times=${history.times} series=${series} show=${show} /><//>`)}</div>`;
+}
+
+function Plots() {
+  const [minutes, setMinutes] = useState(PERIODS[0][0]);
   const [chosen, choose] = useState('');
-  const names = Object.keys(history.nodes);
-  const shown = names.includes(chosen) ? [chosen] : names;
-  const total = (name) => history.times.map((_, i) => {
-    const values = shown.map((node) => history.nodes[node][name]?.[i]).filter((value) => typeof value === 'number');
-    return values.length > 0 ? values.reduce((one, other) => one + other) : null;
-  });
-  const each = (name) => shown.map((node) => ({label: node, values: history.nodes[node][name] ?? []}));
-  const plots = useMemo(() => [
-    [t('overview.messagesPerSecond'), [
-      {label: t('overview.received'), values: total('receivedPerSecond')},
-      {label: t('overview.sent'), values: total('sentPerSecond')},
-      {label: t('overview.dropped'), values: total('droppedPerSecond')},
-    ], number],
-    [t('overview.connections'), each('connections'), number],
-    [t('overview.publishAcknowledgementLatency'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
-    [t('overview.queuedMessages'), each('queueMessages'), number],
-  ], [history, chosen]);
+  const {history, failure, reload} = useHistory(minutes);
+  // The previous period stays until the next has loaded, so that the page does not jump.
+  const last = useRef(null);
+  last.current = history ?? last.current;
+  const names = [...(last.current?.nodes.keys() ?? [])];
   return html`
-    ${names.length > 1 && html`<div class="row"><${Field} label=${t('overview.charts')}>
-      <select value=${chosen} onChange=${(event) => choose(event.target.value)}>
+    <div class="chart-controls">
+      <div class="periods" role="group" aria-label=${t('overview.period')}>${PERIODS.map(([length, label]) => html`
+        <button type="button" class="small" aria-pressed=${length === minutes} onClick=${() => setMinutes(length)}>${label}</button>`)}</div>
+      ${names.length > 1 && html`<select aria-label=${t('overview.charts')} value=${names.includes(chosen) ? chosen : ''} onChange=${(event) => choose(event.target.value)}>
         <option value="">${t('overview.allNodes')}</option>${names.map((name) => html`<option value=${name}>${name}</option>`)}
-      </select><//></div>`}
-    <div class="cards">${plots.map(([title, series, show]) => html`
-      <${Card} key=${title} title=${title}><${Plot} label=${title} times=${history.times} series=${series} show=${show} /><//>`)}</div>`;
+      </select>`}
+    </div>
+    ${failure && html`<${Failure} failure=${failure} again=${reload} />`}
+    ${last.current && (history || !failure) && html`<${Charts} history=${last.current} chosen=${chosen} />`}`;
 }
 
 function Nodes({nodes}) {
@@ -85,7 +108,6 @@ export function Overview() {
   const refusals = useAnswer('refusals?limit=100', REFUSALS_SECONDS);
   const bridges = useAnswer('bridges', NODES_SECONDS);
   const sinks = useAnswer('sinks', NODES_SECONDS);
-  const history = useHistory(nodes);
   return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
       <div class="figures">
@@ -99,5 +121,5 @@ export function Overview() {
       <${Nodes} nodes=${answer.nodes} />
       <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []}
         sinks=${sinks.answer?.sinks ?? []} />
-      ${history && html`<${Plots} history=${history} />`}`}<//>`;
+      <${Plots} />`}<//>`;
 }

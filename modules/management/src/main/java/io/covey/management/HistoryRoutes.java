@@ -1,0 +1,227 @@
+package io.covey.management;
+
+import io.covey.management.LoadHistory.Series;
+import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.RpcResult;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records and serves the load history of the cluster. Each node samples its own load, copies the new points of all
+ * other nodes, and saves everything to a file. Any node can therefore show the history of one that has died. Confined
+ * to the management event loop, except for {@link #save}.
+ */
+public final class HistoryRoutes implements Routes {
+    private static final int DEFAULT_MINUTES = 15;
+    private static final long COPY_MILLIS = 15_000;
+    private static final long SAVE_MILLIS = 60_000;
+
+    /** A response ends this long ago, so that its last point has the samples of all nodes. */
+    private static final int SETTLE_SECONDS = 1;
+
+    /** Smaller differences between system clocks cannot be distinguished from the delay of a response. */
+    private static final int CLOCK_SKEW_SECONDS_MIN = 4;
+
+    /** Releases without a {@link HistoryStore} keep one hour, and use only the field {@code minutes} of a request. */
+    private static final int OLDER_RELEASE_MINUTES_MAX = 60;
+
+    private static final String HISTORY = "history";
+    private static final String MINUTES = "minutes";
+    private static final String SECONDS = "seconds";
+    private static final String BACKFILL_FROM = "backfillFrom";
+    private static final String RUNNING = "running";
+    private static final String POINTS = "points";
+    private static final String NOW = "now";
+    private static final String NODE = "node";
+    private static final String ENDS_AT = "endsAt";
+    private static final String SERIES = "series";
+
+    private final Vertx vertx;
+    private final ClusterRpc clusterRpc;
+    private final LoadHistory load;
+    private final BooleanSupplier hasStarted;
+    private final HistoryStore store = new HistoryStore();
+    private final @Nullable HistoryFile file;
+
+    /** The other nodes whose history this node has copied without interruption. */
+    private final Set<String> copied = new HashSet<>();
+
+    private long copiedAtNanos = System.nanoTime();
+
+    /**
+     * @param dataDirectory null to keep the history only in memory
+     * @param hasStarted whether the node has started, and so holds the lock of the directory
+     */
+    public HistoryRoutes(
+            Vertx vertx,
+            ClusterRpc clusterRpc,
+            LoadHistory load,
+            @Nullable Path dataDirectory,
+            BooleanSupplier hasStarted) {
+        this.vertx = vertx;
+        this.clusterRpc = clusterRpc;
+        this.load = load;
+        this.hasStarted = hasStarted;
+        this.file = dataDirectory == null ? null : new HistoryFile(dataDirectory, store);
+        clusterRpc.on(HISTORY, (request, reply) -> reply.accept(respond(request)));
+    }
+
+    @Override
+    public void mount(Router router) {
+        router.get("/api/v1/history").handler(this::show);
+        HistoryFile saved = file;
+        if (saved != null) {
+            inBackground(saved::load);
+        }
+        scheduleSample();
+        vertx.setPeriodic(COPY_MILLIS, timer -> copy(responses -> {}));
+        vertx.setPeriodic(SAVE_MILLIS, timer -> inBackground(this::save));
+    }
+
+    private void inBackground(Runnable task) {
+        vertx.executeBlocking(() -> {
+            task.run();
+            return null;
+        });
+    }
+
+    /** Evicts old nodes from the history and saves it. Blocks on disk I/O. */
+    public void save() {
+        store.evict(now());
+        if (file != null && hasStarted.getAsBoolean()) {
+            file.save(now());
+        }
+    }
+
+    private static long now() {
+        return Instant.now().getEpochSecond();
+    }
+
+    /** Samples at multiples of the step. A periodic timer would drift, and skip a slot now and then. */
+    private void scheduleSample() {
+        long stepMillis = TimeUnit.SECONDS.toMillis(LoadHistory.SECONDS_PER_POINT);
+        long millis = System.currentTimeMillis();
+        long dueMillis = ((millis + stepMillis / 2) / stepMillis + 1) * stepMillis;
+        vertx.setTimer(dueMillis - millis, timer -> {
+            scheduleSample();
+            store.add(clusterRpc.nodeName(), TimeUnit.MILLISECONDS.toSeconds(dueMillis), load.sample());
+        });
+    }
+
+    private void show(RoutingContext context) {
+        long seconds = TimeUnit.MINUTES.toSeconds(Parameters.of(context)
+                .number(MINUTES, DEFAULT_MINUTES, 1, TimeUnit.SECONDS.toMinutes(HistoryStore.SECONDS_MAX)));
+        long end = now() - SETTLE_SECONDS;
+        int step = HistoryStore.stepFor(seconds);
+        copy(responses -> Responses.json(
+                context,
+                new JsonObject()
+                        .put("secondsPerPoint", step)
+                        .put(ENDS_AT, Instant.ofEpochSecond(end / step * step).toString())
+                        .put(
+                                "nodes",
+                                new JsonArray(store.names().stream()
+                                        .map(node -> store.describe(node, end, seconds))
+                                        .filter(Objects::nonNull)
+                                        .toList()))
+                        .put("missing", Responses.missing(responses, 0))));
+    }
+
+    /** Copies the points that the other nodes have added, and all points of a node that has joined or returned. */
+    private void copy(Consumer<RpcResult> done) {
+        long startNanos = System.nanoTime();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(startNanos - copiedAtNanos) + LoadHistory.SECONDS_PER_POINT;
+        long minutes = Math.min(OLDER_RELEASE_MINUTES_MAX, TimeUnit.SECONDS.toMinutes(seconds) + 1);
+        clusterRpc.ask(HISTORY, new JsonObject().put(SECONDS, seconds).put(MINUTES, minutes), responses -> {
+            copiedAtNanos = startNanos;
+            List<String> running = merge(responses);
+            copied.retainAll(running);
+            List<String> joined =
+                    running.stream().filter(node -> !copied.contains(node)).toList();
+            if (joined.isEmpty()) {
+                done.accept(responses);
+            } else {
+                backfill(joined, running, done);
+            }
+        });
+    }
+
+    private void backfill(List<String> joined, List<String> running, Consumer<RpcResult> done) {
+        JsonObject request = new JsonObject()
+                .put(SECONDS, 0)
+                .put(MINUTES, OLDER_RELEASE_MINUTES_MAX)
+                .put(BACKFILL_FROM, new JsonArray(joined))
+                .put(RUNNING, new JsonArray(running));
+        clusterRpc.ask(HISTORY, request, responses -> {
+            merge(responses).stream().filter(joined::contains).forEach(copied::add);
+            done.accept(responses);
+        });
+    }
+
+    /**
+     * Responds to another node. A backfill also has the copies that no running node supplies: those of departed nodes,
+     * and those of the requesting node, which may have lost its disk.
+     */
+    private JsonObject respond(JsonObject request) {
+        String own = clusterRpc.nodeName();
+        long now = now();
+        if (!request.containsKey(SECONDS)) { // from an older release
+            JsonObject series = store.describe(own, now, TimeUnit.MINUTES.toSeconds(request.getInteger(MINUTES)));
+            return series != null
+                    ? series
+                    : new JsonObject().put(ENDS_AT, Instant.now().toString()).put(SERIES, new JsonObject());
+        }
+        JsonArray running = request.getJsonArray(RUNNING, new JsonArray());
+        byte[] points = request.getJsonArray(BACKFILL_FROM, new JsonArray()).contains(own)
+                ? store.encode(node -> node.equals(own) || !running.contains(node), now, HistoryStore.SECONDS_MAX)
+                : store.encode(own::equals, now, request.getLong(SECONDS));
+        return new JsonObject().put(NOW, now).put(POINTS, points);
+    }
+
+    /** Stores the points of the other nodes, shifted to this node's clock. Returns the names of these nodes. */
+    private List<String> merge(RpcResult responses) {
+        List<String> others = new ArrayList<>();
+        for (JsonObject response : responses.all()) {
+            String node = response.getString(NODE);
+            if (node.equals(clusterRpc.nodeName())) {
+                continue;
+            }
+            others.add(node);
+            if (response.containsKey(POINTS)) {
+                long skew = now() - response.getLong(NOW);
+                store.merge(response.getBinary(POINTS), node, Math.abs(skew) < CLOCK_SKEW_SECONDS_MIN ? 0 : skew);
+            } else {
+                mergeOlderRelease(node, response);
+            }
+        }
+        return others;
+    }
+
+    private void mergeOlderRelease(String node, JsonObject response) {
+        long end = response.getInstant(ENDS_AT).getEpochSecond();
+        JsonObject all = response.getJsonObject(SERIES);
+        int count = all.getJsonArray(Series.CONNECTIONS.field()).size();
+        for (int i = 0; i < count; i++) {
+            float[] sample = new float[Series.values().length];
+            for (Series series : Series.values()) {
+                Float value = all.getJsonArray(series.field()).getFloat(i);
+                sample[series.ordinal()] = value == null ? Float.NaN : value;
+            }
+            store.add(node, end - (long) (count - 1 - i) * LoadHistory.SECONDS_PER_POINT, sample);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.covey.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.ScatterGatherResult;
+import io.covey.management.LoadHistory.Series;
+import io.covey.rpc.ClusterRpc;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The exchange of the load history between the node "a", whose port the tests query, and its peer "b". */
+class HistoryRoutesTest {
+    private final TestPort port = new TestPort();
+    private final ClusterRpc peer = new ClusterRpc(port.vertx, "b", (node, request, millis, done) -> {});
+    private final ClusterRpc own = new ClusterRpc(
+            port.vertx,
+            "a",
+            (node, request, millis, done) -> peer.answer(
+                    request, response -> done.accept(new ScatterGatherResult(Map.of(2L, response), List.of()))));
+
+    @TempDir
+    Path data;
+
+    @AfterEach
+    void close() throws Exception {
+        port.close();
+    }
+
+    private void open() throws Exception {
+        port.open(
+                new NamedOperators(),
+                new HistoryRoutes(port.vertx, own, new LoadHistory(port.metrics), null, () -> true));
+    }
+
+    private void startPeerWith(long ageSeconds, String... nodes) {
+        long now = Instant.now().getEpochSecond();
+        HistoryStore saved = new HistoryStore();
+        for (String node : nodes) {
+            saved.add(node, now - ageSeconds, new float[Series.values().length]);
+        }
+        new HistoryFile(data, saved).save(now);
+        HistoryRoutes routes = new HistoryRoutes(port.vertx, peer, new LoadHistory(port.metrics), data, () -> true);
+        routes.save(); // loads the file first
+    }
+
+    @Test
+    void aNodeWithAnEmptyDiskGetsItsOwnHistoryAndThatOfDepartedNodes() throws Exception {
+        startPeerWith(TimeUnit.DAYS.toSeconds(3), "a", "b", "departed");
+        open();
+
+        JsonObject week = port.get("/api/v1/history?minutes=10080");
+
+        assertThat(week.getInteger("secondsPerPoint")).isEqualTo(900);
+        assertThat(week.getJsonArray("nodes"))
+                .extracting(node -> ((JsonObject) node).getString("node"))
+                .containsExactly("a", "b", "departed");
+        assertThat(port.get("/api/v1/history?minutes=10081").getString("error")).contains("from 1 to 10080");
+    }
+
+    @Test
+    void showsTheSeriesOfAnOlderRelease() throws Exception {
+        JsonObject series = new JsonObject();
+        for (Series each : Series.values()) {
+            series.put(each.field(), new JsonArray("[1, null, 2.5]"));
+        }
+        Instant end = Instant.now().minusSeconds(10);
+        peer.on("history", (request, reply) -> reply.accept(JsonObject.of("endsAt", end.toString(), "series", series)));
+        open();
+
+        JsonArray nodes = port.get("/api/v1/history").getJsonArray("nodes");
+
+        assertThat(nodes.getJsonObject(nodes.size() - 1).getJsonObject("series"))
+                .isEqualTo(series);
+    }
+
+    @Test
+    void respondsToAnOlderReleaseInItsFormat() throws Exception {
+        startPeerWith(30, "b");
+        CompletableFuture<ClusterRpc.RpcResult> result = new CompletableFuture<>();
+
+        own.ask("history", JsonObject.of("minutes", 15), result::complete);
+
+        JsonObject response = result.get(30, TimeUnit.SECONDS).all().get(0);
+        assertThat(response.fieldNames()).containsExactlyInAnyOrder("node", "endsAt", "series");
+        assertThat(response.getJsonObject("series").getJsonArray("connections")).containsExactly(0);
+    }
+
+    @Test
+    void aNodeThatHasNotStartedLeavesTheDirectoryAlone() {
+        new HistoryRoutes(port.vertx, own, new LoadHistory(port.metrics), data, () -> false).save();
+
+        assertThat(data).isEmptyDirectory();
+    }
+}
