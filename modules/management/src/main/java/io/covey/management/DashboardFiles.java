@@ -45,6 +45,7 @@ final class DashboardFiles {
             "configuration.js",
             "english.js",
             "explain.js",
+            "finding-list.js",
             "findings.js",
             "history.js",
             "htm.js",

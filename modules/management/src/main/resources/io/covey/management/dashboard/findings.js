@@ -5,47 +5,70 @@ import {html} from './page.js';
 import {why} from './reasons.js';
 
 const LATELY_MILLIS = 15 * 60_000;
+export const REFUSALS_MAX = 100;
 const RIVALS_MAX = 3;
+const NAMES_MAX = 5;
 const FULL = 0.9;
 const DISK_WARNING = 0.7;
 
+/** Lists the first few of some names, and counts the others. */
+function listed(names) {
+  const first = names.slice(0, NAMES_MAX).join(t('findings.separator'));
+  return names.length > NAMES_MAX ? t('findings.andMore', {names: first, n: names.length - NAMES_MAX}) : first;
+}
+
+/**
+ * Reports a problem once for all nodes that have it.
+ * @param {(subject: {name: string, count: number}, affected: object[]) => object} describe returns the finding without its key
+ * @returns {object[]} the finding, or nothing
+ */
+function once(key, affected, describe) {
+  const names = affected.map((node) => node.name);
+  return names.length === 0 ? [] : [{key: `${key} ${names}`, ...describe({name: listed(names), count: names.length}, affected)}];
+}
+
+function total(nodes, value) {
+  return nodes.reduce((all, node) => all + value(node), 0);
+}
+
 /**
  * @param {{name: string, shared: boolean, bytes: number}} queue one of a node's largest queues
- * @returns {object} its list item
+ * @returns {object} its name and size
  */
-function largeQueue(queue) {
+function largeQueue(queue, index) {
   const name = queue.shared ? html`<${Said} text=${queue.name} />` : html`<${ClientLink} id=${queue.name} />`;
-  return html`<li>${name} (${bytes(queue.bytes)})</li>`;
+  return html`${index > 0 && t('findings.separator')}${name} (${bytes(queue.bytes)})`;
+}
+
+function nearDiskLimit(subject, affected) {
+  const disks = affected.map((node) => node.queuesOnDisk);
+  const share = Math.max(...disks.map((disk) => disk.bytes / disk.bytesMax));
+  const seconds = Math.min(...disks.map((disk) => disk.secondsUntilFull || Infinity));
+  const forecast = seconds < Infinity ? t('findings.fullIn', {time: duration(seconds)}) : '';
+  // Each replica of a queue reports it.
+  const queues = new Map(disks.flatMap((disk) => disk.largest).map((queue) => [`${queue.shared} ${queue.name}`, queue]));
+  const largest = [...queues.values()].sort((one, other) => other.bytes - one.bytes).slice(0, NAMES_MAX);
+  return {kind: share > FULL ? 'bad' : 'warning', title: t('findings.nodeNearDiskLimit', {...subject, share: percent(share)}),
+    text: html`${forecast} ${t('findings.atDiskLimit')} ${t('findings.largestQueues')} ${largest.map(largeQueue)}`,
+    link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})};
 }
 
 /**
  * @param {{name: string, queuesOnDisk?: {bytes: number, bytesMax: number, secondsUntilFull?: number, missingMessages: number,
- *     stalledPartitions: number, largest: {name: string, shared: boolean, bytes: number}[]}}} node an entry of GET /api/v1/nodes
- * @returns {object[]} the findings about its queues on disk
+ *     stalledPartitions: number, largest: {name: string, shared: boolean, bytes: number}[]}}[]} nodes those of GET /api/v1/nodes
+ * @returns {object[]} the findings about their queues on disk
  */
-function ofDisk(node) {
-  const disk = node.queuesOnDisk;
-  if (!disk) {
-    return [];
-  }
-  const name = html`<${Said} text=${node.name} />`;
-  const found = [];
-  const share = disk.bytes / disk.bytesMax;
-  if (share >= DISK_WARNING) {
-    const forecast = disk.secondsUntilFull ? t('findings.fullIn', {time: duration(disk.secondsUntilFull)}) : '';
-    found.push({key: `disk ${node.name}`, kind: share > FULL ? 'bad' : 'warning',
-      title: t('findings.nodeNearDiskLimit', {name, share: percent(share)}),
-      text: html`${forecast} ${t('findings.atDiskLimit')} ${t('findings.largestQueues')}<ul>${disk.largest.map(largeQueue)}</ul>`,
-      link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})});
-  }
-  if (disk.stalledPartitions > 0) {
-    found.push({key: `copy ${node.name}`, kind: 'bad', title: t('findings.nodeCopyStalled', {name, n: disk.stalledPartitions}),
-      text: t('findings.startNodesCheckDisk')});
-  } else if (disk.missingMessages > 0) {
-    found.push({key: `copy ${node.name}`, kind: 'warning', title: t('findings.nodeCopying', {name, n: disk.missingMessages}),
-      text: t('findings.doNotStop')});
-  }
-  return found;
+function ofDisk(nodes) {
+  const where = (test) => nodes.filter((node) => node.queuesOnDisk && test(node.queuesOnDisk));
+  return [
+    ...once('disk', where((disk) => disk.bytes / disk.bytesMax >= DISK_WARNING), nearDiskLimit),
+    ...once('stalled', where((disk) => disk.stalledPartitions > 0), (subject, affected) => ({kind: 'bad',
+      title: t('findings.nodeCopyStalled', {...subject, n: total(affected, (node) => node.queuesOnDisk.stalledPartitions)}),
+      text: t('findings.startNodesCheckDisk')})),
+    ...once('copy', where((disk) => disk.stalledPartitions === 0 && disk.missingMessages > 0), (subject, affected) => ({kind: 'warning',
+      title: t('findings.nodeCopying', {...subject, n: total(affected, (node) => node.queuesOnDisk.missingMessages)}),
+      text: t('findings.doNotStop')})),
+  ];
 }
 
 /**
@@ -66,26 +89,22 @@ function ofZone(zone) {
   return found;
 }
 
-function ofNode(node) {
-  const name = html`<${Said} text=${node.name} />`;
-  const found = [];
-  if (node.state === 'gone') {
-    found.push({key: `gone ${node.name}`, kind: 'bad', title: t('findings.nodeDown', {name}),
-      text: t('findings.stillCountsToward')});
-  } else if (node.state === 'notReady') {
-    found.push({key: `not ready ${node.name}`, kind: 'bad', title: t('findings.nodeNotReady', {name}), text: node.reasons.join('; ')});
-  } else if (node.state === 'draining') {
-    found.push({key: `draining ${node.name}`, kind: 'warning', title: t('findings.nodeDraining', {name}), text: t('findings.stopOnceClients')});
-  }
-  if (node.partitionsMoving > 0) {
-    found.push({key: `moving ${node.name}`, kind: 'warning', title: t('findings.nodeUnderReplicated', {n: node.partitionsMoving, name}),
-      text: t('findings.doNotStop')});
-  }
-  if (node.memoryBytesMax > 0 && node.memoryBytes / node.memoryBytesMax > FULL) {
-    found.push({key: `memory ${node.name}`, kind: 'bad', title: t('findings.nodeNearMemory', {name}),
-      text: t('findings.oldestMessagesOffline'), link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})});
-  }
-  return found;
+function ofNodes(nodes) {
+  const inState = (state) => nodes.filter((node) => node.state === state);
+  const nearMemoryLimit = nodes.filter((node) => node.memoryBytesMax > 0 && node.memoryBytes / node.memoryBytesMax > FULL);
+  return [
+    ...once('gone', inState('gone'), (subject) => ({kind: 'bad', title: t('findings.nodeDown', subject),
+      text: t('findings.stillCountsToward')})),
+    ...once('not ready', inState('notReady'), (subject, affected) => ({kind: 'bad', title: t('findings.nodeNotReady', subject),
+      text: [...new Set(affected.flatMap((node) => node.reasons))].join('; ')})),
+    ...once('draining', inState('draining'), (subject) => ({kind: 'warning', title: t('findings.nodeDraining', subject),
+      text: t('findings.stopOnceClients')})),
+    ...once('moving', nodes.filter((node) => node.partitionsMoving > 0), (subject, affected) => ({kind: 'warning',
+      title: t('findings.nodeUnderReplicated', {...subject, n: total(affected, (node) => node.partitionsMoving)}),
+      text: t('findings.doNotStop')})),
+    ...once('memory', nearMemoryLimit, (subject) => ({kind: 'bad', title: t('findings.nodeNearMemory', subject),
+      text: t('findings.oldestMessagesOffline'), link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})})),
+  ];
 }
 
 /**
@@ -152,24 +171,29 @@ function ofRivals(event) {
   };
 }
 
-/** Refusals of one reason are one finding. */
+/** Identifies a client across nodes and attempts, each of which has another port. */
+function clientOf(refusal) {
+  return refusal.clientId || refusal.user || (refusal.address ?? '').replace(/:\d+$/, '');
+}
+
+/** Refusals of one reason are one finding, which counts each client once. */
 function ofRefusals(refusals) {
   const lately = refusals.filter((one) => Date.now() - new Date(one.at).getTime() < LATELY_MILLIS);
-  const rivals = lately.filter((one) => one.event === 'takenOver');
+  const rivals = new Map(lately.filter((one) => one.event === 'takenOver').map((one) => [one.clientId, one]));
   const reasons = new Map();
   for (const one of lately) {
     if (one.event !== 'takenOver') {
-      const key = `${one.event} ${one.reason}`;
+      const key = `${one.event} ${one.reason} ${one.messageId}`;
       reasons.set(key, [...(reasons.get(key) ?? []), one]);
     }
   }
-  return [...rivals.slice(0, RIVALS_MAX).map(ofRivals), ...[...reasons].map(([key, all]) => {
-    const first = all[0];
-    const who = html`<${Said} text=${first.clientId || first.user || first.address} />`;
+  return [...[...rivals.values()].slice(0, RIVALS_MAX).map(ofRivals), ...[...reasons].map(([key, all]) => {
+    const values = {n: new Set(all.map(clientOf)).size, why: why(all[0])};
+    const several = lately.length < REFUSALS_MAX ? t('findings.refusedClients', values) : t('findings.refusedClientsAtLeast', values);
     return {
       key,
       kind: 'warning',
-      title: all.length === 1 ? html`${who}: ${why(first)}` : t('findings.refusedClients', {n: all.length, why: why(first)}),
+      title: values.n === 1 ? html`<${Said} text=${clientOf(all[0])} max=${60} />: ${values.why}` : several,
       link: t('findings.whatToDo'),
       href: address('refusals'),
     };
@@ -177,7 +201,7 @@ function ofRefusals(refusals) {
 }
 
 export function findings(nodes, refusals, bridges, sinks) {
-  const found = [...nodes.nodes.flatMap(ofNode), ...nodes.nodes.flatMap(ofDisk), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
+  const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
     ...(nodes.zones ?? []).flatMap(ofZone)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {

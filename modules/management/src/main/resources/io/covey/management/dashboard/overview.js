@@ -4,7 +4,8 @@ import {useMemo, useRef, useState} from './hooks.js';
 import {useAnswer} from './api.js';
 import {bytes, duration, number, percent, t} from './text.js';
 import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from './parts.js';
-import {findings} from './findings.js';
+import {FindingList} from './finding-list.js';
+import {REFUSALS_MAX, findings} from './findings.js';
 import {Plot} from './plot.js';
 import {useHistory} from './history.js';
 
@@ -34,14 +35,15 @@ function Figure({name, value, href}) {
   return html`<div class="figure"><b>${value}</b><span>${href ? html`<a href=${href}>${name}</a>` : name}</span></div>`;
 }
 
-function Findings({nodes, refusals, bridges, sinks}) {
-  const found = findings(nodes, refusals, bridges, sinks);
-  if (found.length === 0) {
-    return html`<${Notice} kind="good" title=${t('overview.clusterHealthy')}>
-      ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`;
-  }
-  return html`<section aria-label=${t('overview.alerts')} class="findings">${found.map((one) => html`
-    <${Notice} key=${one.key} kind=${one.kind} title=${one.title}>${one.text && html`<div>${one.text}</div>`}${one.href && html`<a href=${one.href}>${one.link}</a>`}<//>`)}</section>`;
+function Findings({nodes}) {
+  const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
+  const bridges = useAnswer('bridges', NODES_SECONDS);
+  const sinks = useAnswer('sinks', NODES_SECONDS);
+  const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? []);
+  const isComplete = [refusals, bridges, sinks].every((request) => request.answer);
+  return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`
+    <${Notice} kind="good" title=${t('overview.clusterHealthy')}>
+      ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`}<//>`;
 }
 
 function Charts({history, chosen}) {
@@ -105,9 +107,6 @@ function Nodes({nodes}) {
 
 export function Overview() {
   const nodes = useAnswer('nodes', NODES_SECONDS);
-  const refusals = useAnswer('refusals?limit=100', REFUSALS_SECONDS);
-  const bridges = useAnswer('bridges', NODES_SECONDS);
-  const sinks = useAnswer('sinks', NODES_SECONDS);
   return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
       <div class="figures">
@@ -119,7 +118,6 @@ export function Overview() {
         <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} />
       </div>
       <${Nodes} nodes=${answer.nodes} />
-      <${Findings} nodes=${answer} refusals=${refusals.answer?.refusals ?? []} bridges=${bridges.answer?.bridges ?? []}
-        sinks=${sinks.answer?.sinks ?? []} />
+      <${Findings} nodes=${answer} />
       <${Plots} />`}<//>`;
 }
