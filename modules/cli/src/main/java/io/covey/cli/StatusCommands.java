@@ -1,8 +1,10 @@
 package io.covey.cli;
 
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -11,7 +13,10 @@ final class StatusCommands {
     private StatusCommands() {}
 
     /** Implements {@code covey status}. */
-    @Command(name = "status", description = "Summarizes the cluster. Exits with status 1 unless all nodes are ready.")
+    @Command(
+            name = "status",
+            description = "Summarizes the cluster, and lists the settings and files that differ between nodes."
+                    + " Exits with status 1 unless all nodes are ready.")
     static final class StatusCommand extends OperatorCommand {
         @Override
         public Integer call() throws InterruptedException {
@@ -29,7 +34,34 @@ final class StatusCommands {
                         + " queued and " + sum(nodes, "retainedMessages") + " retained messages");
             }
             int status = printList(response, "nodes", "name", "state", "version", "connections", "partitions");
+            if (!json) {
+                printDifferences(response.getJsonArray("differences", new JsonArray()));
+            }
             return ready == expected ? status : INCOMPLETE;
+        }
+
+        private static void printDifferences(JsonArray differences) {
+            if (differences.isEmpty()) {
+                return;
+            }
+            JsonArray rows = new JsonArray();
+            for (Object each : differences) {
+                JsonObject difference = (JsonObject) each;
+                String nodes = difference.getJsonArray("groups").stream()
+                        .map(group -> ((JsonArray) group)
+                                .stream().map(String::valueOf).collect(Collectors.joining(", ")))
+                        .collect(Collectors.joining(" | "));
+                rows.add(JsonObject.of(
+                        "key",
+                        difference.getString("key"),
+                        "differsIn",
+                        difference.getString("kind"),
+                        "nodesThatAgree",
+                        nodes));
+            }
+            System.out.println();
+            System.out.println("The configuration differs between nodes:");
+            table(rows, "key", "differsIn", "nodesThatAgree").forEach(System.out::println);
         }
 
         private static long sum(List<JsonObject> nodes, String field) {

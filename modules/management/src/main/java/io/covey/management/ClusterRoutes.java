@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** The routes that report the cluster's nodes and their bridges. */
 public final class ClusterRoutes implements Routes {
     private static final String NODE = "node";
+    private static final String SUMMARY = "configurationSummary";
+    private static final String DIGESTS = "configurationDigests";
 
     private final String clusterName;
     private final RunningBroker broker;
@@ -36,6 +39,7 @@ public final class ClusterRoutes implements Routes {
     private final Health health;
     private final Drain drain;
     private final LoadHistory history;
+    private final ConfigurationDigests digests;
     private final Supplier<List<BridgeStatus>> bridges;
     private final Supplier<SpillUsage> spill;
     private final long startedNanos = System.nanoTime();
@@ -46,6 +50,7 @@ public final class ClusterRoutes implements Routes {
             ClusterRpc clusterRpc,
             BrokerMetrics metrics,
             LoadHistory history,
+            ConfigurationDigests digests,
             Health health,
             Drain drain,
             Supplier<List<BridgeStatus>> bridges,
@@ -57,9 +62,10 @@ public final class ClusterRoutes implements Routes {
         this.health = health;
         this.drain = drain;
         this.history = history;
+        this.digests = digests;
         this.bridges = bridges;
         this.spill = spill;
-        clusterRpc.on("nodes", (asked, answer) -> answer.accept(describe()));
+        clusterRpc.on("nodes", (asked, answer) -> answer.accept(withDigests(describe(), asked)));
         clusterRpc.on("bridges", (asked, answer) -> answer.accept(new JsonObject().put("bridges", describeBridges())));
     }
 
@@ -105,8 +111,36 @@ public final class ClusterRoutes implements Routes {
                 .put("heapBytes", LoadHistory.heapBytes());
     }
 
+    /** Adds this node's configuration digests if the request has a summary, and all of them only if that differs. */
+    private JsonObject withDigests(JsonObject node, JsonObject request) {
+        ConfigurationDigests.Snapshot own = digests.snapshot();
+        if (request.containsKey(SUMMARY) && !own.summary().isEmpty()) {
+            node.put(SUMMARY, own.summary());
+            if (!own.summary().equals(request.getString(SUMMARY))) {
+                node.put(DIGESTS, new JsonObject(own.byKey()));
+            }
+        }
+        return node;
+    }
+
+    /** Removes the digests from the responses, and compares those of the ready nodes, which have all overrides. */
+    private static JsonArray takeDifferences(List<JsonObject> responses, ConfigurationDigests.Snapshot own) {
+        SortedMap<String, Map<String, Object>> byNode = new TreeMap<>();
+        for (JsonObject response : responses) {
+            JsonObject other = response.getJsonObject(DIGESTS);
+            response.remove(DIGESTS);
+            if (response.remove(SUMMARY) != null && response.getString("state").equals("ready")) {
+                byNode.put(response.getString(NODE), other == null ? own.byKey() : other.getMap());
+            }
+        }
+        boolean allAgree = byNode.values().stream().allMatch(own.byKey()::equals);
+        return allAgree ? new JsonArray() : ConfigurationDigests.differences(byNode);
+    }
+
     private void nodes(RoutingContext context) {
-        clusterRpc.ask("nodes", new JsonObject(), answers -> {
+        ConfigurationDigests.Snapshot own = digests.snapshot();
+        clusterRpc.ask("nodes", new JsonObject().put(SUMMARY, own.summary()), answers -> {
+            JsonArray differences = takeDifferences(answers.all(), own);
             List<JsonObject> all = new ArrayList<>();
             Set<String> present = new HashSet<>(answers.silent());
             answers.all().forEach(answer -> {
@@ -126,6 +160,7 @@ public final class ClusterRoutes implements Routes {
                             .put("nodes", new JsonArray(all))
                             .put("nodesNeeded", node == null ? 0 : node.state().membersNeeded())
                             .put("zones", describeZones())
+                            .put("differences", differences)
                             .put("missing", Responses.missing(answers, 0)));
         });
     }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.Node;
 import io.covey.bucket.QueueName;
 import io.covey.bucket.SpillPlanner.Summary;
+import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
 import io.covey.observability.SpillUsage;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,7 @@ class ClusterRoutesTest {
                         port.clusterRpc,
                         port.metrics,
                         new LoadHistory(port.metrics),
+                        new ConfigurationDigests(() -> ConfigurationLoader.load(null, Map.of(), List.of())),
                         port.health,
                         (Drain) port.health,
                         List::of,

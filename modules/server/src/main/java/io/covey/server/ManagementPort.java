@@ -14,6 +14,7 @@ import io.covey.management.BridgeStatus;
 import io.covey.management.ClientHistories;
 import io.covey.management.ClientRoutes;
 import io.covey.management.ClusterRoutes;
+import io.covey.management.ConfigurationDigests;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
@@ -62,6 +63,7 @@ final class ManagementPort {
     private final Sinks sinks;
     private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
+    private final ConfigurationDigests digests = new ConfigurationDigests(this::effectiveConfiguration);
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
     private volatile @Nullable HistoryRoutes history;
@@ -94,6 +96,11 @@ final class ManagementPort {
         changeable = changed;
     }
 
+    private Configuration effectiveConfiguration() {
+        RunningSettings changed = changeable;
+        return changed == null ? settings.configuration() : changed.effective();
+    }
+
     /** @param connectionsMax the maximum number of concurrent connections */
     Future<ManagementServer> open(
             int connectionsMax,
@@ -114,6 +121,7 @@ final class ManagementPort {
                 timer -> vertx.executeBlocking(() -> {
                     opened.refresh();
                     management.refreshCertificate();
+                    digests.refresh();
                     return null;
                 }));
         ClusterRpc rpc = rpc(node);
@@ -183,7 +191,7 @@ final class ManagementPort {
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(cluster, node, rpc, metrics, load, health, drain, bridges, spill),
+                new ClusterRoutes(cluster, node, rpc, metrics, load, digests, health, drain, bridges, spill),
                 history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
                 new BackupRoutes(vertx, backup),

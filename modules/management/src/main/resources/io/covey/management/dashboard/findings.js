@@ -160,6 +160,21 @@ function ofSink(sink) {
   return found;
 }
 
+/**
+ * @param {{key: string, kind: string, groups: string[][]}[]} differences those of GET /api/v1/nodes
+ * @returns {object[]} one finding for all of them, or nothing
+ */
+function ofDifferences(differences) {
+  const byGroups = new Map();
+  for (const {key, kind, groups} of differences) {
+    const nodes = groups.map(listed).join(' ≠ ');
+    byGroups.set(nodes, [...(byGroups.get(nodes) ?? []), kind === 'content' ? t('findings.contentOf', {key}) : key]);
+  }
+  const text = [...byGroups].map(([nodes, keys]) => t('findings.keysDiffer', {keys: listed(keys), nodes})).join(' ');
+  return differences.length === 0 ? [] : [{key: `files ${JSON.stringify(differences)}`, kind: 'warning',
+    title: t('findings.filesDiffer'), text: `${text} ${t('findings.filesDifferAdvice')}`}];
+}
+
 function ofRivals(event) {
   return {
     key: `rivals ${event.clientId}`,
@@ -202,7 +217,7 @@ function ofRefusals(refusals) {
 
 export function findings(nodes, refusals, bridges, sinks) {
   const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
-    ...(nodes.zones ?? []).flatMap(ofZone)];
+    ...(nodes.zones ?? []).flatMap(ofZone), ...ofDifferences(nodes.differences)];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),
