@@ -91,7 +91,7 @@ function Plots() {
 
 function Nodes({nodes}) {
   const columns = [
-    [t('common.node'), (node) => html`<b><${Said} text=${node.name} /></b>`],
+    [t('common.node'), (node) => html`<a href=${address(`nodes/${encodeURIComponent(node.name)}`)}><b><${Said} text=${node.name} /></b></a>`],
     [t('common.state'), (node) => html`<${Badge} kind=${(STATES[node.state] ?? ['', ''])[0]}>${(STATES[node.state] ?? ['', node.state])[1]}<//>`],
     ...(nodes.some((node) => node.zone) ? [[t('overview.zone'), (node) => node.zone || '–']] : []),
     [t('overview.version'), (node) => node.version ?? '–'],
@@ -102,7 +102,7 @@ function Nodes({nodes}) {
     [t('overview.sessionMemory'), (node) => node.memoryBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.memoryBytes), max: bytes(node.memoryBytesMax)}), 'number'],
     [t('overview.queuesOnDisk'), ({queuesOnDisk: disk}) => disk ? t('overview.usedOfMax', {used: bytes(disk.bytes), max: bytes(disk.bytesMax)}) : '–', 'number'],
   ];
-  return html`<${Card} title=${t('overview.nodes')}><${Table} label=${t('overview.nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
+  return html`<${Card} title=${t('overview.nodes')} className="node-summary"><${Table} label=${t('overview.nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
 }
 
 export function Overview() {
