@@ -210,6 +210,10 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return overrides;
     }
 
+    public StateImport newImport() {
+        return new StateImport(store, users, tokens);
+    }
+
     public AuditEntries audit() {
         return audit;
     }

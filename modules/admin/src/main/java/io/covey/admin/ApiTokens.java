@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiTokens {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final Pattern DIGEST_TEXT = Pattern.compile("[0-9a-f]{64}");
     private static final int SECRET_BYTES = 32;
     private static final String DIGEST = "sha256";
     private static final String OPERATES = "operates";
@@ -47,7 +48,7 @@ public final class ApiTokens {
             JsonObject json = RecordCache.json(record);
             tokens.put(json.getString(DIGEST), new Token(name, json.getBoolean(OPERATES), json.getString(CREATED_AT)));
         });
-        byDigest = tokens;
+        byDigest = Map.copyOf(tokens);
     }
 
     public boolean isEmpty() {
@@ -57,6 +58,11 @@ public final class ApiTokens {
     /** Returns the token with this secret, or null. */
     public @Nullable Token find(byte[] secret) {
         return byDigest.get(digest(secret));
+    }
+
+    /** Returns all tokens by the hexadecimal SHA-256 digest of their secrets. */
+    public Map<String, Token> byDigest() {
+        return byDigest;
     }
 
     /** Returns the token with this name, or null. */
@@ -76,19 +82,27 @@ public final class ApiTokens {
 
     /** Stores a token, and returns its secret, which cannot be retrieved later. */
     public String create(Token token) {
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        String secret = "covey_" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        store.write(List.of(change(token, digest(secret.getBytes(StandardCharsets.US_ASCII)))));
+        return secret;
+    }
+
+    static Change change(Token token, String digest) {
         if (!NAME.matcher(token.name()).matches()) {
             throw new ConfigurationException("the token name '" + token.name()
                     + "' is not allowed; expected up to 64 letters, digits, dots, dashes and underscores");
         }
-        byte[] bytes = new byte[SECRET_BYTES];
-        random.nextBytes(bytes);
-        String secret = "covey_" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        if (!DIGEST_TEXT.matcher(digest).matches()) {
+            throw new ConfigurationException(
+                    "the token '" + token.name() + "' needs a sha256 of 64 lowercase hexadecimal digits");
+        }
         JsonObject json = new JsonObject()
-                .put(DIGEST, digest(secret.getBytes(StandardCharsets.US_ASCII)))
+                .put(DIGEST, digest)
                 .put(OPERATES, token.operates())
                 .put(CREATED_AT, token.createdAt());
-        store.write(List.of(Change.put(RecordKind.TOKEN, token.name(), json)));
-        return secret;
+        return Change.put(RecordKind.TOKEN, token.name(), json);
     }
 
     /** Revokes a token. */

@@ -164,15 +164,19 @@ public final class Bans {
      * @param seconds its duration, or 0 for a permanent ban
      */
     public void put(Type type, String value, String reason, String by, long seconds) {
+        store.write(List.of(change(type, value, reason, by, seconds)));
+    }
+
+    static Change change(Type type, String value, String reason, String by, long seconds) {
         if (reason.length() > REASON_CHARS_MAX || reason.chars().anyMatch(Character::isISOControl)) {
             throw new ConfigurationException(
                     "the reason must be one line of at most " + REASON_CHARS_MAX + " characters");
         }
-        store.write(List.of(new Change(
+        return new Change(
                 RecordKind.BAN,
                 type.keyOf(value),
                 new JsonObject().put(REASON, reason).put(BY, by),
-                seconds == 0 ? Message.NEVER : TimeUnit.SECONDS.toMillis(seconds))));
+                seconds == 0 ? Message.NEVER : TimeUnit.SECONDS.toMillis(seconds));
     }
 
     /** Lifts the ban of a {@link #canonical} value. */

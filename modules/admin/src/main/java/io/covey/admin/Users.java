@@ -152,7 +152,7 @@ public final class Users {
         return user == null || user.getBoolean(DELETED, false) ? new JsonObject() : user;
     }
 
-    private void requireRole(String role) {
+    void requireRole(String role) {
         if (store.get(RecordKind.ROLE, role) == null) {
             throw new ConfigurationException("there is no role '" + role + "'; create it first");
         }
@@ -179,20 +179,51 @@ public final class Users {
      * @return the number of users
      */
     public int importAll(String passwordFile) {
-        PasswordFile imported;
-        try {
-            imported = PasswordFile.parse(
-                    passwordFile.replaceFirst("^\uFEFF", "").lines().toList(), "the import");
-            imported.requireCapacity("the import", Runtime.getRuntime().maxMemory());
-        } catch (PasswordFileException invalid) {
-            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
-        }
+        PasswordFile imported = parseImport(passwordFile);
         List<Change> changes = new ArrayList<>();
         for (String name : imported.names()) {
             changes.add(Change.put(RecordKind.USER, name, existing(name).put(HASH, imported.hashOf(name))));
         }
         store.write(changes);
         return changes.size();
+    }
+
+    static PasswordFile parseImport(String passwordFile) {
+        try {
+            PasswordFile imported = PasswordFile.parse(
+                    passwordFile.replaceFirst("^\uFEFF", "").lines().toList(), "the import");
+            imported.requireCapacity("the import", Runtime.getRuntime().maxMemory());
+            return imported;
+        } catch (PasswordFileException invalid) {
+            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
+        }
+    }
+
+    /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
+    Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
+        String name = user.name();
+        if (name.isEmpty()) {
+            throw new ConfigurationException("a user has no name");
+        }
+        if (user.isDeleted()) {
+            if (hash != null) {
+                throw new ConfigurationException("the user '" + name + "' is deleted, but has a password");
+            }
+            return Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true));
+        }
+        String stored = hash == null ? existing(name).getString(HASH) : hash;
+        if (stored == null && !file.has(name)) {
+            throw new ConfigurationException(
+                    "the user '" + name + "' has no password, neither in the import nor in auth.password-file");
+        }
+        JsonObject json = stored == null ? new JsonObject() : new JsonObject().put(HASH, stored);
+        if (!user.rules().isEmpty()) {
+            json.put(RULES, checked(user.rules(), "the user '" + name + "'"));
+        }
+        if (!user.roles().isEmpty()) {
+            json.put(ROLES, new JsonArray(user.roles().stream().distinct().toList()));
+        }
+        return Change.put(RecordKind.USER, name, json);
     }
 
     /** Returns the stored password hashes in the format of a password file. */
@@ -225,12 +256,16 @@ public final class Users {
 
     /** Creates a role or replaces its rules. */
     public void putRole(String name, List<String> rules) {
+        store.write(List.of(roleChange(name, rules)));
+    }
+
+    static Change roleChange(String name, List<String> rules) {
         if (!ROLE_NAME.matcher(name).matches()) {
             throw new ConfigurationException("the role name '" + name
                     + "' is not allowed; expected up to 64 letters, digits, dots, dashes and underscores");
         }
-        store.write(
-                List.of(Change.put(RecordKind.ROLE, name, new JsonObject().put(RULES, checked(rules, "the role")))));
+        return Change.put(
+                RecordKind.ROLE, name, new JsonObject().put(RULES, checked(rules, "the role '" + name + "'")));
     }
 
     /** Deletes a role that no user has. Removing it from its users could leave them unrestricted. */

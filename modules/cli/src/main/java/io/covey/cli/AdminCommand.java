@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The base class of commands that read or change the cluster's administrative state. */
 abstract class AdminCommand extends OperatorCommand {
+    static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
+
     /** Longer than a node takes to report that the state is unavailable. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

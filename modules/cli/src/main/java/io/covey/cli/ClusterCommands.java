@@ -3,8 +3,10 @@ package io.covey.cli;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -122,8 +124,18 @@ final class ClusterCommands {
         @Nullable
         String reset;
 
+        @Option(
+                names = "--import",
+                paramLabel = "FILE",
+                description = "store the settings, users, roles, bans and tokens in a file of `covey export --all`")
+        @Nullable
+        Path imported;
+
         @Override
         public Integer call() throws InterruptedException {
+            if (imported != null) {
+                return importAll(imported);
+            }
             if (reset != null) {
                 if (!keys.isEmpty()) {
                     throw new ConfigurationException("--reset cannot be combined with KEY arguments");
@@ -146,6 +158,18 @@ final class ClusterCommands {
                                 + " to change them");
             }
             return change(this, changes);
+        }
+
+        private int importAll(Path file) throws InterruptedException {
+            if (reset != null || !keys.isEmpty()) {
+                throw new ConfigurationException("--import cannot be combined with --reset or KEY arguments");
+            }
+            JsonObject response = node.client().send("POST", "/api/v1/import", ExportFile.read(file), IMPORT_TIMEOUT);
+            return report(
+                    response,
+                    response.getJsonObject("imported").stream()
+                            .map(count -> count.getKey() + ": " + count.getValue())
+                            .collect(Collectors.joining(", ", "imported ", "")));
         }
 
         private int show() throws InterruptedException {

@@ -1,10 +1,12 @@
 package io.covey.cli;
 
+import io.covey.config.ConfigurationException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -84,42 +86,46 @@ final class StatusCommands {
     @Command(
             name = "export",
             description = {
-                "Prints the runtime overrides as a configuration file, including their secrets. Comments list the"
-                        + " roles, the users' rules, the bans and the tokens."
+                "Prints the runtime overrides as a configuration file, or with --all everything that the cluster"
+                        + " stores about users, roles, bans, tokens and settings. The output includes secrets.",
+                "Example: covey export --all > cluster.yaml"
             })
     static final class ExportCommand extends AdminCommand {
         @Option(names = "--users", description = "print the stored users as a password file instead")
         boolean users;
 
+        @Option(names = "--all", description = "print everything, as a file for `covey configuration --import`")
+        boolean all;
+
         @Override
         public Integer call() throws InterruptedException {
+            if (all && users) {
+                throw new ConfigurationException("--all and --users cannot be combined");
+            }
             JsonObject response = send("GET", "/api/v1/export", null);
             if (json) {
                 System.out.println(response.encodePrettily());
+            } else if (all) {
+                System.out.print(ExportFile.format(response));
             } else if (users) {
                 System.out.print(response.getString("passwordFile"));
             } else {
                 // A JSON string is a valid YAML scalar.
                 response.getJsonObject("settings")
                         .forEach(each -> System.out.println(each.getKey() + ": " + Json.encode(each.getValue())));
-                printComments(response);
+                printOmitted(response);
             }
             return 0;
         }
 
-        private static void printComments(JsonObject response) {
-            long stored = response.getString("passwordFile").lines().count();
-            if (stored > 0) {
-                System.out.println("# users: " + stored + "; `covey export --users` prints their password file");
+        private static void printOmitted(JsonObject response) {
+            boolean hasMore = !response.getString("passwordFile").isEmpty()
+                    || !response.getJsonObject("roles").isEmpty()
+                    || Stream.of("users", "bans", "tokens")
+                            .anyMatch(list -> !response.getJsonArray(list).isEmpty());
+            if (hasMore) {
+                System.out.println("# Users, roles, bans and tokens have no keys; `covey export --all` includes them.");
             }
-            response.getJsonObject("roles").forEach(role -> comment("role " + role.getKey(), role.getValue()));
-            response.getJsonArray("users").forEach(user -> comment("user", user));
-            response.getJsonArray("bans").forEach(ban -> comment("ban", ban));
-            response.getJsonArray("tokens").forEach(token -> comment("token", token));
-        }
-
-        private static void comment(String what, Object json) {
-            System.out.println(printable("# " + what + ": " + Json.encode(json)));
         }
     }
 }

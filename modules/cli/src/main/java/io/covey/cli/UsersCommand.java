@@ -6,7 +6,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,7 +22,6 @@ import picocli.CommandLine.Parameters;
 final class UsersCommand extends AdminCommand {
     private static final String PATH = "/api/v1/users";
     private static final int FILE_BYTES_MAX = 32 << 20;
-    private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
 
     /** What to do with the users. */
     enum Action {

@@ -17,7 +17,7 @@ public final class BanRoutes implements Routes {
     private static final String PATH = "/api/v1/bans";
     private static final String TYPE = "type";
     private static final String VALUE = "value";
-    private static final long SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
+    static final long SECONDS_MAX = TimeUnit.DAYS.toSeconds(36_500);
 
     private final AdminRequests requests;
     private final Bans bans;
@@ -55,7 +55,7 @@ public final class BanRoutes implements Routes {
         return Instant.now().plusMillis(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    private static Bans.Type type(String text) {
+    static Bans.Type type(String text) {
         return Arrays.stream(Bans.Type.values())
                 .filter(type -> type.text().equalsIgnoreCase(text.strip()))
                 .findFirst()

@@ -28,6 +28,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
@@ -54,6 +55,10 @@ public final class ManagementServer {
 
     /** The maximum request body size. It leaves space for a payload of the default maximum packet size in JSON. */
     static final int BODY_BYTES_MAX = 4 << 20;
+
+    /** The routes with a higher body limit. */
+    private static final Map<String, Integer> LARGE_BODIES = Map.of(
+            UserRoutes.IMPORT, UserRoutes.IMPORT_BYTES_MAX, OverrideRoutes.IMPORT, OverrideRoutes.IMPORT_BYTES_MAX);
 
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServer.class);
     private static final int OK = 200;
@@ -118,7 +123,7 @@ public final class ManagementServer {
         router.route().handler(guard::check); // guards all routes below
         AuditLog audit = new AuditLog(vertx, clusterRpc, administration);
         router.route().handler(audit::watch);
-        router.post(UserRoutes.IMPORT).handler(bodyHandler(UserRoutes.IMPORT_BYTES_MAX));
+        LARGE_BODIES.forEach((path, bytesMax) -> router.post(path).handler(bodyHandler(bytesMax)));
         router.route().handler(bodyHandler(BODY_BYTES_MAX));
         router.route().handler(new ParameterCheck(OpenApiRoutes.document().toJsonObject())::check);
         audit.mount(router);
@@ -174,7 +179,7 @@ public final class ManagementServer {
         } else if (failure instanceof DecodeException notJson) {
             Responses.error(context, BAD_REQUEST, "the body is not a JSON object: " + notJson.getMessage());
         } else if (context.statusCode() == TOO_LARGE) {
-            int max = UserRoutes.IMPORT.equals(context.normalizedPath()) ? UserRoutes.IMPORT_BYTES_MAX : BODY_BYTES_MAX;
+            int max = LARGE_BODIES.getOrDefault(context.normalizedPath(), BODY_BYTES_MAX);
             Responses.error(context, TOO_LARGE, "the body must be at most " + max + " bytes");
         } else if (failure instanceof RejectedExecutionException) { // thrown by an event loop that has shut down
             Responses.error(context, UNAVAILABLE, "this node is shutting down; use another node");

@@ -1,8 +1,9 @@
 package io.covey.management;
 
 import io.covey.admin.Overrides;
-import io.covey.admin.Users;
-import io.covey.auth.PasswordFile;
+import io.covey.admin.RecordKind;
+import io.covey.admin.StateImport;
+import io.covey.auth.AuthenticatorChain;
 import io.covey.config.Configuration;
 import io.covey.config.NodeKeys;
 import io.vertx.core.json.JsonArray;
@@ -12,21 +13,29 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The routes that set and reset runtime overrides of configuration keys, and export the administrative state. */
+/** The routes that set and reset runtime overrides of configuration keys, and export and import the administrative state. */
 public final class OverrideRoutes implements Routes {
+    static final String IMPORT = "/api/v1/import";
+
+    /** The body limit of an import: about 150,000 users with a role each. */
+    static final int IMPORT_BYTES_MAX = 32 << 20;
+
     private static final String PATH = "/api/v1/configuration";
 
     private final AdminRequests requests;
     private final Overrides overrides;
     private final RunningSettings settings;
     private final SettingsRoutes unreplicated;
+    private final AuthenticatorChain chain;
 
     /** @param unreplicated applies changes while an older release is a member */
-    public OverrideRoutes(AdminRequests requests, RunningSettings settings, SettingsRoutes unreplicated) {
+    public OverrideRoutes(
+            AdminRequests requests, RunningSettings settings, SettingsRoutes unreplicated, AuthenticatorChain chain) {
+        this.chain = chain;
         this.requests = requests;
         this.overrides = requests.state.overrides();
         this.settings = settings;
@@ -39,8 +48,9 @@ public final class OverrideRoutes implements Routes {
         router.delete(PATH).handler(this::reset);
         router.get("/api/v1/export").handler(context -> {
             AccessGuard.requireOperator(context, "an export contains password hashes and secrets");
-            requests.read(context, this::export);
+            requests.read(context, () -> StateDocument.export(requests.state));
         });
+        router.post(IMPORT).handler(this::importAll);
     }
 
     /** Overrides keys on all nodes. */
@@ -74,10 +84,31 @@ public final class OverrideRoutes implements Routes {
     private record Stored(Overrides.Edit edit, Overrides.Edit undo) {}
 
     private void store(RoutingContext context, Supplier<Overrides.Edit> wanted) {
+        store(
+                context,
+                wanted,
+                (edit, result) -> AdminRequests.send(
+                        context, result, new JsonObject().put("changed", new JsonArray(edit.keys()))));
+    }
+
+    /** Stores an edit and applies it everywhere. If a node rejects it, reverts it and responds with an error. */
+    private void store(
+            RoutingContext context,
+            Supplier<Overrides.Edit> wanted,
+            BiConsumer<Overrides.Edit, ChangeResult> accepted) {
         AuditNotes notes = new AuditNotes();
         requests.run(context, () -> store(wanted.get(), notes), stored -> {
             notes.applyTo(context);
-            requests.applyEverywhere(result -> respond(context, stored, result));
+            requests.applyEverywhere(result -> {
+                List<JsonObject> rejections = result.failed().stream()
+                        .filter(node -> node.getString(ChangeResult.ERROR, "").startsWith(Overrides.REJECTED))
+                        .toList();
+                if (stored.edit.set().isEmpty() || rejections.isEmpty()) {
+                    accepted.accept(stored.edit, result);
+                } else {
+                    undo(context, stored.undo, rejections);
+                }
+            });
         });
     }
 
@@ -87,17 +118,6 @@ public final class OverrideRoutes implements Routes {
         Configuration after = settings.effective();
         edit.keys().forEach(key -> notes.addValue(key, before.shown(key), after.shown(key)));
         return new Stored(edit, undo);
-    }
-
-    private void respond(RoutingContext context, Stored stored, ChangeResult result) {
-        List<JsonObject> rejections = result.failed().stream()
-                .filter(node -> node.getString(ChangeResult.ERROR, "").startsWith(Overrides.REJECTED))
-                .toList();
-        if (stored.edit.set().isEmpty() || rejections.isEmpty()) {
-            AdminRequests.send(context, result, new JsonObject().put("changed", new JsonArray(stored.edit.keys())));
-        } else {
-            undo(context, stored.undo, rejections);
-        }
     }
 
     /** Reverts a change that a node has rejected, since that node could not start with it. */
@@ -116,28 +136,46 @@ public final class OverrideRoutes implements Routes {
                 }));
     }
 
-    private JsonObject export() {
-        Users users = requests.state.users();
-        JsonArray withRules = new JsonArray();
-        PasswordFile none = PasswordFile.empty();
-        for (String name : users.names(none)) {
-            Users.Entry user = users.describe(name, none);
-            if (user.isDeleted() || !user.rules().isEmpty() || !user.roles().isEmpty()) {
-                withRules.add(new JsonObject()
-                        .put("name", name)
-                        .put("deleted", user.isDeleted())
-                        .put("roles", new JsonArray(user.roles()))
-                        .put("rules", new JsonArray(user.rules())));
-            }
+    /** Imports an export. The settings come first, because a node may still reject them. */
+    private void importAll(RoutingContext context) {
+        JsonObject document = AdminRequests.body(context);
+        if (document.isEmpty()) {
+            throw new ApiException("the body must be a response of GET /api/v1/export, or some of its fields");
         }
-        JsonObject roles = new JsonObject();
-        users.roles().forEach((name, rules) -> roles.put(name, new JsonArray(rules)));
-        return new JsonObject()
-                .put("settings", new JsonObject(new TreeMap<String, Object>(overrides.stored())))
-                .put("passwordFile", users.exportAll())
-                .put("users", withRules)
-                .put("roles", roles)
-                .mergeIn(BanRoutes.list(requests.state.bans()))
-                .mergeIn(TokenRoutes.list(requests.state.tokens()));
+        requests.requireSupported();
+        String caller = AuditLog.who(context);
+        requests.run(
+                context, () -> StateDocument.parse(document, requests.state, chain.passwordFile(), caller), parsed -> {
+                    if (parsed.settings().isEmpty()) {
+                        storeRecords(context, parsed);
+                    } else {
+                        store(
+                                context,
+                                () -> new Overrides.Edit(parsed.settings(), Set.of()),
+                                (edit, result) -> storeRecords(context, parsed));
+                    }
+                });
+    }
+
+    private void storeRecords(RoutingContext context, StateDocument.Parsed parsed) {
+        StateImport records = parsed.records();
+        JsonObject counts = new JsonObject()
+                .put("settings", parsed.settings().size())
+                .put("roles", records.count(RecordKind.ROLE))
+                .put("users", records.count(RecordKind.USER))
+                .put("bans", records.count(RecordKind.BAN))
+                .put("tokens", records.count(RecordKind.TOKEN));
+        AuditLog.setWhat(
+                context,
+                counts.stream()
+                        .map(count -> count.getKey() + "=" + count.getValue())
+                        .collect(Collectors.joining(" ", "imports ", "")));
+        requests.run(
+                context,
+                () -> {
+                    records.store();
+                    return new JsonObject().put("imported", counts);
+                },
+                json -> requests.applyEverywhere(result -> AdminRequests.send(context, result, json)));
     }
 }

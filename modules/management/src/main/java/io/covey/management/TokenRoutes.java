@@ -31,7 +31,7 @@ public final class TokenRoutes implements Routes {
         router.delete(PATH + "/:name").handler(this::revoke);
     }
 
-    static JsonObject list(ApiTokens tokens) {
+    private static JsonObject list(ApiTokens tokens) {
         return new JsonObject()
                 .put(
                         "tokens",
@@ -39,7 +39,7 @@ public final class TokenRoutes implements Routes {
                                 tokens.list().stream().map(TokenRoutes::json).toList()));
     }
 
-    private static JsonObject json(ApiTokens.Token token) {
+    static JsonObject json(ApiTokens.Token token) {
         return new JsonObject().put(NAME, token.name()).put(ROLE, roleOf(token)).put("createdAt", token.createdAt());
     }
 
@@ -47,22 +47,28 @@ public final class TokenRoutes implements Routes {
         return token.operates() ? OPERATE : READ;
     }
 
-    private void create(RoutingContext context) {
-        JsonObject body = AdminRequests.body(context);
-        String name = MessageJson.text(body, NAME, "");
-        String role = MessageJson.text(body, ROLE, READ);
+    /** Reads the name and role of a token. */
+    static ApiTokens.Token parse(JsonObject json, Instant createdAt) {
+        String role = MessageJson.text(json, ROLE, READ);
         if (!role.equals(READ) && !role.equals(OPERATE)) {
             throw new ApiException("role must be one of read, operate, not '" + role + "'");
         }
-        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        ApiTokens.Token token = new ApiTokens.Token(name, role.equals(OPERATE), now);
+        return new ApiTokens.Token(
+                MessageJson.text(json, NAME, ""),
+                role.equals(OPERATE),
+                createdAt.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    private void create(RoutingContext context) {
+        ApiTokens.Token token = parse(AdminRequests.body(context), Instant.now());
+        String name = token.name();
         requests.change(context, notes -> {
             if (tokens.named(name) != null) {
                 throw new ApiException(AdminRequests.CONFLICT, "the token '" + name + "' exists; delete it first");
             }
             String secret = tokens.create(token);
             notes.setWhat("creates the token " + name);
-            notes.addValue(ROLE, null, role);
+            notes.addValue(ROLE, null, roleOf(token));
             return json(token).put("token", secret);
         });
     }

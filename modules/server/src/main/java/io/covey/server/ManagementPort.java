@@ -208,7 +208,7 @@ final class ManagementPort {
         OverrideRoutes overrides = null;
         if (changed != null) {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
-            overrides = new OverrideRoutes(requests, changed, unreplicated);
+            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
                     overrides, new AclRoutes(administration.state(), administration.chain(), changed), unreplicated));
         }
