@@ -2,7 +2,6 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -30,6 +29,7 @@ class ManagementApiTest {
     private static ClusterProcesses cluster;
     private static Probe probe;
     private static Probe far;
+    private static OpenApiDocument document;
 
     @BeforeAll
     static void start(@TempDir Path files) throws Exception {
@@ -42,6 +42,7 @@ class ManagementApiTest {
                         "sinks.copy.type=republish",
                         "sinks.copy.topics=copy/in",
                         "sinks.copy.topic=copy/out"));
+        document = new OpenApiDocument(cluster.node(1).get("/api/v1/openapi.json"));
         probe = cluster.probe(0, Mqtt.V5);
         far = cluster.probe(2, Mqtt.V311);
     }
@@ -56,11 +57,14 @@ class ManagementApiTest {
     private static HttpResponse<String> send(int node, String method, String path, String body)
             throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + cluster.node(node).managementPort() + "/api/v1" + path);
-        return HTTP.send(
+        HttpResponse<String> response = HTTP.send(
                 HttpRequest.newBuilder(uri)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+        assertThat(document.violations(method, uri.getRawPath(), response.statusCode(), response.body()))
+                .isEmpty();
+        return response;
     }
 
     private static JsonObject ask(int node, String method, String path, String body) throws Exception {
@@ -93,83 +97,55 @@ class ManagementApiTest {
                 "/api/v1/subscriptions", "topic=" + encoded(topic),
                 "/api/v1/acl/test", "topic=" + encoded(topic),
                 "/api/v1/explain", "client=" + encoded(probe.id("documented")));
-        JsonObject document = get(1, "/openapi.json");
-        JsonObject paths = document.getJsonObject("paths");
-        List<String> checked = new ArrayList<>();
-        List<String> mistakes = new ArrayList<>();
-        for (String path : paths.fieldNames()) {
-            JsonObject get = paths.getJsonObject(path).getJsonObject("get");
-            JsonObject schema = get == null ? null : jsonSchema(get);
-            if (schema == null) {
-                continue;
-            }
+        assertThat(document.jsonQueries()).hasSizeGreaterThan(12).allSatisfy(path -> {
             String real = path.replace("{clientId}", encoded(probe.id("documented")))
                     .replace("{name}", "copy")
                     .substring("/api/v1".length());
-            JsonObject answer = get(1, real + "?" + samples.getOrDefault(path, ""));
-            mistakes.addAll(mistakes(document, schema, answer, path));
-            checked.add(path);
-        }
-        assertThat(mistakes).isEmpty();
-        assertThat(checked).hasSizeGreaterThan(12);
+            get(1, real + "?" + samples.getOrDefault(path, ""));
+        });
     }
 
-    /** What the answer is to look like; null where that is no JSON. */
-    private static JsonObject jsonSchema(JsonObject operation) {
-        JsonObject responses = operation.getJsonObject("responses");
-        JsonObject json =
-                responses.getJsonObject("200").getJsonObject("content").getJsonObject("application/json");
-        return json == null ? null : json.getJsonObject("schema");
-    }
-
-    private static List<String> mistakes(JsonObject document, JsonObject given, Object value, String place) {
-        JsonObject schema = given.containsKey("$ref")
-                ? document.getJsonObject("components")
-                        .getJsonObject("schemas")
-                        .getJsonObject(given.getString("$ref").replaceAll(".*/", ""))
-                : given;
-        List<String> mistakes = new ArrayList<>();
-        Object types = schema.getValue("type");
-        List<?> allowed = types instanceof JsonArray several ? several.getList() : List.of(String.valueOf(types));
-        if (!allowed.contains(typeOf(value))
-                && !(allowed.contains("number") && typeOf(value).equals("integer"))) {
-            mistakes.add(place + " is " + value + " and not of type " + allowed);
-        } else if (schema.containsKey("enum") && !schema.getJsonArray("enum").contains(value)) {
-            mistakes.add(place + " is " + value + " and none of " + schema.getJsonArray("enum"));
-        } else if (value instanceof JsonObject object && schema.containsKey("properties")) {
-            for (Object name : schema.getJsonArray("required", new JsonArray())) {
-                if (!object.containsKey((String) name)) {
-                    mistakes.add(place + " lacks " + name);
-                }
-            }
-            for (String name : object.fieldNames()) {
-                JsonObject property = schema.getJsonObject("properties").getJsonObject(name);
-                if (property != null) {
-                    mistakes.addAll(mistakes(document, property, object.getValue(name), place + "." + name));
-                }
-            }
-        } else if (value instanceof JsonArray array && schema.containsKey("items")) {
-            for (int i = 0; i < array.size(); i++) {
-                mistakes.addAll(
-                        mistakes(document, schema.getJsonObject("items"), array.getValue(i), place + "[" + i + "]"));
-            }
-        }
-        return mistakes;
-    }
-
-    private static String typeOf(Object value) {
-        if (value == null) {
-            return "null";
-        }
-        return value instanceof JsonObject
-                ? "object"
-                : value instanceof JsonArray
-                        ? "array"
-                        : value instanceof String
-                                ? "string"
-                                : value instanceof Boolean
-                                        ? "boolean"
-                                        : value instanceof Integer || value instanceof Long ? "integer" : "number";
+    @Test
+    void changesAndErrorsMatchTheDocument() {
+        String requests =
+                """
+                200 PUT /roles/schema {"rules": ["allow all #"]}
+                200 PUT /users/schema {"password": "secret", "roles": ["schema"]}
+                200 POST /users/import {"passwordFile": "# no users"}
+                200 POST /bans {"type": "user", "value": "schema", "seconds": 60}
+                200 POST /tokens {"name": "schema"}
+                409 POST /tokens {"name": "schema"}
+                200 POST /import {"settings": {"mqtt.topic-levels": "100"}}
+                200 GET /export
+                200 GET /audit
+                200 DELETE /configuration?key=mqtt.topic-levels
+                200 DELETE /tokens/schema
+                200 DELETE /bans?type=user&value=schema
+                200 DELETE /users/schema
+                404 DELETE /users/schema/override
+                200 DELETE /roles/schema
+                200 POST /reload
+                200 DELETE /sessions?match=nobody
+                200 DELETE /sessions/nobody?dryRun=true
+                404 GET /sessions/nobody
+                404 GET /clients/nobody
+                404 GET /clients/nobody/queue
+                404 POST /clients/nobody/actions {"action": "purge"}
+                200 POST /sinks/copy/pause
+                200 POST /sinks/copy/resume
+                200 DELETE /configuration?key=sinks.copy
+                200 POST /sinks/copy/dead-letters/replay
+                200 DELETE /sinks/copy/dead-letters
+                404 GET /sinks/none
+                200 POST /rules/test {"sql": "SELECT * FROM \\"t\\"", "topic": "t", "payload": "{}"}
+                200 POST /publish {"topic": "schema", "payload": "x"}
+                400 POST /node/drain?deadline=1
+                """;
+        assertThat(requests.lines()).allSatisfy(line -> {
+            String[] parts = (line + " ").split(" ", 4);
+            assertThat(send(1, parts[1], parts[2], parts[3].strip()).statusCode())
+                    .isEqualTo(Integer.parseInt(parts[0]));
+        });
     }
 
     // Everyday questions.
