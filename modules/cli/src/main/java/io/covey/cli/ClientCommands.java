@@ -5,6 +5,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,11 +68,16 @@ final class ClientCommands {
 
         @Override
         public Integer call() throws InterruptedException {
+            String wanted = state == null ? null : state.strip().toLowerCase(Locale.ROOT);
+            if (wanted != null && !List.of("", "connected", "offline", "away").contains(wanted)) {
+                throw new ConfigurationException(
+                        "--state: '" + state + "' is not allowed; expected connected or offline");
+            }
             String path = with(with(with(ALL, "clientId", clientId), "user", user), "address", address);
             path = with(
                     with(with(path, "listener", listener), "protocol", protocol),
                     "state",
-                    "offline".equals(state) ? "away" : state);
+                    "offline".equals(wanted) ? "away" : wanted);
             path = with(with(path, "queued", queued), "dropped", dropped);
             return printPage(
                     path,
@@ -137,18 +144,31 @@ final class ClientCommands {
             }
             System.out.printf(
                     "%-15s %s%n", "sending", response.getJsonObject("sending").getString("reason"));
-            System.out.printf(
-                    "%-15s %s%n", "queue", response.getJsonObject("queue").encode());
-            System.out.printf(
-                    "%-15s %s%n%n", "dropped", response.getJsonObject("drops").encode());
+            System.out.printf("%-15s %s%n", "queue", describeQueue(response.getJsonObject("queue")));
+            System.out.printf("%-15s %s%n%n", "dropped", describeDrops(response.getJsonObject("drops")));
             print(response.getJsonArray("subscriptionList"), "filter", "qos", "noLocal", "retainAsPublished");
             print(response.getJsonArray("history"), "at", "event", "node", "address", "times", "why");
             return reportMissing(response);
         }
 
+        private static String describeQueue(JsonObject queue) {
+            Long oldest = queue.getLong("oldestAgeSeconds");
+            return "messages: " + queue.getLong("messages") + " (" + queue.getLong("waiting") + " waiting, "
+                    + queue.getLong("inFlight") + " in flight), bytes: " + queue.getLong("bytes")
+                    + (oldest == null ? "" : ", oldest: " + oldest + " s");
+        }
+
+        private static String describeDrops(JsonObject drops) {
+            String reasons = drops.fieldNames().stream()
+                    .filter(reason -> drops.getLong(reason) > 0)
+                    .map(reason -> reason.replace('_', ' ') + ": " + drops.getLong(reason))
+                    .collect(Collectors.joining(", "));
+            return reasons.isEmpty() ? "none" : reasons;
+        }
+
         private static String displayValue(JsonObject client, String field) {
             String otherwise = client.getBoolean("contactKnown", true) ? "-" : "unknown: no node has a record of it";
-            Object value = client.getValue(field);
+            Object value = field(client, field);
             return value == null ? otherwise : printable(value.toString());
         }
 
@@ -264,6 +284,20 @@ final class ClientCommands {
             System.err.println("covey: " + ((JsonObject) failed).getString("error"));
         }
         int status = OperatorCommand.reportMissing(response);
+        if (!command.json && response.getInteger("done", 0) > 0) {
+            System.out.println(OperatorCommand.printable(confirmation(clientId, action)));
+        }
         return response.getJsonArray("failed").isEmpty() ? status : OperatorCommand.INCOMPLETE;
+    }
+
+    private static String confirmation(String clientId, JsonObject action) {
+        return switch (action.getString("action")) {
+            case "subscribe" -> "subscribed " + clientId + " to " + action.getString("filter");
+            case "unsubscribe" -> "unsubscribed " + clientId + " from " + action.getString("filter");
+            case "purge" -> "purged the queue of " + clientId;
+            case "move" -> "moved the queue of " + clientId + " to " + action.getString("to");
+            case "end" -> "deleted the session of " + clientId;
+            default -> clientId + " is disconnected";
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.cli;
 
 import io.covey.config.ConfigurationException;
+import io.covey.config.Spelling;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import picocli.CommandLine.Parameters;
 /** The commands that show cluster nodes, their configuration and rejected connections. */
 final class ClusterCommands {
     static final String CONFIGURATION = "/api/v1/configuration";
+
+    private static final int EDIT_DISTANCE_MAX = 3;
 
     private ClusterCommands() {}
 
@@ -178,6 +181,15 @@ final class ClusterCommands {
                     .filter(setting -> keys.isEmpty()
                             || keys.stream().anyMatch(((JsonObject) setting).getString("key")::startsWith))
                     .toList());
+            if (wanted.isEmpty() && !json) {
+                List<String> known = response.getJsonArray("settings").stream()
+                        .map(setting -> ((JsonObject) setting).getString("key"))
+                        .toList();
+                String near = Spelling.nearest(keys.get(0), known, EDIT_DISTANCE_MAX);
+                System.err.println("covey: no key starts with '" + String.join("' or '", keys) + "'"
+                        + (near.isEmpty() ? "" : "; did you mean " + near + "?"));
+                return 0;
+            }
             return printList(response.put("settings", wanted), "settings", "key", "value", "source");
         }
     }
@@ -185,13 +197,10 @@ final class ClusterCommands {
     /** Changes settings on all nodes. Returns the exit status. */
     private static int change(AdminCommand command, JsonObject changes) throws InterruptedException {
         JsonObject response = command.send("PATCH", CONFIGURATION, changes);
-        if (command.json) {
-            System.out.println(response.encodePrettily());
-        }
         if (!response.getBoolean("stored", false)) {
             System.err.println("covey: the cluster cannot store the change now; a node loses it when it restarts");
         }
-        return reportSkippedNodes(response);
+        return command.report(response, "changed " + String.join(", ", changes.fieldNames()));
     }
 
     /** Prints the nodes that have not applied a change. Returns the exit status. */
@@ -257,7 +266,8 @@ final class ClusterCommands {
             response.getJsonArray("settings").stream()
                     .map(JsonObject.class::cast)
                     .filter(setting -> setting.getString("key").equals("log.level"))
-                    .forEach(setting -> System.out.println(setting.getString("value")));
+                    .forEach(setting ->
+                            System.out.println(json ? setting.encodePrettily() : setting.getString("value")));
             return 0;
         }
     }

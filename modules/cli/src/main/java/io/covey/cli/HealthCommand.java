@@ -1,10 +1,15 @@
 package io.covey.cli;
 
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import javax.net.ssl.HttpsURLConnection;
@@ -13,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -43,6 +49,10 @@ final class HealthCommand implements Callable<Integer> {
             description = "the health endpoint (default: ready)")
     Endpoint endpoint = Endpoint.READY;
 
+    @Option(names = "--table", negatable = true, description = "print a table, or with --no-table JSON (default: a table on a terminal)")
+    @Nullable
+    Boolean table;
+
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
 
@@ -52,7 +62,7 @@ final class HealthCommand implements Callable<Integer> {
         try {
             return query(base + "/health/" + endpoint.name().toLowerCase(Locale.ROOT));
         } catch (IOException failure) {
-            StorageCommands.out(spec).println("no response from " + base + ": " + failure);
+            StorageCommands.out(spec).println("no response from " + base + ": " + failure.getMessage());
             return 1;
         }
     }
@@ -69,8 +79,30 @@ final class HealthCommand implements Callable<Integer> {
         boolean healthy = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
         try (InputStream body = healthy ? connection.getInputStream() : connection.getErrorStream()) {
             String response = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
-            StorageCommands.out(spec).println(response.strip());
+            StorageCommands.out(spec).println(wantsTable() ? tableOf(response, healthy) : response.strip());
         }
         return healthy ? 0 : 1;
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // the console only decides the format
+    private boolean wantsTable() {
+        return table == null ? System.console() != null : table;
+    }
+
+    private String tableOf(String response, boolean healthy) {
+        JsonObject json;
+        try {
+            json = new JsonObject(response);
+        } catch (DecodeException notANode) { // such as the error page of a proxy
+            return response.strip();
+        }
+        List<String> lines = new ArrayList<>(
+                List.of((healthy ? "" : "not ") + endpoint.name().toLowerCase(Locale.ROOT)));
+        if (json.containsKey("conditions")) {
+            lines.addAll(OperatorCommand.table(json.getJsonArray("conditions"), "name", "met", "detail"));
+        } else {
+            json.getJsonArray("reasons", new JsonArray()).forEach(reason -> lines.add(reason.toString()));
+        }
+        return String.join("\n", lines);
     }
 }

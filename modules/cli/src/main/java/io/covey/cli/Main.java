@@ -11,11 +11,14 @@ import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,7 +142,7 @@ public final class Main {
 
     private static String typingError(CommandLine.ParameterException error) {
         if (!(error instanceof CommandLine.UnmatchedArgumentException unmatched)) {
-            return firstLine(error.getMessage());
+            return invalidValue(error);
         }
         CommandLine command = error.getCommandLine();
         if (command.getParent() == null && !unmatched.isUnknownOption()) {
@@ -149,6 +152,26 @@ public final class Main {
         }
         List<String> near = unmatched.getSuggestions();
         return firstLine(error.getMessage()) + (near.isEmpty() ? "" : "; did you mean " + near.get(0) + "?");
+    }
+
+    /** Describes an invalid number or choice without Java's type names. */
+    private static String invalidValue(CommandLine.ParameterException error) {
+        CommandLine.Model.ArgSpec argument = error.getArgSpec();
+        if (argument == null || !(error.getCause() instanceof CommandLine.TypeConversionException)) {
+            return firstLine(error.getMessage());
+        }
+        String name =
+                argument instanceof CommandLine.Model.OptionSpec option ? option.longestName() : argument.paramLabel();
+        String prefix = name + ": '" + error.getValue() + "' is not allowed; expected ";
+        Class<?> type = argument.type();
+        if (type.isEnum()) {
+            return Arrays.stream(type.getEnumConstants())
+                    .map(choice -> choice.toString().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(", ", prefix + "one of ", ""));
+        }
+        boolean isNumber =
+                List.of(int.class, long.class, Integer.class, Long.class).contains(type);
+        return isNumber ? prefix + "a whole number" : firstLine(error.getMessage());
     }
 
     private static String firstLine(@Nullable String message) {

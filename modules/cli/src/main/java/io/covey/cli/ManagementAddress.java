@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that select the management port of a running node and the credentials for it. */
 final class ManagementAddress {
@@ -45,6 +47,10 @@ final class ManagementAddress {
     @Nullable
     Path caFile;
 
+    @Spec(Spec.Target.MIXEE)
+    @Nullable
+    CommandSpec command;
+
     @Mixin
     Main.ConfigurationOptions options = new Main.ConfigurationOptions();
 
@@ -56,7 +62,7 @@ final class ManagementAddress {
 
     /** Creates a REST client for the selected node. */
     ManagementClient client() {
-        return new ManagementClient(base(), authorization(), trust());
+        return new ManagementClient(base(), authorization(), trust(), command);
     }
 
     /** Starts a GET request for a large response from the selected node. */

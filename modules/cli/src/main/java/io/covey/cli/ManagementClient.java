@@ -5,7 +5,6 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * A client for the REST API of a running node. Throws a {@link ConfigurationException} with a one-line message if a
@@ -30,13 +30,17 @@ final class ManagementClient {
     private final String address;
     private final @Nullable String authorization;
     private final HttpClient client;
+    private final RequestErrors errors;
 
     /**
      * @param address the URL of the management port, without a trailing slash
      * @param authorization the Authorization header, or null for none
      * @param trust the TLS context for an https URL, or null for the JVM's default
+     * @param command the running command, whose options an error may name
      */
-    ManagementClient(String address, @Nullable String authorization, @Nullable SSLContext trust) {
+    ManagementClient(
+            String address, @Nullable String authorization, @Nullable SSLContext trust, @Nullable CommandSpec command) {
+        this.errors = new RequestErrors(address, command);
         this.address = address;
         this.authorization = authorization;
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
@@ -65,11 +69,9 @@ final class ManagementClient {
                     .timeout(timeout)
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
-            return read(response.statusCode(), response.body());
-        } catch (ConnectException refused) {
-            throw new ConfigurationException("cannot connect to " + address + ": connection refused");
+            return read(response.statusCode(), path, response.body());
         } catch (IOException | IllegalArgumentException | DecodeException failure) {
-            throw new ConfigurationException("no valid response from " + address + ": " + failure);
+            throw errors.failed(failure);
         }
     }
 
@@ -78,11 +80,10 @@ final class ManagementClient {
         return authorization == null ? request : request.header("Authorization", authorization);
     }
 
-    private JsonObject read(int status, String text) {
+    private JsonObject read(int status, String path, String text) {
         JsonObject body = new JsonObject(text);
         if (status > ACCEPTED) {
-            throw new ConfigurationException(
-                    "the node at " + address + " rejected the request: " + body.getString("error"));
+            throw errors.rejected(status, path, body.getString("error", "status " + status));
         }
         return body;
     }
@@ -98,7 +99,7 @@ final class ManagementClient {
                     client.send(request(path).build(), HttpResponse.BodyHandlers.ofLines());
             try (Stream<String> lines = response.body()) {
                 if (response.statusCode() > ACCEPTED) {
-                    read(response.statusCode(), lines.collect(Collectors.joining("\n")));
+                    read(response.statusCode(), path, lines.collect(Collectors.joining("\n")));
                 }
                 String[] event = {""};
                 lines.forEach(line -> {
@@ -111,10 +112,10 @@ final class ManagementClient {
                     }
                 });
             }
-        } catch (ConnectException refused) {
-            throw new ConfigurationException("cannot connect to " + address + ": connection refused");
-        } catch (IOException | UncheckedIOException | DecodeException broken) {
-            throw new ConfigurationException("the connection to " + address + " was lost: " + broken);
+        } catch (IOException | DecodeException failure) {
+            throw errors.failed(failure);
+        } catch (UncheckedIOException broken) {
+            throw new ConfigurationException("the connection to the node at " + address + " was lost");
         }
     }
 }

@@ -78,7 +78,7 @@ abstract class OperatorCommand implements Callable<Integer> {
         for (Object row : rows) {
             String[] line = new String[columns.length];
             for (int i = 0; i < columns.length; i++) {
-                line[i] = cell(((JsonObject) row).getValue(columns[i]), i == columns.length - 1);
+                line[i] = cell(field((JsonObject) row, columns[i]), i == columns.length - 1);
             }
             cells.add(line);
         }
@@ -99,12 +99,18 @@ abstract class OperatorCommand implements Callable<Integer> {
         return lines;
     }
 
+    /** Returns a field for display. The REST API calls the state of an offline client {@code away}. */
+    static @Nullable Object field(JsonObject row, String name) {
+        Object value = row.getValue(name);
+        return name.equals("state") && "away".equals(value) ? "offline" : value;
+    }
+
     private static String cell(@Nullable Object value, boolean last) {
         String text = printable(textOf(value));
         return last || text.length() <= CELL_MAX ? text : text.substring(0, CELL_MAX - 3) + "...";
     }
 
-    private static String textOf(@Nullable Object value) {
+    static String textOf(@Nullable Object value) {
         if (value instanceof JsonArray list) {
             return list.isEmpty() ? "-" : list.stream().map(String::valueOf).collect(Collectors.joining("; "));
         }

@@ -68,6 +68,9 @@ final class SessionsCommand implements Callable<Integer> {
             description = "delete the selected offline sessions, including their subscriptions and queues")
     boolean delete;
 
+    @Option(names = "--json", description = "print the response as JSON")
+    boolean json;
+
     @CommandLine.Mixin
     ManagementAddress node = new ManagementAddress();
 
@@ -91,7 +94,9 @@ final class SessionsCommand implements Callable<Integer> {
                         "GET",
                         PATH + "?limit=" + max + "&order=" + (order == Order.QUEUE ? "queue" : "absent") + query);
         int missing = response.getInteger("partitionsMissing");
-        if (delete) {
+        if (json) {
+            System.out.println(response.encodePrettily());
+        } else if (delete) {
             System.out.println(response.getInteger("ended") + " sessions deleted");
         } else {
             print(response.getJsonArray("sessions"), response.getInteger("selected"));

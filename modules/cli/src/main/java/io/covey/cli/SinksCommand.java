@@ -136,7 +136,8 @@ final class SinksCommand extends OperatorCommand {
             table(new JsonArray().add(sink), COLUMNS).forEach(System.out::println);
             String sql = sink.getString("sql").strip().replaceAll("\\s+", " ");
             System.out.println();
-            System.out.println(printable(sql.isEmpty() ? "Topics: " + sink.getJsonArray("topics") : "Rule: " + sql));
+            System.out.println(
+                    printable(sql.isEmpty() ? "Topics: " + textOf(sink.getJsonArray("topics")) : "Rule: " + sql));
             System.out.println();
             JsonArray nodes = sink.getJsonArray("nodes");
             table(nodes, "node", "paused", "workers", "matched", "failed", "delivered", "retried", "problem")

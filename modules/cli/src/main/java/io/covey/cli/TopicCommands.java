@@ -57,6 +57,10 @@ final class TopicCommands {
 
         @Override
         public Integer call() throws InterruptedException {
+            if (olderDays < 0) {
+                throw new ConfigurationException(
+                        "--older-days: '" + olderDays + "' is not allowed; expected 0 or more");
+            }
             String path = with(with("/api/v1/retained", "filter", filter), "contains", contains);
             path = with(path, "olderSeconds", olderDays == 0 ? null : TimeUnit.DAYS.toSeconds(olderDays));
             if (delete) {
