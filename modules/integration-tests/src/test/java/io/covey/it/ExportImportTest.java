@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @BesideOthers
 class ExportImportTest {
+    private static final int NOT_AUTHORIZED = 0x87;
     private static final String ZEROS = "0".repeat(64);
 
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -46,7 +49,7 @@ class ExportImportTest {
     private static String covey(NodeProcess node, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.addAll(List.of("--management", "http://127.0.0.1:" + node.managementPort()));
-        return CoveyCommand.run(0, NamedClient.PASSWORD + "\n", command);
+        return CoveyCommand.run(0, "", command);
     }
 
     @Test
@@ -56,8 +59,14 @@ class ExportImportTest {
         NodeProcess target = start("target", "auth.password-file=" + passwords);
         source.awaitReady();
         target.awaitReady();
-        covey(source, "roles", "set", "meter", "--rule", "allow subscribe commands/%u");
-        covey(source, "users", "add", "m7", "--password-stdin", "--role", "meter", "--rule", "allow publish m/7");
+        String hash = Files.readString(passwords).strip().replaceFirst("(?s).*leaver:", "");
+        source.post(
+                "/api/v1/import",
+                """
+                {"roles": {"meter": ["allow subscribe commands/%u"]}, "passwordFile": "m7:HASH",
+                 "users": [{"name": "m7", "roles": ["meter"], "rules": ["allow publish m/7"]}]}
+                """
+                        .replace("HASH", hash));
         source.delete("/api/v1/users/leaver");
         source.patch("/api/v1/configuration", "{\"mqtt.connections\": \"5000\"}");
         source.post("/api/v1/bans", "{\"type\": \"address\", \"value\": \"203.0.113.0/24\", \"reason\": \"floods\"}");
@@ -73,6 +82,7 @@ class ExportImportTest {
         JsonObject after = new JsonObject(target.get("/api/v1/export"));
         assertThat(takeBanTimes(after)).isCloseTo(takeBanTimes(before), within(5, ChronoUnit.SECONDS));
         assertThat(after).isEqualTo(before);
+        assertThatTheUserIsRestricted(target);
         assertThat(file).content().doesNotContain(secret);
         assertThat(target.get("/api/v1/audit"))
                 .contains("imports settings=1 roles=1 users=2 bans=2 tokens=1")
@@ -80,6 +90,16 @@ class ExportImportTest {
         assertThat(target.post("/api/v1/import", before.encode())).contains("\"stored\" : true");
         String renamed = before.encode().replace("deploy", "other");
         assertThat(target.post("/api/v1/import", renamed)).contains("have the same secret");
+    }
+
+    private static void assertThatTheUserIsRestricted(NodeProcess node) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), node.mqttPort());
+        try (Probe probe = new Probe(new ProbeTarget(address, address, false), Mqtt.V5)) {
+            Wire meter = probe.accepted(
+                    probe.connect("meter").userName(Bytes.utf8("m7")).password(Bytes.utf8(NamedClient.PASSWORD)));
+            assertThat(meter.subscribeFor("commands/m7", 0)).isZero();
+            assertThat(meter.subscribeFor("commands/m8", 0)).isEqualTo(NOT_AUTHORIZED);
+        }
     }
 
     /** Removes the times of the bans, which the import changes or rounds, and returns the expiry of the first. */
