@@ -49,7 +49,10 @@ final class HealthCommand implements Callable<Integer> {
             description = "the health endpoint (default: ready)")
     Endpoint endpoint = Endpoint.READY;
 
-    @Option(names = "--table", negatable = true, description = "print a table, or with --no-table JSON (default: a table on a terminal)")
+    @Option(
+            names = "--table",
+            negatable = true,
+            description = "print a table, or with --no-table JSON (default: a table on a terminal)")
     @Nullable
     Boolean table;
 
