@@ -103,7 +103,7 @@ class HistoryStoreTest {
     @Test
     void keepsRunningNodesAndThoseThatDepartedLast() {
         for (int i = 0; i < 20; i++) {
-            store.add("departed" + i, START + 5 * i, sample(1));
+            store.add("departed" + i, START + 5L * i, sample(1));
             store.add("running" + i, START + HOUR, sample(1));
         }
 

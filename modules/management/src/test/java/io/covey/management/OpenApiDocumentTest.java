@@ -88,8 +88,9 @@ class OpenApiDocumentTest {
     }
 
     private void check(JsonObject schema, String place, List<String> incomplete) {
-        if (resolved(schema) != schema) {
-            return; // components are checked on their own
+        if (schema.containsKey("$ref")) {
+            resolved(schema);
+            return; // the component exists, and is checked on its own
         }
         String type = String.valueOf(schema.getValue("type"));
         JsonObject properties = schema.getJsonObject("properties", new JsonObject());
