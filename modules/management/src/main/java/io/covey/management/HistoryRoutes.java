@@ -118,7 +118,10 @@ public final class HistoryRoutes implements Routes {
         long dueMillis = ((millis + stepMillis / 2) / stepMillis + 1) * stepMillis;
         vertx.setTimer(dueMillis - millis, timer -> {
             scheduleSample();
-            store.add(clusterRpc.nodeName(), TimeUnit.MILLISECONDS.toSeconds(dueMillis), load.sample());
+            float[] sample = load.sample();
+            if (hasStarted.getAsBoolean()) { // a node that is still reading its disk would show empty queues
+                store.add(clusterRpc.nodeName(), TimeUnit.MILLISECONDS.toSeconds(dueMillis), sample);
+            }
         });
     }
 
