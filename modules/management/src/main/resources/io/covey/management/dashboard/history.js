@@ -2,6 +2,7 @@
 import {useMemo} from './hooks.js';
 import {useAnswer} from './api.js';
 
+const REFRESH_SECONDS_MIN = 10;
 const REFRESH_SECONDS_MAX = 60;
 
 /** Places the series of all nodes on one time axis that spans the whole period. Null marks a gap. */
@@ -20,7 +21,7 @@ export function aligned(answer, minutes) {
 
 /** Polls the history of the last minutes, less often for a longer period. */
 export function useHistory(minutes) {
-  const request = useAnswer(`history?minutes=${minutes}`, Math.min(REFRESH_SECONDS_MAX, minutes / 3));
+  const request = useAnswer(`history?minutes=${minutes}`, Math.min(REFRESH_SECONDS_MAX, Math.max(REFRESH_SECONDS_MIN, minutes / 3)));
   const history = useMemo(() => request.answer && aligned(request.answer, minutes), [request.answer]);
   return {...request, history};
 }

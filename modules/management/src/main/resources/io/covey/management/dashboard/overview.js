@@ -10,6 +10,7 @@ import {Plot} from './plot.js';
 import {useHistory} from './history.js';
 
 const NODES_SECONDS = 5;
+const INTEGRATIONS_SECONDS = 10;
 const REFUSALS_SECONDS = 15;
 
 const PERIODS = [
@@ -37,8 +38,8 @@ function Figure({name, value, href}) {
 
 function Findings({nodes}) {
   const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
-  const bridges = useAnswer('bridges', NODES_SECONDS);
-  const sinks = useAnswer('sinks', NODES_SECONDS);
+  const bridges = useAnswer('bridges', INTEGRATIONS_SECONDS);
+  const sinks = useAnswer('sinks', INTEGRATIONS_SECONDS);
   const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? []);
   const isComplete = [refusals, bridges, sinks].every((request) => request.answer);
   return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`

@@ -7,6 +7,7 @@ const HEIGHT = 180;
 const DAY_SECONDS = 86_400;
 // A week has no ticks at half days, whose labels would lack the date.
 const TICK_SECONDS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 28_800, DAY_SECONDS, 2 * DAY_SECONDS, 3 * DAY_SECONDS];
+const TICK_VALUES = Array.from({length: 12}, (_, power) => [1, 2, 5].map((digit) => digit * 10 ** power)).flat();
 
 function colour(name) {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
@@ -42,7 +43,7 @@ export function Plot({label, times, series, show}) {
         scales: {y: {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
         axes: [
           {...axis, incrs: TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
-          {...axis, size: 56, values: (self, at) => at.map((value) => show(value))},
+          {...axis, incrs: TICK_VALUES, size: 56, values: (self, at) => at.map((value) => show(value))},
         ],
         series: [
           {label: '', value: (self, second) => second === null ? '' : moment.format(second * 1000)},
