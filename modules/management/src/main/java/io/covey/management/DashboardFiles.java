@@ -49,6 +49,7 @@ final class DashboardFiles {
             "controls.js",
             "english.js",
             "explain.js",
+            "finding-list.js",
             "findings.js",
             "history.js",
             "htm.js",

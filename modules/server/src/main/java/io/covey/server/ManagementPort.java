@@ -5,6 +5,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ManagementKeys;
+import io.covey.config.StorageKeys;
 import io.covey.management.AclRoutes;
 import io.covey.management.AdminRequests;
 import io.covey.management.BackupRoutes;
@@ -13,10 +14,13 @@ import io.covey.management.BridgeStatus;
 import io.covey.management.ClientHistories;
 import io.covey.management.ClientRoutes;
 import io.covey.management.ClusterRoutes;
+import io.covey.management.ConfigurationDigests;
 import io.covey.management.DashboardRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
 import io.covey.management.ListenerRoutes;
+import io.covey.management.HistoryRoutes;
+import io.covey.management.LoadHistory;
 import io.covey.management.ManagementAccess;
 import io.covey.management.ManagementServer;
 import io.covey.management.OpenApiRoutes;
@@ -44,6 +48,7 @@ import io.covey.wire.ListenerFailure;
 import io.covey.wire.MqttListeners;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -64,8 +69,10 @@ final class ManagementPort {
     private final Supplier<SpillUsage> spill;
     private final LocalToken localToken;
     private final ListenerStatuses listeners;
+    private final ConfigurationDigests digests = new ConfigurationDigests(this::effectiveConfiguration);
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
+    private volatile @Nullable HistoryRoutes history;
     private volatile int port;
 
     /**
@@ -96,6 +103,11 @@ final class ManagementPort {
         changeable = changed;
     }
 
+    private Configuration effectiveConfiguration() {
+        RunningSettings changed = changeable;
+        return changed == null ? settings.configuration() : changed.effective();
+    }
+
     /** @param connectionsMax the maximum number of concurrent connections */
     Future<ManagementServer> open(
             int connectionsMax,
@@ -116,6 +128,7 @@ final class ManagementPort {
                 timer -> vertx.executeBlocking(() -> {
                     opened.refresh();
                     management.refreshCertificate();
+                    digests.refresh();
                     return null;
                 }));
         ClusterRpc rpc = rpc(node);
@@ -163,9 +176,16 @@ final class ManagementPort {
         listeners.setOpen(open);
     }
 
-    /** Deletes the local token file. Call it while the port is still bound, or it could be the next process's. */
+    /**
+     * Deletes the local token file and saves the load history. Call it while the port is still bound, or the files
+     * could be the next process's.
+     */
     void close() {
         localToken.delete();
+        HistoryRoutes recorded = history;
+        if (recorded != null) {
+            recorded.save();
+        }
     }
 
     private List<Routes> routes(
@@ -177,12 +197,14 @@ final class ManagementPort {
             BackupRoutes.Source backup) {
         String cluster = settings.configuration().get(ClusterKeys.NAME);
         ClientHistories histories = new ClientHistories(vertx, rpc, metrics.history(), health);
+        LoadHistory load = new LoadHistory(metrics);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(vertx, cluster, node, rpc, metrics, health, drain, bridges, spill),
+                new ClusterRoutes(cluster, node, rpc, metrics, load, digests, health, drain, bridges, spill),
+                history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
                 new TopicTreeRoutes(vertx, node, rpc, metrics.traffic(), node::clusterMillis),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
@@ -202,12 +224,22 @@ final class ManagementPort {
         OverrideRoutes overrides = null;
         if (changed != null) {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
-            overrides = new OverrideRoutes(requests, changed, unreplicated);
+            overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
                     overrides, new AclRoutes(administration.state(), administration.chain(), changed), unreplicated));
         }
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         return all;
+    }
+
+    private HistoryRoutes history(ClusterRpc rpc, LoadHistory load, Health health) {
+        Configuration configuration = settings.configuration();
+        Path directory = configuration.get(StorageKeys.DURABILITY).equals("memory")
+                ? null
+                : Path.of(configuration.get(StorageKeys.DIRECTORY));
+        HistoryRoutes routes = new HistoryRoutes(vertx, rpc, load, directory, health::hasStarted);
+        history = routes;
+        return routes;
     }
 
     private ExpectedNodes roster(ClusterRpc rpc, RunningNode node) {
