@@ -21,8 +21,11 @@ function isolated(self, index) {
   return [...values.keys()].filter((i) => values[i] !== null && (values[i - 1] ?? null) === null && (values[i + 1] ?? null) === null);
 }
 
-/** `series` are {label, values}; `times` are in seconds; `show` makes a text of a value. */
-export function Plot({label, times, series, show}) {
+/**
+ * `series` are {label, values}; `times` are in seconds; `show` makes a text of a value.
+ * With `samples`, the values may be fractional or negative, and only seconds apart.
+ */
+export function Plot({label, times, series, show, samples = false}) {
   const place = useRef(null);
   const plot = useRef(null);
   const names = series.map((one) => one.label).join('\n');
@@ -32,7 +35,7 @@ export function Plot({label, times, series, show}) {
     function draw() {
       plot.current?.destroy();
       const axis = {stroke: colour('--faint'), grid: {stroke: colour('--line'), width: 1}, ticks: {show: false}, font: '11px system-ui'};
-      const clock = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digit'});
+      const clock = new Intl.DateTimeFormat(language, {hour: '2-digit', minute: '2-digit', ...samples && {second: '2-digit', hourCycle: 'h23'}});
       const day = new Intl.DateTimeFormat(language, {month: 'short', day: 'numeric'});
       const moment = new Intl.DateTimeFormat(language, {month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit'});
       plot.current = new uPlot({
@@ -40,17 +43,17 @@ export function Plot({label, times, series, show}) {
         height: HEIGHT,
         cursor: {drag: {x: false, y: false}},
         padding: [8, 24, 0, 0],
-        scales: {y: {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
+        scales: {y: samples ? {} : {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
         axes: [
-          {...axis, incrs: TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
-          {...axis, incrs: TICK_VALUES, size: 56, values: (self, at) => at.map((value) => show(value))},
+          {...axis, incrs: samples ? [1, 2, 5, 10, 30, ...TICK_SECONDS] : TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
+          {...axis, ...!samples && {incrs: TICK_VALUES}, size: 56, values: (self, at) => at.map((value) => show(value))},
         ],
         series: [
           {label: '', value: (self, second) => second === null ? '' : moment.format(second * 1000)},
           ...series.map((one, i) => ({
             label: one.label,
             stroke: colour(LINES[i % LINES.length]),
-            fill: series.length === 1 ? `${colour(LINES[0])}18` : undefined,
+            fill: series.length === 1 && !samples ? `${colour(LINES[0])}18` : undefined,
             width: 1.75,
             points: {show: false, filter: isolated, size: 4, fill: colour(LINES[i % LINES.length])},
             value: (self, value) => value === null || value === undefined ? '' : show(value),
