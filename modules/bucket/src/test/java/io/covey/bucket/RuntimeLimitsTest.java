@@ -23,7 +23,7 @@ class RuntimeLimitsTest {
 
     private int enforceLimits() {
         Result.MessagesDropped dropped = bucket.run(new MaintenanceCommand.EnforceLimits(NEVER_EXPIRES));
-        return (int) dropped.messages();
+        return dropped.messages();
     }
 
     @Test
