@@ -79,7 +79,9 @@ final class SharedGroupChecker {
                         + earlier.socket.clientId() + " at " + earlier.qos);
             }
         }
-        if (ordered && before.isEmpty() && message.qos != QoS.AT_MOST_ONCE) {
+        // If the first copy expired or met a full queue, the publisher's retry comes after later messages.
+        boolean mayBeLate = message.expires || message.unordered || history.mayHaveMetFullQueue(message);
+        if (ordered && before.isEmpty() && message.qos != QoS.AT_MOST_ONCE && !mayBeLate) {
             long highest = newest.merge(key.orderingKey() + " " + message.qos, key.number(), Math::max);
             if (highest > key.number()) {
                 throw new InvariantViolated("[message ordering] " + group + " sent " + key + " to " + socket.clientId()
