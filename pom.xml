@@ -78,6 +78,7 @@
     <h2.version>2.3.232</h2.version>
     <antlr.version>4.13.2</antlr.version>
     <re2j.version>1.8</re2j.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <commons-text.version>1.14.0</commons-text.version>
@@ -278,6 +279,11 @@
         <groupId>org.antlr</groupId>
         <artifactId>antlr4-runtime</artifactId>
         <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -161,6 +161,10 @@
                   <shadedPattern>io.covey.lib.jackson</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>com.google.protobuf</pattern>
+                  <shadedPattern>io.covey.lib.protobuf</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.google.re2j</pattern>
                   <shadedPattern>io.covey.lib.re2j</shadedPattern>
                 </relocation>

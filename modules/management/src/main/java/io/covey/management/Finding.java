@@ -118,7 +118,7 @@ enum Finding {
     EXPIRED(
             Result.PROBLEM,
             "{dropped} messages for {client} expired before they could be sent.",
-            "Raise the Message Expiry Interval, mqtt.message-expiry.max or mqtt.queue.expiry (the log names"
+            "Raise the Message Expiry Interval, mqtt.message-expiry.max or bridges.NAME.queue-expiry (the log names"
                     + " the one that applied), or make the client connect more often."),
     TOO_LARGE(
             Result.PROBLEM,

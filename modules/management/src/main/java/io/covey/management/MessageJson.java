@@ -5,6 +5,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.Publish;
 import io.covey.protocol.QoS;
+import io.covey.protocol.SparkplugTopics;
 import io.covey.protocol.TopicFilters;
 import io.covey.protocol.UserProperty;
 import io.vertx.core.json.JsonArray;
@@ -37,6 +38,9 @@ final class MessageJson {
     static JsonObject of(Message message, QoS qos, boolean retain, int payloadBytes, long clusterMillis) {
         JsonObject json = new JsonObject().put("topic", message.topic());
         putPayload(json, message.payload(), payloadBytes);
+        if (message.payload().length <= payloadBytes) {
+            putSparkplug(json, message.topic(), message.payload());
+        }
         return json.put("bytes", message.payload().length)
                 .put("qos", qos.value())
                 .put("retain", retain)
@@ -47,6 +51,14 @@ final class MessageJson {
                                 ? null
                                 : time(message.expiresAtMillis(), clusterMillis))
                 .put("properties", properties(message.properties()));
+    }
+
+    /** Adds the field {@code sparkplug} if this is a whole and valid Sparkplug payload. */
+    static void putSparkplug(JsonObject json, String topic, byte[] payload) {
+        JsonObject decoded = SparkplugTopics.hasProtobufPayload(topic) ? SparkplugPayload.decode(payload) : null;
+        if (decoded != null) {
+            json.put("sparkplug", decoded);
+        }
     }
 
     /** Formats a cluster timestamp as wall-clock time. */

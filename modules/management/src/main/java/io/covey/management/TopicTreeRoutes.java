@@ -120,8 +120,13 @@ public final class TopicTreeRoutes implements Routes {
     private void describeValues(JsonObject request, Consumer<JsonObject> respond) {
         JsonArray values = new JsonArray();
         for (LiveTopics shard : watch()) {
-            shard.values(request.getString("topic"))
-                    .forEach(value -> values.add(json(value, LiveTopics.PAYLOAD_BYTES_MAX)));
+            for (LiveTopics.Value value : shard.values(request.getString("topic"))) {
+                JsonObject json = json(value, LiveTopics.PAYLOAD_BYTES_MAX);
+                if (value.payload().length == value.bytes()) {
+                    MessageJson.putSparkplug(json, request.getString("topic"), value.payload());
+                }
+                values.add(json);
+            }
         }
         respond.accept(new JsonObject().put("values", values));
     }
@@ -189,6 +194,7 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     private static JsonObject page(List<JsonObject> names, int max) {
+        names.forEach(name -> name.getMap().values().removeIf(Objects::isNull));
         return new JsonObject()
                 .put(TOPICS, new JsonArray(names.stream().limit(max).toList()))
                 .put("next", names.size() > max ? names.get(max).getString("name") : null);

@@ -550,7 +550,7 @@ const messages = {
   'explain.queue_full': '{client} 的 {dropped} 条消息因队列已满被丢弃，或因 Broker 空间不足被淘汰。',
   'explain.advice_queue_full': '让它更频繁地连接或更快地读取，或增大日志中指出的限制，例如 storage.max-size、mqtt.memory-limit 或 mqtt.queue.messages。',
   'explain.expired': '{client} 的 {dropped} 条消息在发送前已过期。',
-  'explain.advice_expired': '请增大消息过期间隔、mqtt.message-expiry.max 或 mqtt.queue.expiry（日志会指明是哪一项），或让客户端更频繁地连接。',
+  'explain.advice_expired': '请增大消息过期间隔、mqtt.message-expiry.max 或 bridges.NAME.queue-expiry（日志会指明是哪一项），或让客户端更频繁地连接。',
   'explain.too_large': '{client} 的 {dropped} 条消息超过它能接收的大小，已被丢弃。',
   'explain.advice_too_large': '增大客户端的最大报文长度，或发布更小的消息。',
   'explain.slow_reader': '{client} 读取太慢，{dropped} 条 QoS 0 消息被丢弃。',

@@ -551,7 +551,7 @@ const messages = {
   'explain.queue_full': '{dropped} messages for {client} were dropped because its queue was full, or evicted because the broker was out of space.',
   'explain.advice_queue_full': 'Make the client connect more often or consume faster, or raise the limit that the log names, such as storage.max-size, mqtt.memory-limit or mqtt.queue.messages.',
   'explain.expired': '{dropped} messages for {client} expired before they could be sent.',
-  'explain.advice_expired': 'Raise the Message Expiry Interval, mqtt.message-expiry.max or mqtt.queue.expiry (the log names the one that applied), or make the client connect more often.',
+  'explain.advice_expired': 'Raise the Message Expiry Interval, mqtt.message-expiry.max or bridges.NAME.queue-expiry (the log names the one that applied), or make the client connect more often.',
   'explain.too_large': '{dropped} messages for {client} were dropped because they exceed its Maximum Packet Size.',
   'explain.advice_too_large': 'Raise the client\'s Maximum Packet Size, or publish smaller messages.',
   'explain.slow_reader': '{dropped} QoS 0 messages for {client} were dropped because it read too slowly.',

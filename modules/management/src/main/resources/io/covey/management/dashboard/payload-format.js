@@ -96,3 +96,32 @@ export function numbers(text) {
   visit(parse(text) ?? text, []);
   return found;
 }
+
+/** @typedef {{name: string | null, alias: number | null, value: any}} Metric */
+
+/**
+ * @param {Metric[]} metrics
+ * @returns {Record<string, unknown>} the values by name or alias; a repeated one is numbered
+ */
+function byName(metrics) {
+  /** @type {Map<string, unknown>} */
+  const values = new Map();
+  metrics.forEach(({name, alias, value}, i) => {
+    const key = name ?? `alias ${alias}`;
+    values.set(values.has(key) ? `${key} (${i + 1})` : key, value?.metrics ? byName(value.metrics) : value);
+  });
+  return Object.fromEntries(values);
+}
+
+/**
+ * @template {{sparkplug?: {timestamp: string | null, seq: number | null, metrics: Metric[]}}} T
+ * @param {T} message
+ * @returns {T} the message, with a Sparkplug payload replaced by its JSON
+ */
+export function readable(message) {
+  if (!message.sparkplug) {
+    return message;
+  }
+  const {metrics, ...header} = message.sparkplug;
+  return {...message, encoding: 'text', payload: JSON.stringify({metrics: byName(metrics), ...header})};
+}

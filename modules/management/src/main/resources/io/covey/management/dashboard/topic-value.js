@@ -4,13 +4,13 @@ import {useAnswer, withQuery} from './api.js';
 import {bytes, number, t} from './text.js';
 import {Answered, Badge, Card, ClientLink, Dialog, Said, Time, address} from './parts.js';
 import {Choice, Facts} from './controls.js';
-import {diff, formatted, numbers} from './payload-format.js';
+import {diff, formatted, numbers, readable} from './payload-format.js';
 import {Plot} from './plot.js';
 import {PublishForm} from './publish.js';
 
 /**
  * @typedef {{payload: string, encoding: string, bytes: number, qos: number, publishedAt: string, truncated?: boolean,
- *     clientId?: string, clusterMillis?: number}} Value
+ *     clientId?: string, clusterMillis?: number, sparkplug?: any}} Value
  */
 
 const LIVE_SECONDS = 1;
@@ -78,9 +78,10 @@ export function TopicValue({topic, mayChange}) {
     panel.current.scrollIntoView({block: 'nearest'}); // on a phone, it is above the tree
   }, []);
   const message = stored.answer?.messages[0];
-  const retained = message && {...message, truncated: message.bytes > RETAINED_BYTES};
+  const retained = message && {...readable(message), truncated: message.bytes > RETAINED_BYTES};
   /** @param {{values: Value[]}} response */
-  function show({values}) {
+  function show(response) {
+    const values = response.values.map(readable);
     const value = values.at(-1) ?? retained;
     return value ? html`<${Origin} value=${value} retained=${retained} />
       <${Content} value=${value} previous=${values.at(-2)} /><${NumberPlot} values=${values} />`

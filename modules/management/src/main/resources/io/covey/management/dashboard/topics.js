@@ -8,8 +8,8 @@ import {TopicValue} from './topic-value.js';
 
 /**
  * @typedef {{payload: string, encoding: string, bytes: number}} Preview
- * @typedef {{name: string, below: number, messages: number, messagesPerSecond: number, last: Preview | null}} Live
- * @typedef {{name: string, below: number, message: Preview | null}} Stored
+ * @typedef {{name: string, below: number, messages: number, messagesPerSecond: number, last?: Preview}} Live
+ * @typedef {{name: string, below: number, message?: Preview}} Stored
  * @typedef {{name: string, live?: Live, stored?: Stored}} Branch
  * @typedef {{selected?: string, open: Set<string>, toggle: (topic: string) => void}} View
  */
