@@ -47,11 +47,11 @@ final class ConnectionSubscriptions {
     }
 
     private void begin(int packetId, List<Subscription> wanted) {
-        // The replicas of an older release would queue fewer copies than the others.
+        // The replicas of an older release would queue fewer messages than the others.
         boolean merges =
                 connection.persistent() && shard.lanes.state.members().featureLevel() < FeatureLevel.SEPARATE_COPIES;
         List<Subscription> supported =
-                merges ? wanted.stream().map(Subscription::merging).toList() : wanted;
+                merges ? wanted.stream().map(Subscription::withoutBrokerOptions).toList() : wanted;
         SubscribeFlow flow = new SubscribeFlow(shard, connection, pipeline, packetId, supported);
         if (connection.isOpen()) {
             flows.add(flow);

@@ -5,6 +5,7 @@ import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.OutboxEntry;
 import io.covey.bucket.QuotaReason;
+import io.covey.bucket.RouteDelta;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -30,11 +31,13 @@ final class FanOut {
     private static final int REMEMBERED_TOPICS_MAX = 4_096;
 
     private static final int ALIKE_MAX = 10;
+    private static final int[] NO_PARTITIONS = {};
 
     private final Lanes lanes;
     private final Channels channels;
     private final LocalSubscriptions<ShardConnection> subscriptions;
     private final SharedFanOut shared;
+    private final SharedPolicies policies;
     private final SharedOffers loans;
     private final SinkAppends sinks;
     private final MatchScratch scratch = new MatchScratch();
@@ -45,6 +48,9 @@ final class FanOut {
     private final TopicCache<Destinations> qos0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
     private final TopicCache<Destinations> qosAbove0 = new TopicCache<>(REMEMBERED_TOPICS_MAX);
     private RouteTable table = RouteTable.EMPTY;
+
+    /** The partitions in {@link #table} that have a subscription that queues QoS 0 messages. */
+    private int[] qos0Partitions = NO_PARTITIONS;
     /** The latest publish timestamp received from another shard, by that node's clock. */
     private long newestArrivedMillis;
 
@@ -98,16 +104,20 @@ final class FanOut {
         private Destinations take(boolean above0) {
             int[] of = Arrays.copyOf(partitions, count);
             SharedAppends appends =
-                    SharedAppends.of(of, shared, above0 ? SharedRoute::partition : route -> SharedRoute.NO_PARTITION);
+                    SharedAppends.of(of, shared, above0 ? FanOut.this::bucketOf : route -> SharedRoute.NO_PARTITION);
             SharedAppends numbered = shared.isEmpty() || !above0
                     ? appends
                     : SharedAppends.of(of, shared, route -> lanes.partitionOfShared(route.filter()));
             Destinations found = new Destinations(appends, numbered, List.copyOf(others), own, List.copyOf(shared));
+            clear();
+            return found;
+        }
+
+        private void clear() {
             count = 0;
             others.clear();
             shared.clear();
             own = false;
-            return found;
         }
     }
 
@@ -155,6 +165,7 @@ final class FanOut {
             SinkAppends sinks,
             SharedPolicies policies) {
         this.sinks = sinks;
+        this.policies = policies;
         this.loans = loans;
         this.lanes = lanes;
         this.channels = channels;
@@ -182,8 +193,10 @@ final class FanOut {
         QuotaReason refusedBefore = publication.refused;
         BackPressureSource congested = sinks.start(publication);
         if (above0 && publication.refused != refusedBefore) {
-            publication.owner.finished(publication); // a full sink: the publisher retries, so no one gets it now
-            return null;
+            if (publication.outstanding == 0) {
+                publication.owner.finished(publication);
+            }
+            return null; // a full sink: the publisher retries, so no one gets it now
         }
         Destinations to = destinations(message.topic(), above0);
         if (!wills.isEmpty()) {
@@ -347,7 +360,7 @@ final class FanOut {
         local.nowMillis = nowMillis;
         delivering = true;
         deliveringOrigin = origin;
-        subscriptions.match(message.topic(), message.qos(), publisher, local);
+        subscriptions.match(message.topic(), message.qos(), publisher, !local.own, local);
         delivering = false;
         deliveringOrigin = null;
         local.message = null;
@@ -388,14 +401,37 @@ final class FanOut {
             table = newest;
             qos0.clear();
             qosAbove0.clear();
+            qos0Partitions = partitionsOf(RouteDelta.QOS_0_MARKER);
         }
         TopicCache<Destinations> remembered = above0 ? qosAbove0 : qos0;
         Destinations found = remembered.get(topic);
         if (found == null) {
+            int[] queueing = above0 || qos0Partitions.length == 0 ? NO_PARTITIONS : partitionsOf(topic);
             table.match(topic, above0, scratch, collector);
+            for (int partition : queueing) {
+                if (Arrays.binarySearch(qos0Partitions, partition) >= 0) {
+                    collector.partition(partition);
+                }
+            }
             found = collector.take(above0);
             remembered.put(topic, found);
         }
         return found;
+    }
+
+    /** Returns the partition that distributes for a group. An ordered group's route may arrive after its members'. */
+    private int bucketOf(SharedRoute route) {
+        return policies.strategy(route.filter()).isOrdered()
+                ? lanes.partitionOfShared(route.filter())
+                : route.partition();
+    }
+
+    /** Returns the sorted partitions with persistent sessions that subscribe to a topic. */
+    private int[] partitionsOf(String topic) {
+        table.match(topic, true, scratch, collector);
+        int[] partitions = Arrays.copyOf(collector.partitions, collector.count);
+        collector.clear();
+        Arrays.sort(partitions);
+        return partitions;
     }
 }

@@ -239,6 +239,9 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return true;
         }
         noteNumber(publication);
+        if (shard.sessionSettings().extensions().sparkplugAware()) {
+            shard.certificates.store(publication);
+        }
         BackPressureSource congested = shard.fanOut.start(publication, shard.lastMillis());
         channelled |= publication.channelled;
         if (congested != null) {

@@ -81,6 +81,7 @@ final class Shard implements BucketCommands {
     private final StatisticsExchange statistics;
     final SessionSearch search;
     final ScatterGather scatterGather;
+    final SparkplugCertificates certificates = new SparkplugCertificates(this);
     final TopicSearch topics;
     final ClientSearch clients;
     final OperatorChanges changes;

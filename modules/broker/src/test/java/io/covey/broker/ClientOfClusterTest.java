@@ -35,7 +35,8 @@ class ClientOfClusterTest {
                 usual.retainAsPublished(),
                 usual.copyPerSubscription(),
                 List.of(filter),
-                usual.information());
+                usual.information(),
+                SessionSettings.Extensions.NONE);
     }
 
     private TestClient client(boolean ofCluster) {

@@ -260,7 +260,7 @@ public sealed interface Command {
     record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared)
             implements Command {
         public Append {
-            check(message.qos() != QoS.AT_MOST_ONCE, "qos");
+            check(message.qos() != QoS.AT_MOST_ONCE || shared.isEmpty(), "qos");
         }
 
         /** Creates a command for a message that matches no Shared Subscription. */

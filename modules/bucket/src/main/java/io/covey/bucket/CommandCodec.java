@@ -278,7 +278,7 @@ final class CommandCodec {
             return openTag(open);
         }
         if (command instanceof Command.Subscribe subscribe
-                && subscribe.subscriptions().stream().anyMatch(Subscription::separateCopy)) {
+                && subscribe.subscriptions().stream().anyMatch(Subscription::hasBrokerOptions)) {
             return CommandType.SUBSCRIBE_WITH_COPIES_TAG;
         }
         if (command instanceof SharedCommand.Join join && join.hasPolicy()) {

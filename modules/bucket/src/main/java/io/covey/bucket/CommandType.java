@@ -71,7 +71,7 @@ public enum CommandType {
     /** The tag of a {@link #CLOSE_SESSION} command that also carries a reason. */
     static final int CLOSE_WITH_REASON_TAG = 29;
 
-    /** The tag of a {@link #SUBSCRIBE} command with separate copies, which an older release must not replay. */
+    /** The tag of a {@link #SUBSCRIBE} command with separate copies or QoS 0 queueing, which an older release must not replay. */
     static final int SUBSCRIBE_WITH_COPIES_TAG = 30;
 
     /** The tag of a {@link #JOIN} command that also carries a policy and a packet size. */

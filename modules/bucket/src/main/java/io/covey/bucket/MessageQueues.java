@@ -43,7 +43,7 @@ final class MessageQueues {
         }
         Message message = append.message();
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]
-        List<DurableState> matched = index.match(message.topic(), append.publisher());
+        List<DurableState> matched = index.match(message.topic(), message.qos(), append.publisher());
         List<SharedGroup> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {
             matched.removeIf(durable -> origins.former().sessionHas(origin, durable.clientId()));
@@ -76,7 +76,10 @@ final class MessageQueues {
             Message message, List<DurableState> matched, List<SharedGroup> shared, long nowMillis) {
         QuotaReason quotaReason = memoryAccount.checkMessageQuota(bytesFor(message, matched, shared.size()));
         BucketLimits limits = memoryAccount.limits();
-        if (quotaReason != null || limits.queueOverflow() != QueueOverflow.REFUSE || message.isExpired(nowMillis)) {
+        if (quotaReason != null
+                || limits.queueOverflow() != QueueOverflow.REFUSE
+                || message.qos() == QoS.AT_MOST_ONCE // nobody would retry it, so only full queues lose it
+                || message.isExpired(nowMillis)) {
             return quotaReason;
         }
         for (int i = 0; i < matched.size(); i++) {

@@ -21,6 +21,7 @@ final class RouteCounts {
     private Map<String, Boolean> touched = new HashMap<>();
 
     private long version;
+    private int qos0Subscriptions;
 
     RouteCounts(TopicTrie<Subscriber> subscribers) {
         this.subscribers = subscribers;
@@ -38,6 +39,9 @@ final class RouteCounts {
     }
 
     private boolean isRoute(String filter) {
+        if (filter.equals(RouteDelta.QOS_0_MARKER)) {
+            return qos0Subscriptions > 0;
+        }
         return TopicFilters.isShared(filter) ? shared.contains(filter) : subscribers.wants(filter) != 0;
     }
 
@@ -49,6 +53,12 @@ final class RouteCounts {
     void removeShared(String filter) {
         touch(filter);
         shared.remove(filter);
+    }
+
+    /** Adjusts the number of subscriptions that queue QoS 0 messages. */
+    void countQos0(int by) {
+        touch(RouteDelta.QOS_0_MARKER);
+        qos0Subscriptions += by;
     }
 
     long version() {
@@ -63,6 +73,9 @@ final class RouteCounts {
                 all.add(filter);
             }
         });
+        if (qos0Subscriptions > 0) {
+            all.add(RouteDelta.QOS_0_MARKER);
+        }
         all.sort(null);
         return List.copyOf(all);
     }

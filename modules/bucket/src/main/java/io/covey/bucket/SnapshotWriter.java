@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while a subscription gets separate copies, or a Shared Subscription has
+     * The newest format version, used only while a subscription gets separate copies or queues QoS 0, or a Shared Subscription has
      * a strategy or a member with a packet size. Older versions remain readable.
      */
     static final int FORMAT = 8;
@@ -98,7 +98,7 @@ final class SnapshotWriter {
     }
 
     private static int format(BatchRetryCache senders, BucketState state) {
-        if (state.index().hasSeparateCopies() || usesStrategies(senders, state)) {
+        if (state.index().hasBrokerOptions() || usesStrategies(senders, state)) {
             return FORMAT;
         }
         if (usesEvents(senders, state)) {

@@ -50,7 +50,7 @@ final class Subscriber implements FilterEntry {
     /** Returns the route flags of this subscription: none for QoS 0, whose messages bypass the session's queue. */
     @Override
     public int wants() {
-        return subscription.qos() == QoS.AT_MOST_ONCE ? 0 : ShardRoute.WANTS_QOS_ABOVE_0;
+        return subscription.queues(QoS.EXACTLY_ONCE) ? ShardRoute.WANTS_QOS_ABOVE_0 : 0;
     }
 
     Subscription subscription() {

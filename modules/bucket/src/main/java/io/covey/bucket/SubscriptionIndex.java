@@ -24,10 +24,11 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
     private final ArrayList<DurableState> matched = new ArrayList<>();
     private final ArrayList<Subscriber> separate = new ArrayList<>();
     private String publisher = "";
+    private QoS published = QoS.AT_LEAST_ONCE;
     private long matchNumber;
     private int size;
     private int sharedSize;
-    private int separateCopies;
+    private int withBrokerOptions;
 
     /** Returns the number of non-shared subscriptions. */
     int size() {
@@ -48,8 +49,8 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
     }
 
     /** Returns whether any subscription has {@link Subscription#separateCopy}. */
-    boolean hasSeparateCopies() {
-        return separateCopies > 0;
+    boolean hasBrokerOptions() {
+        return withBrokerOptions > 0;
     }
 
     RouteCounts routes() {
@@ -60,7 +61,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         routes.touch(subscriber.filter());
         trie.add(subscriber);
         size++;
-        separateCopies += subscriber.subscription().separateCopy() ? 1 : 0;
+        count(subscriber.subscription(), 1);
     }
 
     /** Passes each subscription that matches the topic to the consumer. */
@@ -72,12 +73,20 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         routes.touch(subscriber.filter());
         trie.remove(subscriber);
         size--;
-        separateCopies -= subscriber.subscription().separateCopy() ? 1 : 0;
+        count(subscriber.subscription(), -1);
+    }
+
+    private void count(Subscription subscription, int by) {
+        withBrokerOptions += subscription.hasBrokerOptions() ? by : 0;
+        if (subscription.queuesQos0()) {
+            routes.countQos0(by);
+        }
     }
 
     /** Replaces the options of a subscription, because the session has subscribed to the same filter again. */
     void replace(Subscriber subscriber, Subscription subscription) {
         if (subscription.qos() == subscriber.subscription().qos()
+                && subscription.queuesQos0() == subscriber.subscription().queuesQos0()
                 && subscription.separateCopy() == subscriber.subscription().separateCopy()) {
             subscriber.replace(subscription);
             return;
@@ -94,7 +103,8 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
      *
      * @return a list that the next call overwrites
      */
-    List<DurableState> match(String topic, String publishingClientId) {
+    List<DurableState> match(String topic, QoS qos, String publishingClientId) {
+        published = qos;
         matched.clear();
         separate.clear();
         publisher = publishingClientId;
@@ -120,7 +130,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
 
     /** Returns whether the last {@link #match} returned this session. */
     boolean hasMatched(DurableState session) {
-        return session.match().isOf(matchNumber) && session.match().qos() != QoS.AT_MOST_ONCE;
+        return session.match().isOf(matchNumber) && session.match().queues(published);
     }
 
     @Override
@@ -130,7 +140,7 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
             return;
         }
         if (subscriber.subscription().separateCopy()) {
-            if (subscriber.subscription().qos() != QoS.AT_MOST_ONCE) {
+            if (subscriber.subscription().queues(published)) {
                 separate.add(subscriber);
             }
         } else if (session.match().add(subscriber, matchNumber)) {
@@ -138,12 +148,12 @@ final class SubscriptionIndex implements Consumer<Subscriber> {
         }
     }
 
-    /** Removes sessions that receive the message at QoS 0, which bypasses the queue. */
+    /** Removes sessions that receive the message at QoS 0 and do not queue it. */
     private void removeQos0Only() {
         int kept = 0;
         for (int i = 0; i < matched.size(); i++) {
             DurableState session = matched.get(i);
-            if (session.match().qos() != QoS.AT_MOST_ONCE) {
+            if (session.match().queues(published)) {
                 matched.set(kept++, session);
             }
         }

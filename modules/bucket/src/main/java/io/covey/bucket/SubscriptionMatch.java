@@ -15,6 +15,7 @@ final class SubscriptionMatch {
     private long matchNumber;
     private QoS qos = QoS.AT_MOST_ONCE;
     private boolean retainAsPublished;
+    private boolean queuesQos0;
     private int[] ids = NO_IDS;
 
     /**
@@ -29,6 +30,7 @@ final class SubscriptionMatch {
             matchNumber = number;
             qos = subscription.qos();
             retainAsPublished = subscription.retainAsPublished();
+            queuesQos0 = subscription.queuesQos0();
             ids = subscriber.ids();
             return true;
         }
@@ -36,6 +38,7 @@ final class SubscriptionMatch {
             qos = subscription.qos();
         }
         retainAsPublished |= subscription.retainAsPublished();
+        queuesQos0 |= subscription.queuesQos0();
         ids = merge(ids, subscriber.ids());
         return false;
     }
@@ -46,6 +49,11 @@ final class SubscriptionMatch {
     }
 
     /** Returns the highest QoS of the subscriptions. */
+    /** Returns whether the session gets a message of this QoS through its queue. */
+    boolean queues(QoS published) {
+        return queuesQos0 || published.min(qos) != QoS.AT_MOST_ONCE;
+    }
+
     QoS qos() {
         return qos;
     }

@@ -30,8 +30,8 @@ class SeparateCopiesTest {
                 separate("a/b", QoS.AT_LEAST_ONCE, 1),
                 separate("a/#", QoS.EXACTLY_ONCE, 2),
                 separate("#", QoS.AT_MOST_ONCE, 3),
-                separate("+/b", QoS.AT_LEAST_ONCE, 4).merging(),
-                separate("+/+", QoS.AT_LEAST_ONCE, 5).merging());
+                separate("+/b", QoS.AT_LEAST_ONCE, 4).withoutBrokerOptions(),
+                separate("+/+", QoS.AT_LEAST_ONCE, 5).withoutBrokerOptions());
         bucket.restart();
 
         Result.Appended appended = bucket.publish(bucket.message("a/b", "m", QoS.EXACTLY_ONCE));
@@ -48,7 +48,7 @@ class SeparateCopiesTest {
                 epoch,
                 separate("a/b", QoS.AT_LEAST_ONCE, 1),
                 separate("a/#", QoS.AT_LEAST_ONCE, 2),
-                separate("#", QoS.AT_LEAST_ONCE, 3).merging());
+                separate("#", QoS.AT_LEAST_ONCE, 3).withoutBrokerOptions());
         bucket.active = BucketLimits.DEFAULT.withQueues(5, 1 << 20, QueueOverflow.REFUSE);
 
         assertThat(bucket.publish("a/b", "three copies").refused()).isNull();
@@ -68,9 +68,9 @@ class SeparateCopiesTest {
         assertThat(snapshotFormat()).isEqualTo(SnapshotWriter.FORMAT);
         assertThat(tagOf(subscription)).isEqualTo(CommandType.SUBSCRIBE_WITH_COPIES_TAG);
 
-        bucket.subscribe("c", epoch, subscription.merging());
+        bucket.subscribe("c", epoch, subscription.withoutBrokerOptions());
         assertThat(snapshotFormat()).isEqualTo(before);
-        assertThat(tagOf(subscription.merging())).isEqualTo(CommandType.SUBSCRIBE.tag());
+        assertThat(tagOf(subscription.withoutBrokerOptions())).isEqualTo(CommandType.SUBSCRIBE.tag());
     }
 
     private int tagOf(Subscription subscription) {

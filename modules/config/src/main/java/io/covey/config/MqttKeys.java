@@ -254,6 +254,11 @@ public final class MqttKeys {
             .describe("whether payloads that are marked as UTF-8 by the Payload Format Indicator are validated")
             .bool(false);
 
+    public static final Key<Boolean> SPARKPLUG_AWARE = KEYS.define("mqtt.sparkplug-aware")
+            .describe("whether the latest Sparkplug NBIRTH and DBIRTH messages are retained under"
+                    + " $sparkplug/certificates/; see docs/sparkplug.md")
+            .bool(false);
+
     public static final Key<Duration> SESSION_STUCK_AFTER = KEYS.define("mqtt.session.stuck-after")
             .describe("a session counts as stuck if it has queued messages and a free in-flight window but"
                     + " receives nothing for this long; the node then fetches its messages again")
@@ -317,6 +322,13 @@ public final class MqttKeys {
             .inVerneMq("queue_type")
             .reloadable()
             .choice("drop-newest", List.of("drop-newest", "drop-oldest", "refuse"));
+
+    public static final Key<Boolean> QUEUE_QOS0 = KEYS.define("mqtt.queue.qos0")
+            .describe("whether QoS 0 messages are also queued for persistent sessions, which costs as much as QoS 1;"
+                    + " applies to new subscriptions")
+            .knownAs("mqtt.mqueue_store_qos0", "", "queue_qos0_messages")
+            .reloadable()
+            .bool(false);
 
     public static final Key<Integer> SESSIONS = KEYS.define("mqtt.sessions")
             .describe(

@@ -397,6 +397,13 @@ final class OutboundDeliveries {
 
     private void send(long sequence, Delivery delivery, boolean dup, long nowMillis) {
         lastSent = Math.max(lastSent, sequence);
+        if (delivery.qos() == QoS.AT_MOST_ONCE) {
+            if (!dup && isToBeSent(delivery, nowMillis)) { // with dup, an earlier connection may have sent it
+                output.sendPublish(delivery, 0, false, alias(delivery)); // [MQTT-4.3.1-1]
+            }
+            done(sequence);
+            return;
+        }
         // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
         boolean sent = dup ? accepts(delivery) : isToBeSent(delivery, nowMillis);
         if (!sent) {

@@ -6,6 +6,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.Publish;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.SparkplugTopics;
 import io.covey.protocol.TopicFilters;
 import io.covey.protocol.Utf8;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,7 @@ final class PublishChecks {
                 || topic.equals("$SYS")
                 || EventTopics.isUnderEvents(topic)
                 || TopicFilters.isShared(topic);
+        reserved |= settings.extensions().sparkplugAware() && topic.startsWith(SparkplugTopics.CERTIFICATES);
         return reserved ? ReasonCode.NOT_AUTHORIZED : null;
     }
 

@@ -26,7 +26,8 @@ public record SessionSettings(
         ClientIdPatterns retainAsPublished,
         ClientIdPatterns copyPerSubscription,
         List<String> automaticFilters,
-        ServerInformation information) {
+        ServerInformation information,
+        Extensions extensions) {
 
     /**
      * The inactivity timeouts of a connection.
@@ -154,6 +155,16 @@ public record SessionSettings(
      */
     public record ServerInformation(String responseInformation, String serverReference) {}
 
+    /**
+     * Optional behaviour beyond MQTT.
+     *
+     * @param queuesQos0 whether new subscriptions of persistent sessions also queue QoS 0 messages
+     * @param sparkplugAware whether the broker publishes Sparkplug certificates, and reserves their topics
+     */
+    public record Extensions(boolean queuesQos0, boolean sparkplugAware) {
+        public static final Extensions NONE = new Extensions(false, false);
+    }
+
     /** The default settings, as documented in docs/configuration.md. */
     public static final SessionSettings DEFAULT = new SessionSettings(
             new Timeouts(10, 0),
@@ -167,7 +178,8 @@ public record SessionSettings(
             ClientIdPatterns.NONE,
             new ClientIdPatterns(List.of("nodered*")),
             List.of(),
-            new ServerInformation("", ""));
+            new ServerInformation("", ""),
+            Extensions.NONE);
 
     private static final int PACKET_BYTES_MIN = 128;
     private static final int PACKET_BYTES_MAX = 128 << 20;
@@ -200,7 +212,25 @@ public record SessionSettings(
                 retainAsPublished,
                 copyPerSubscription,
                 automaticFilters,
-                information);
+                information,
+                extensions);
+    }
+
+    public SessionSettings with(Extensions other) {
+        return new SessionSettings(
+                times,
+                expiry,
+                packets,
+                topicAliases,
+                inFlight,
+                publishRateLimit,
+                queue,
+                subscriptionsMax,
+                retainAsPublished,
+                copyPerSubscription,
+                automaticFilters,
+                information,
+                other);
     }
 
     /** Returns these settings for an internal client, without the per-client limits and automatic subscriptions. */
@@ -222,7 +252,8 @@ public record SessionSettings(
                 retainAsPublished,
                 ClientIdPatterns.NONE,
                 List.of(),
-                information);
+                information,
+                Extensions.NONE);
     }
 
     private static void checkRange(String name, long value, long min, long max) {

@@ -214,6 +214,9 @@ final class SubscriptionRequests {
                 // An MQTT 3 client could not tell the copies apart. A Shared Subscription has its own copy anyway.
                 parameters.isV5()
                         && settings.copyPerSubscription().match(parameters.clientId())
+                        && !TopicFilters.isShared(request.filter()),
+                parameters.persistent()
+                        && settings.extensions().queuesQos0()
                         && !TopicFilters.isShared(request.filter()));
     }
 

@@ -50,6 +50,7 @@ final class TestSettings {
                 retainAsPublished,
                 SessionSettings.DEFAULT.copyPerSubscription(),
                 automaticFilters,
-                new SessionSettings.ServerInformation(responseInformation, serverReference));
+                new SessionSettings.ServerInformation(responseInformation, serverReference),
+                SessionSettings.Extensions.NONE);
     }
 }

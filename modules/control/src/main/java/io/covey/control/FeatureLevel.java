@@ -29,7 +29,7 @@ public final class FeatureLevel {
     /** Buckets answer the queries that sort and count sessions, subscriptions and retained messages. */
     public static final int RANKED_QUERIES = 5;
 
-    /** Buckets queue a separate copy of a message for each subscription that asks for it. */
+    /** Buckets queue a separate copy of a message, or QoS 0 messages, for each subscription that asks for it. */
     public static final int SEPARATE_COPIES = 5;
 
     /** Shared Subscriptions have strategies, and know the packet sizes of their members. */

@@ -64,26 +64,38 @@ final class ExternalTools {
     }
 
     /** The directory where MQTT.js is installed, which the first call does. */
-    static synchronized Path mqttJs() throws IOException, InterruptedException {
+    static Path mqttJs() throws IOException, InterruptedException {
+        return npmPackage(MQTT_JS, "mqttjs");
+    }
+
+    /** Returns a directory with this name in which a package is installed. The first call installs it. */
+    static synchronized Path npmPackage(String versioned, String name) throws IOException, InterruptedException {
         require("node", "npm");
-        Path directory = Path.of("target", "mqttjs").toAbsolutePath();
+        Path directory = Path.of("target", name).toAbsolutePath();
         Files.createDirectories(directory);
         // Tests run in several JVMs.
         try (FileChannel guard = FileChannel.open(
                         directory.resolve("guard"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock held = guard.lock()) {
             assertThat(held.isValid()).isTrue();
-            install(directory);
+            install(versioned, directory);
         }
         return directory;
     }
 
-    private static void install(Path directory) throws IOException, InterruptedException {
-        Path mark = directory.resolve("installed-" + MQTT_JS);
+    private static void install(String versioned, Path directory) throws IOException, InterruptedException {
+        Path mark = directory.resolve("installed-" + versioned);
         if (!Files.exists(mark)) {
             Files.writeString(directory.resolve("package.json"), "{\"private\": true}\n");
             List<String> command = List.of(
-                    "npm", "install", "--no-save", "--no-package-lock", "--no-audit", "--no-fund", "--silent", MQTT_JS);
+                    "npm",
+                    "install",
+                    "--no-save",
+                    "--no-package-lock",
+                    "--no-audit",
+                    "--no-fund",
+                    "--silent",
+                    versioned);
             Process npm = new ProcessBuilder(command)
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
@@ -92,7 +104,7 @@ final class ExternalTools {
             if (!npm.waitFor(3, TimeUnit.MINUTES) || npm.exitValue() != 0) {
                 npm.destroyForcibly();
                 throw new AssertionError(
-                        "npm cannot install " + MQTT_JS + ":\n" + Files.readString(directory.resolve("npm.log")));
+                        "npm cannot install " + versioned + ":\n" + Files.readString(directory.resolve("npm.log")));
             }
             Files.createFile(mark);
         }

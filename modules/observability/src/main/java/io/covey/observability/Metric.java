@@ -221,7 +221,7 @@ public enum Metric {
             "messages dropped for a subscriber without notifying the publisher",
             "The reason names the limit (see docs/limits.md). `queue_full`, `expired`: a subscriber was"
                     + " offline or slow for too long. `absent_session`: evicted at the memory limit or at"
-                    + " `storage.max-size`; `covey sessions` lists the offline sessions."
+                    + " `storage.max-size`, or cut by a lowered queue limit; `covey sessions` lists the offline sessions."
                     + " `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
                     + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
                     + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",

@@ -93,6 +93,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         private final S session;
         private final FilterList<Entry<S>> entries = new FilterList<>();
         private boolean isMatched;
+        private boolean queuesQos0;
         private QoS qos = QoS.AT_MOST_ONCE;
         private boolean retainAsPublished;
         private int[] subscriptionIds = NO_IDS;
@@ -228,30 +229,41 @@ public final class LocalSubscriptions<S extends Subscriber> {
      * @param publisher the publisher's client id
      */
     public void match(String topic, QoS qos, String publisher, Sink<? super S> sink) {
+        match(topic, qos, publisher, true, sink);
+    }
+
+    /**
+     * Like {@link #match(String, QoS, String, Sink)}.
+     *
+     * @param routed whether buckets get the message too, and so deliver it to subscriptions that queue QoS 0
+     */
+    public void match(String topic, QoS qos, String publisher, boolean routed, Sink<? super S> sink) {
         this.publisher = publisher;
         trie.match(topic, merge);
         for (int i = 0; i < matched.size(); i++) {
             SessionSubscriptions<S> held = matched.get(i);
             QoS effective = qos.min(held.qos);
             int[] ids = held.subscriptionIds;
+            boolean queued = held.session.persistent() && (effective != QoS.AT_MOST_ONCE || held.queuesQos0 && routed);
             held.isMatched = false;
+            held.queuesQos0 = false;
             held.subscriptionIds = NO_IDS;
-            if (effective == QoS.AT_MOST_ONCE || !held.session.persistent()) {
+            if (!queued) {
                 sink.deliver(held.session, effective, held.retainAsPublished, ids);
             }
         }
         matched.clear();
         if (!separate.isEmpty()) {
-            deliverSeparately(qos, sink);
+            deliverSeparately(qos, routed, sink);
         }
     }
 
-    private void deliverSeparately(QoS qos, Sink<? super S> sink) { // [MQTT-3.3.4-5]
+    private void deliverSeparately(QoS qos, boolean routed, Sink<? super S> sink) { // [MQTT-3.3.4-5]
         for (int i = 0; i < separate.size(); i++) {
             S session = separate.get(i).held.session;
             Subscription subscription = separate.get(i).subscription;
             QoS effective = qos.min(subscription.qos());
-            if (effective == QoS.AT_MOST_ONCE || !session.persistent()) {
+            if (!session.persistent() || effective == QoS.AT_MOST_ONCE && !(subscription.queuesQos0() && routed)) {
                 sink.deliver(session, effective, subscription.retainAsPublished(), idsOf(subscription));
             }
         }
@@ -317,6 +329,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
             held.qos = held.qos.value() >= subscription.qos().value() ? held.qos : subscription.qos();
             held.retainAsPublished |= subscription.retainAsPublished();
         }
+        held.queuesQos0 |= subscription.queuesQos0();
         if (subscription.subscriptionId() > 0) {
             held.subscriptionIds = with(held.subscriptionIds, subscription.subscriptionId());
         }

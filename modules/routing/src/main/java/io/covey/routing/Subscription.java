@@ -12,6 +12,7 @@ import io.covey.protocol.QoS;
  * @param subscriptionId the Subscription Identifier, or 0 for none
  * @param separateCopy whether this subscription gets a copy of its own, instead of sharing one with the session's other
  *     matching subscriptions [MQTT-3.3.4-5]
+ * @param queuesQos0 whether a persistent session also gets QoS 0 messages through its queue
  */
 public record Subscription(
         String filter,
@@ -20,8 +21,10 @@ public record Subscription(
         boolean retainAsPublished,
         int retainHandling,
         int subscriptionId,
-        boolean separateCopy) {
+        boolean separateCopy,
+        boolean queuesQos0) {
     private static final int SEPARATE_COPY = 0x40;
+    private static final int QUEUES_QOS_0 = 0x80;
 
     /** Creates a subscription that shares its copy of a message with the session's other matching subscriptions. */
     public Subscription(
@@ -34,8 +37,30 @@ public record Subscription(
         this(filter, qos, noLocal, retainAsPublished, retainHandling, subscriptionId, false);
     }
 
-    /** Returns this subscription without {@link #separateCopy}. */
-    public Subscription merging() {
+    /** Creates a subscription that queues no QoS 0 messages. */
+    public Subscription(
+            String filter,
+            QoS qos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            int retainHandling,
+            int subscriptionId,
+            boolean separateCopy) {
+        this(filter, qos, noLocal, retainAsPublished, retainHandling, subscriptionId, separateCopy, false);
+    }
+
+    /** Returns whether a persistent session gets a message of this QoS through its queue. */
+    public boolean queues(QoS published) {
+        return queuesQos0 || published.min(qos) != QoS.AT_MOST_ONCE;
+    }
+
+    /** Returns whether the subscription has options that releases before bucket format 8 do not know. */
+    public boolean hasBrokerOptions() {
+        return separateCopy || queuesQos0;
+    }
+
+    /** Returns this subscription without {@link #separateCopy} and {@link #queuesQos0}. */
+    public Subscription withoutBrokerOptions() {
         return new Subscription(filter, qos, noLocal, retainAsPublished, retainHandling, subscriptionId);
     }
 
@@ -45,7 +70,8 @@ public record Subscription(
                         | (noLocal ? 4 : 0)
                         | (retainAsPublished ? 8 : 0)
                         | retainHandling << 4
-                        | (separateCopy ? SEPARATE_COPY : 0))
+                        | (separateCopy ? SEPARATE_COPY : 0)
+                        | (queuesQos0 ? QUEUES_QOS_0 : 0))
                 .varInt(subscriptionId);
     }
 
@@ -59,6 +85,7 @@ public record Subscription(
                 (options & 8) != 0,
                 options >>> 4 & 3,
                 in.varInt(),
-                (options & SEPARATE_COPY) != 0);
+                (options & SEPARATE_COPY) != 0,
+                (options & QUEUES_QOS_0) != 0);
     }
 }

@@ -106,8 +106,9 @@ final class LimitReader {
                 new ClientIdPatterns(configuration.get(MqttKeys.COPY_PER_SUBSCRIPTION_CLIENTS)),
                 automaticFilters(configuration),
                 new SessionSettings.ServerInformation(
-                        configuration.get(MqttKeys.RESPONSE_INFORMATION),
-                        configuration.get(MqttKeys.SERVER_REFERENCE)));
+                        configuration.get(MqttKeys.RESPONSE_INFORMATION), configuration.get(MqttKeys.SERVER_REFERENCE)),
+                new SessionSettings.Extensions(
+                        configuration.get(MqttKeys.QUEUE_QOS0), configuration.get(MqttKeys.SPARKPLUG_AWARE)));
     }
 
     /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */

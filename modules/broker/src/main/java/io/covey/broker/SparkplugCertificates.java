@@ -1,0 +1,89 @@
+package io.covey.broker;
+
+import io.covey.bucket.Command;
+import io.covey.bucket.QuotaReason;
+import io.covey.bucket.Result;
+import io.covey.protocol.Message;
+import io.covey.protocol.SparkplugTopics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes each Sparkplug NBIRTH and DBIRTH again as a retained certificate [tck-id-conformance-mqtt-aware-store].
+ * Confined to the shard's event loop.
+ */
+final class SparkplugCertificates implements Publication.Owner {
+    private final Shard shard;
+
+    SparkplugCertificates(Shard shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * Stores the certificate if the message is a birth. Call it before the fan-out of the birth, which then finishes
+     * only when the certificate is replicated.
+     */
+    void store(Publication birth) {
+        Message original = birth.message;
+        // An empty payload is no birth, and would delete the certificate.
+        if (!SparkplugTopics.isBirth(original.topic()) || original.payload().length == 0) {
+            return;
+        }
+        Message certificate = new Message(
+                SparkplugTopics.CERTIFICATES + original.topic(),
+                original.payload(),
+                original.qos(),
+                true, // [tck-id-conformance-mqtt-aware-nbirth-mqtt-retain]
+                original.properties(),
+                original.publishedAtMillis(),
+                original.expiresAtMillis());
+        birth.outstanding++;
+        shard.lanes
+                .lane(shard.lanes.partitionOfTopic(certificate.topic()))
+                .submit(new Command.StoreRetained(certificate, null), true, result -> {
+                    countRejected(((Result.RetainedStored) result).refused(), certificate);
+                    shard.fanOut.start(
+                            new Publication(this, certificate, birth.publisher, 0, 0, null, 0), shard.nowMillis());
+                    birth.confirmed(null); // its subscribers have it, so it must not be rejected now
+                });
+    }
+
+    private void countRejected(@Nullable QuotaReason reason, Message certificate) {
+        if (reason != null) {
+            shard.events.dropped(DropReason.of(reason), 1);
+            Tracer tracer = shard.tracer;
+            if (tracer != null) {
+                tracer.retained("", certificate, reason);
+            }
+        }
+    }
+
+    @Override
+    public void appended(Publication publication, Result.Appended appended) {
+        shard.appended(publication.message, appended.recipients());
+    }
+
+    @Override
+    public void finished(Publication publication) {
+        countRejected(publication.refused, publication.message);
+    }
+
+    @Override
+    public boolean isRejectable() {
+        return false; // no client could retry the certificate
+    }
+
+    @Override
+    public void retained(Publication publication) {
+        throw new IllegalStateException("a certificate is stored before its publication starts");
+    }
+
+    @Override
+    public void numbered(Publication publication, Result.Qos2Received number) {
+        throw new IllegalStateException("a certificate must not request a QoS 2 number");
+    }
+
+    @Override
+    public void fenced(Publication publication) {
+        throw new IllegalStateException("a certificate has no epoch and cannot be fenced");
+    }
+}
