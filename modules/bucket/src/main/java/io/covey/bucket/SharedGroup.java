@@ -3,7 +3,6 @@ package io.covey.bucket;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +39,7 @@ final class SharedGroup implements SpillableQueue {
     /** Members with window space, in round-robin order. */
     private final Set<SharedMember> ready = new LinkedHashSet<>();
 
-    /**
-     * Messages offered directly to connections and not yet settled, keyed by the outbox number of their
-     * {@link OutboxEffect.OfferToConnection}.
-     */
-    private final TreeMap<Long, PendingOffer> offered = new TreeMap<>();
-
+    private final PendingOffers offers = new PendingOffers(this);
     private final SharedRounds rounds;
     private SharedPolicy policy = SharedPolicy.ROUND_ROBIN;
     private long bytes;
@@ -107,7 +100,7 @@ final class SharedGroup implements SpillableQueue {
     }
 
     Map<Long, PendingOffer> offered() {
-        return offered;
+        return offers.byNumber();
     }
 
     @Override
@@ -249,21 +242,7 @@ final class SharedGroup implements SpillableQueue {
                 remove(member);
             }
         }
-        List<Long> lost = new ArrayList<>();
-        offered.forEach((number, offer) -> {
-            if (offer.shard.node() == node) {
-                lost.add(number);
-            }
-        });
-        for (int i = lost.size() - 1; i >= 0; i--) {
-            PendingOffer offer = Objects.requireNonNull(offered.remove(lost.get(i)));
-            if (offer.qos == QoS.AT_LEAST_ONCE && hasReceiver()) {
-                takeBack(lost.get(i), offer);
-            } else {
-                completeInRound(lost.get(i), offer);
-                lose(offer.entry, hasReceiver() ? DropReport.Cause.MEMBER_LOST : DropReport.Cause.GROUP_ENDED, 0);
-            }
-        }
+        offers.removeNode(node);
     }
 
     /** Appends a member to {@link #ready} if it has window space, or removes it otherwise. */
@@ -394,22 +373,6 @@ final class SharedGroup implements SpillableQueue {
         memoryAccount.countQueued(1, entry.queueBytes());
     }
 
-    private void takeBack(long number, PendingOffer offer) {
-        SharedRound round = rounds.containing(offer.clientId, number);
-        if (round == null) {
-            requeueOrLose(offer.entry);
-        } else {
-            round.takeBack(number, offer.entry);
-        }
-    }
-
-    private void completeInRound(long number, PendingOffer offer) {
-        SharedRound round = rounds.containing(offer.clientId, number);
-        if (round != null) {
-            round.completeOne();
-        }
-    }
-
     /** Puts an entry that was outside the queue at its front, unless no member could ever receive it. */
     void requeueOrLose(QueuedMessage offeredEntry) {
         if (!hasReceiver()) {
@@ -432,12 +395,12 @@ final class SharedGroup implements SpillableQueue {
         bytes += entry.queueBytes();
     }
 
-    private void drop(QueuedMessage entry) {
+    void drop(QueuedMessage entry) {
         memoryAccount.countQueued(-1, -entry.queueBytes());
         entry.release(memoryAccount);
     }
 
-    private void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
+    void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
         memoryAccount
                 .drops()
                 .record(DropReport.of(filter, cause, limit, entry.held().message()));
@@ -524,35 +487,12 @@ final class SharedGroup implements SpillableQueue {
         long number =
                 outbox.add(new OutboxEffect.OfferToConnection(filter, member.clientId, member.epoch, shard, message));
         QoS qos = message.qos().min(member.qos); // [MQTT-4.8.2-3]
-        offered.put(number, new PendingOffer(member.clientId, member.epoch, shard, qos, entry));
+        offered().put(number, new PendingOffer(member.clientId, member.epoch, shard, qos, entry));
     }
 
     /** Removes the offered messages that a connection has completed, and requeues those that it has returned. */
     void settle(SharedCommand.SettleOffers settle) {
-        for (long number : settle.completed()) {
-            PendingOffer offer = offered.remove(number);
-            if (offer != null) {
-                drop(offer.entry);
-                completeInRound(number, offer);
-                countCompleted(offer);
-            }
-        }
-        long[] returned = settle.returned();
-        for (int i = returned.length - 1; i >= 0; i--) {
-            PendingOffer offer = offered.remove(returned[i]);
-            if (offer != null) {
-                takeBack(returned[i], offer);
-                countCompleted(offer);
-            }
-        }
-    }
-
-    private void countCompleted(PendingOffer offer) {
-        SharedMember member = members.get(offer.clientId);
-        if (member != null && member.epoch == offer.epoch) {
-            member.raiseCompleted(member.completed + 1);
-            updateReady(member);
-        }
+        offers.settle(settle);
     }
 
     /** Drops expired entries that wait in memory [MQTT-3.3.2-5]. */
@@ -575,7 +515,7 @@ final class SharedGroup implements SpillableQueue {
     /** Restores an unsettled offer from a snapshot. */
     void add(long number, PendingOffer offer) {
         hold(offer.entry);
-        offered.put(number, offer);
+        offered().put(number, offer);
     }
 
     void restorePolicy(SharedPolicy restored) {
@@ -594,10 +534,7 @@ final class SharedGroup implements SpillableQueue {
     void end() {
         rounds.endAll();
         clearWaiting();
-        // Connections still deliver the messages offered to them. Any that they return are reported as dropped at that
-        // point.
-        offered.values().forEach(offer -> drop(offer.entry));
-        offered.clear();
+        offers.clear();
         memoryAccount.add(-baseBytes(filter));
     }
 }
