@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.access.AccessControl;
 import io.covey.bucket.QueueOverflow;
+import io.covey.bucket.SharedStrategy;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
@@ -203,6 +204,23 @@ class ServerSettingsTest {
                         "*",
                         s -> s.node().session().copyPerSubscription(),
                         new ClientIdPatterns(List.of("*"))),
+                to(
+                        "mqtt.queue.qos0",
+                        "true",
+                        s -> s.node().session().extensions().queuesQos0(),
+                        true),
+                to(
+                        "mqtt.sparkplug-aware",
+                        "true",
+                        s -> s.node().session().extensions().sparkplugAware(),
+                        true),
+                to("mqtt.shared.strategy", "hash_topic", s -> s.node().shared().otherwise(), SharedStrategy.HASH_TOPIC),
+                to(
+                        "mqtt.shared.groups",
+                        "a=b = Sticky, c=hash-client-id",
+                        s -> s.node().shared().byName(),
+                        Map.of("a=b", SharedStrategy.STICKY, "c", SharedStrategy.HASH_CLIENT_ID)),
+                to("mqtt.shared.stall-timeout", "2m", s -> s.node().shared().stallMillis(), 120_000),
                 to("mqtt.subscriptions-per-client", "9", s -> s.node().session().subscriptionsMax(), 9),
                 to(
                         "mqtt.response-information",
@@ -382,6 +400,14 @@ class ServerSettingsTest {
         assertThatThrownBy(() -> settings(List.of("management.operators=anna")))
                 .hasMessageStartingWith(
                         "management.operators: 'anna' (from --set) is not allowed without" + " management.users-file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing", "=sticky", "a/b=sticky", "a=random", "a=sticky,a=hash-topic"})
+    void anInvalidGroupStrategyStopsTheStart(String groups) {
+        assertThatThrownBy(() -> settings(List.of("mqtt.shared.groups=" + groups)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("mqtt.shared.groups", "--set", "NAME=STRATEGY", "hash-client-id");
     }
 
     private static ServerSettings settings(List<String> assignments) {
