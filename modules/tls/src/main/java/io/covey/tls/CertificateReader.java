@@ -50,6 +50,7 @@ final class CertificateReader {
     private final String password;
     private final List<X509Certificate> certificates = new ArrayList<>();
     private @Nullable PrivateKey key;
+    private boolean needsStorePassword;
 
     CertificateReader(boolean isKeyFile, String password) {
         this.isKeyFile = isKeyFile;
@@ -85,7 +86,7 @@ final class CertificateReader {
      */
     void read(Path file, byte[] bytes) throws CertificateException {
         try {
-            if (bytes.length > 1 && bytes[0] == JKS && bytes[1] == JKS_SECOND) {
+            if (isJks(bytes)) {
                 readStore("JKS", bytes);
             } else if (bytes.length > 0 && bytes[0] == SEQUENCE) {
                 readStore("PKCS12", bytes);
@@ -98,12 +99,22 @@ final class CertificateReader {
         }
     }
 
+    static boolean isJks(byte[] bytes) {
+        return bytes.length > 1 && bytes[0] == JKS && bytes[1] == JKS_SECOND;
+    }
+
+    /** Returns whether {@link #read} has failed because a key store needs another password. */
+    boolean needsStorePassword() {
+        return needsStorePassword;
+    }
+
     private void readStore(String type, byte[] bytes) throws CertificateException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(type);
         try {
             store.load(new ByteArrayInputStream(bytes), password.toCharArray());
         } catch (IOException noStore) {
             if (type.equals("JKS") || noStore.getCause() instanceof java.security.UnrecoverableKeyException) {
+                needsStorePassword = true;
                 throw error(password.isEmpty() ? "a password is required" : "the password is wrong");
             }
             certificates.add((X509Certificate)

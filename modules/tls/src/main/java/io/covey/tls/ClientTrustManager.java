@@ -37,7 +37,7 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
 
     private volatile @Nullable RevocationLists lists;
     private final AtomicInteger revision = new AtomicInteger();
-    private byte[] read;
+    private CaFiles read;
     private byte[] readLists;
     private boolean outdated;
     private int expiredAnchors;
@@ -49,12 +49,12 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         this.file = file;
         this.listsFile = listsFile;
         this.clock = clock;
-        this.read = CertificateReader.bytes(file, false);
-        this.trusted = TrustAnchors.read(file, read, clock);
+        this.read = CaFiles.read(file);
+        this.trusted = TrustAnchors.read(read, clock);
         this.readLists = NOTHING;
     }
 
-    /** Loads CA certificates from a PEM file, in any order. */
+    /** Loads CA certificates from a PEM file, a directory or a Java trust store. */
     public static ClientTrustManager read(Path file) throws CertificateException {
         return read(file, Clock.systemUTC());
     }
@@ -126,10 +126,11 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
      * active. Blocks on disk I/O.
      */
     public synchronized void refresh() {
-        refresh(file, "keeping the previous CA certificates", bytes -> {
-            if (!Arrays.equals(bytes, read)) {
-                read = bytes;
-                replaceAnchors(TrustAnchors.read(file, bytes, clock));
+        refresh(file, "keeping the previous CA certificates", () -> {
+            CaFiles now = read.reread();
+            if (!now.equals(read)) {
+                read = now;
+                replaceAnchors(TrustAnchors.read(now, clock));
                 revision.incrementAndGet();
                 LOG.info("reloaded the client CA certificates; file={}", file);
             }
@@ -137,7 +138,8 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         warnOfExpiredAnchors();
         Path of = listsFile;
         if (of != null) {
-            refresh(of, "keeping the previous revocation lists", bytes -> {
+            refresh(of, "keeping the previous revocation lists", () -> {
+                byte[] bytes = CertificateReader.bytes(of, false);
                 if (!Arrays.equals(bytes, readLists)) {
                     readLists = bytes;
                     lists = RevocationLists.read(of, bytes, clock);
@@ -171,14 +173,14 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         expiredAnchors = count;
     }
 
-    /** Applies the content of a reloaded file. */
+    /** Reads a file again and applies its content. */
     private interface Reloader {
-        void of(byte[] bytes) throws CertificateException;
+        void reload() throws CertificateException;
     }
 
     private void refresh(Path from, String otherwise, Reloader use) {
         try {
-            use.of(CertificateReader.bytes(from, false));
+            use.reload();
             loggedErrors.remove(from);
         } catch (CertificateException error) {
             String message = String.valueOf(error.getMessage());

@@ -4,7 +4,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
-import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -20,33 +19,33 @@ public final class RemoteTrustManager extends X509ExtendedTrustManager {
 
     private final Path file;
     private volatile TrustAnchors trusted;
-    private byte[] read;
+    private CaFiles read;
 
     private RemoteTrustManager(Path file) throws CertificateException {
         this.file = file;
-        this.read = CertificateReader.bytes(file, false);
-        this.trusted = TrustAnchors.read(file, read, Clock.systemUTC());
+        this.read = CaFiles.read(file);
+        this.trusted = TrustAnchors.read(read, Clock.systemUTC());
     }
 
-    /** Loads CA certificates or pinned server certificates from a PEM file, in any order. */
+    /** Loads CA certificates or pinned server certificates from a PEM file, a directory or a Java trust store. */
     public static RemoteTrustManager read(Path file) throws CertificateException {
         return new RemoteTrustManager(file);
     }
 
     /** Reloads the file. Changes apply to new connections. Blocks on disk I/O. */
     public synchronized void refresh() {
-        byte[] bytes = read;
+        CaFiles now = read;
         try {
-            bytes = CertificateReader.bytes(file, false);
-            if (!Arrays.equals(bytes, read)) {
-                trusted = TrustAnchors.read(file, bytes, Clock.systemUTC());
+            now = read.reread();
+            if (!now.equals(read)) {
+                trusted = TrustAnchors.read(now, Clock.systemUTC());
                 LOG.info("reloaded the server CA certificates; file={}", file);
             }
         } catch (CertificateException error) {
             LOG.warn(
                     "reload failed, keeping the previous CA certificates; file={} reason={}", file, error.getMessage());
         }
-        read = bytes; // also for an invalid file, so that the error is logged only once
+        read = now; // also for an invalid file, so that the error is logged only once
     }
 
     @Override

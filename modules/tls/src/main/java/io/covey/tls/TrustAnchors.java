@@ -1,7 +1,6 @@
 package io.covey.tls;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateExpiredException;
@@ -46,13 +45,8 @@ final class TrustAnchors {
         unexpired = unexpiredAt(clock.instant());
     }
 
-    static TrustAnchors read(Path file, byte[] bytes, Clock clock) throws CertificateException {
-        CertificateReader reader = new CertificateReader(false, "");
-        reader.read(file, bytes);
-        if (reader.certificates().isEmpty()) {
-            throw new CertificateException(false, "it has no certificate; expected PEM text with BEGIN CERTIFICATE");
-        }
-        return new TrustAnchors(reader.certificates(), clock);
+    static TrustAnchors read(CaFiles files, Clock clock) throws CertificateException {
+        return new TrustAnchors(files.certificates(), clock);
     }
 
     /** Returns all anchors, including expired ones. */
