@@ -40,6 +40,11 @@ public interface AccessControl {
         return new AccessRules.CheckResult(true, "");
     }
 
+    /** Returns the access control for the clients of a listener: its own if it has an ACL file, or else this one. */
+    default AccessControl ofListener(String name) {
+        return this;
+    }
+
     /** Reloads the rules if their file has changed. Called every second; may block. */
     default void refresh() {
         // Without a file there is nothing to reload.

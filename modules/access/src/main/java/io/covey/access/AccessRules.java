@@ -3,6 +3,8 @@ package io.covey.access;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import io.covey.config.WatchedFile;
@@ -12,7 +14,9 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.TopicFilters;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,9 @@ public final class AccessRules implements AccessControl {
     private final boolean endsRefusedPublisher;
     private final DenialListener denials;
 
+    /** The ACLs of the listeners that have their own file, by listener name. */
+    private final Map<String, ListenerAcl> listeners = new HashMap<>();
+
     /**
      * The source of the rules that apply to all clients.
      *
@@ -44,14 +51,7 @@ public final class AccessRules implements AccessControl {
             if (path.isEmpty()) {
                 return new RuleSource(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
             }
-            try {
-                return new RuleSource(
-                        new Rules(List.of()),
-                        WatchedFile.open(
-                                Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file)));
-            } catch (UnusableFileException error) {
-                throw configuration.unusable(AccessKeys.FILE, error);
-            }
+            return new RuleSource(new Rules(List.of()), watch(configuration, AccessKeys.FILE, configured));
         }
 
         Rules rules() {
@@ -61,10 +61,39 @@ public final class AccessRules implements AccessControl {
 
     private AccessRules(RuleSource source, Configuration configuration, DenialListener denials) {
         this.source = source;
-        this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
         this.endsRefusedPublisher =
                 configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
         this.denials = denials;
+        for (String listener : listenersWithFile(configuration)) {
+            WatchedFile<Rules> file = watch(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
+            listeners.put(listener, new ListenerAcl(file, denials, endsRefusedPublisher));
+        }
+        // Last, so that an invalid file leaves no connection pool behind.
+        this.service = configuration.get(AccessKeys.HTTP_URL).isEmpty() ? null : new HttpAclService(configuration);
+    }
+
+    private static List<String> listenersWithFile(Configuration configuration) {
+        return configuration.listeners().stream()
+                .map(Configuration.Listener::name)
+                .filter(name ->
+                        !configuration.get(ListenerKeys.ACCESS_FILE.named(name)).isEmpty())
+                .toList();
+    }
+
+    /** Loads the ACL file that a key names, behind the given rules, for hot reload. Blocks. */
+    private static WatchedFile<Rules> watch(Configuration configuration, Key<String> key, List<Rule> first) {
+        try {
+            return WatchedFile.open(
+                    Path.of(configuration.get(key)), FILE_KIND, BYTES_MAX, (lines, file) -> read(first, lines, file));
+        } catch (UnusableFileException error) {
+            throw configuration.unusable(key, error);
+        }
+    }
+
+    @Override
+    public AccessControl ofListener(String name) {
+        AccessControl own = listeners.get(name);
+        return own == null ? this : own;
     }
 
     /**
@@ -88,11 +117,11 @@ public final class AccessRules implements AccessControl {
      * @param rule the deciding rule and its location, or the empty string if no rule matches
      */
     public record CheckResult(boolean allowed, String rule) {
-        private static CheckResult ofPublish(ClientRules rules, String topic, QoS qos, boolean retain) {
+        static CheckResult ofPublish(ClientRules rules, String topic, QoS qos, boolean retain) {
             return of(rules.decide(topic, Operation.publish(qos, retain)));
         }
 
-        private static CheckResult ofSubscribe(ClientRules rules, String filter, QoS qos) {
+        static CheckResult ofSubscribe(ClientRules rules, String filter, QoS qos) {
             return of(rules.decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
         }
 
@@ -140,6 +169,14 @@ public final class AccessRules implements AccessControl {
     /** Validates the rules. Throws like {@link #open}. */
     public static void check(Configuration configuration) {
         rulesOf(configuration);
+        checkListeners(configuration);
+    }
+
+    /** Validates the ACL files of the listeners. Throws like {@link #open}. */
+    public static void checkListeners(Configuration configuration) {
+        for (String listener : listenersWithFile(configuration)) {
+            readOnce(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
+        }
     }
 
     private static Rules rulesOf(Configuration configuration) {
@@ -147,14 +184,17 @@ public final class AccessRules implements AccessControl {
         if (!configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
             HttpSettings.read(configuration, AccessKeys.HTTP);
         }
-        String path = configuration.get(AccessKeys.FILE);
+        return readOnce(configuration, AccessKeys.FILE, configured);
+    }
+
+    private static Rules readOnce(Configuration configuration, Key<String> key, List<Rule> first) {
+        String path = configuration.get(key);
         try {
             return path.isEmpty()
-                    ? new Rules(configured)
-                    : WatchedFile.read(
-                            Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(configured, lines, file));
+                    ? new Rules(first)
+                    : WatchedFile.read(Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(first, lines, file));
         } catch (UnusableFileException error) {
-            throw configuration.unusable(AccessKeys.FILE, error);
+            throw configuration.unusable(key, error);
         }
     }
 
@@ -237,6 +277,7 @@ public final class AccessRules implements AccessControl {
         if (file != null) {
             file.refreshWhenStable();
         }
+        listeners.values().forEach(ListenerAcl::refresh);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.covey.auth;
 
 import io.covey.access.AccessControl;
 import io.covey.access.JsonService;
+import io.covey.auth.AuthenticatorChain.AnonymousAccess;
+import io.covey.auth.AuthenticatorChain.Policy;
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -13,6 +15,7 @@ import io.covey.outbound.JdbcSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +32,7 @@ public final class AuthSettings {
     private final Configuration configuration;
     private final List<Method> chain;
     private final boolean allowAnonymous;
+    private final List<ListenerAuthSettings> listeners;
     private final Map<String, String> passwords;
 
     /** The providers in their default order, cheapest first. */
@@ -57,14 +61,13 @@ public final class AuthSettings {
         this.chain = chain();
         boolean isDefault = "default".equals(configuration.source(AuthKeys.ALLOW_ANONYMOUS));
         this.allowAnonymous = configuration.get(AuthKeys.ALLOW_ANONYMOUS) && (passwords.isEmpty() || !isDefault);
-        if (chain.isEmpty() && passwords.isEmpty() && !allowAnonymous) {
-            throw new ConfigurationException("auth.allow-anonymous: 'false' (from "
-                    + configuration.source(AuthKeys.ALLOW_ANONYMOUS)
-                    + ") is not allowed without auth.password-file or another authentication method, because"
-                    + " no client could"
-                    + " connect; set auth.password-file");
-        }
-        if (chain.isEmpty() && passwords.isEmpty() && configuration.get(AuthKeys.BIND_SESSIONS)) {
+        this.listeners = configuration.listeners().stream()
+                .map(listener -> new ListenerAuthSettings(configuration, listener.name()))
+                .toList();
+        listeners.forEach(listener -> listener.validate(hasMethod(), allowAnonymous));
+        if (!hasMethod()
+                && listeners.stream().noneMatch(ListenerAuthSettings::hasPasswordFile)
+                && configuration.get(AuthKeys.BIND_SESSIONS)) {
             throw configuration.notAllowed(
                     AuthKeys.BIND_SESSIONS,
                     "true",
@@ -219,6 +222,9 @@ public final class AuthSettings {
         check(AuthKeys.PASSWORD_FILE, () -> PasswordFile.read(path(AuthKeys.PASSWORD_FILE)));
         check(AuthKeys.SIGNATURE_FILE, () -> SignatureKeys.read(path(AuthKeys.SIGNATURE_FILE)));
         check(AuthKeys.JWT_KEY_FILE, () -> JwtKeys.read(path(AuthKeys.JWT_KEY_FILE)));
+        for (ListenerAuthSettings listener : listeners) {
+            check(listener.passwordFile(), () -> PasswordFile.read(path(listener.passwordFile())));
+        }
     }
 
     private void check(Key<String> key, FileLoader<?> reading) {
@@ -256,7 +262,13 @@ public final class AuthSettings {
         if (!passwords.isEmpty()) {
             methods.add(new InMemoryAuthProvider(passwords));
         }
+        Map<String, List<AuthProvider>> ownMethods = new HashMap<>();
         try {
+            for (ListenerAuthSettings listener : listeners) {
+                if (listener.hasPasswordFile()) {
+                    ownMethods.put(listener.name(), ownMethods(listener, threads, verified));
+                }
+            }
             for (Method method : chain) {
                 methods.add(open(method, accounts, threads, verified, method == chain.get(chain.size() - 1)));
             }
@@ -272,17 +284,46 @@ public final class AuthSettings {
             methods.add(
                     methods.size() - (int) later, PasswordFileAuthProvider.withoutFile(accounts, threads, verified));
         }
+        Policy nodeWide = new Policy(List.copyOf(methods), AnonymousAccess.of(allowAnonymous, hasMethod()), false);
         return new AuthenticatorChain(
-                methods, anonymousAccess(), accounts, configuration.get(AuthKeys.BIND_SESSIONS), access, threads);
+                nodeWide,
+                policies(nodeWide, ownMethods),
+                accounts,
+                configuration.get(AuthKeys.BIND_SESSIONS),
+                access,
+                threads);
     }
 
-    private AuthenticatorChain.AnonymousAccess anonymousAccess() {
-        if (!allowAnonymous) {
-            return AuthenticatorChain.AnonymousAccess.NONE;
+    private Map<String, Policy> policies(Policy nodeWide, Map<String, List<AuthProvider>> ownMethods) {
+        Map<String, Policy> policies = new HashMap<>();
+        for (ListenerAuthSettings listener : listeners) {
+            policies.put(
+                    listener.name(),
+                    new Policy(
+                            ownMethods.getOrDefault(listener.name(), nodeWide.methods()),
+                            AnonymousAccess.of(
+                                    listener.allowsAnonymous(allowAnonymous),
+                                    hasMethod() || listener.hasPasswordFile()),
+                            listener.userNameIsClientId()));
         }
-        return chain.isEmpty() && passwords.isEmpty()
-                ? AuthenticatorChain.AnonymousAccess.ALL
-                : AuthenticatorChain.AnonymousAccess.WITHOUT_CREDENTIALS;
+        return policies;
+    }
+
+    /** Returns whether a node-wide authentication method is configured. */
+    private boolean hasMethod() {
+        return !chain.isEmpty() || !passwords.isEmpty();
+    }
+
+    /** Opens the providers that replace the node-wide ones on a listener with its own password file. */
+    private List<AuthProvider> ownMethods(
+            ListenerAuthSettings listener, AuthThreadPool threads, VerifiedPasswordCache verified) {
+        Key<String> key = listener.passwordFile();
+        // The cache can be shared, because an entry holds only for the hash that the password has matched.
+        return List.of(
+                new CertificateAuthProvider(listenersThatNameUsers()),
+                opened(
+                        key,
+                        () -> PasswordFileAuthProvider.open(path(key), ClusterAccounts.NONE, threads, verified, true)));
     }
 
     private int passwordThreads() {

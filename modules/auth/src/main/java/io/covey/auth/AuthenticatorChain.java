@@ -13,6 +13,7 @@ import io.covey.connection.Credential;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ReasonCode;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +35,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
     private static final int REFRESH_SECONDS = 1;
 
-    private final List<AuthProvider> methods;
-    private final AnonymousAccess anonymous;
+    private final Policy nodeWide;
+    private final Map<String, Policy> listeners;
+
+    /** The providers of all policies, each once. */
+    private final List<AuthProvider> providers;
+
     private final ClusterAccounts accounts;
     private final boolean bindsSessions;
     private final AccessControl access;
@@ -47,23 +53,44 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         NONE,
         WITHOUT_CREDENTIALS,
         /** No authentication method is configured, so a password that cannot be checked is ignored. */
-        ALL
+        ALL;
+
+        static AnonymousAccess of(boolean allowsAnonymous, boolean hasMethod) {
+            if (!allowsAnonymous) {
+                return NONE;
+            }
+            return hasMethod ? WITHOUT_CREDENTIALS : ALL;
+        }
     }
 
     /**
+     * How the clients of a listener are authenticated.
+     *
+     * @param methods the providers, in the order in which they are tried
+     * @param userNameIsClientId whether the listener has replaced the client id with the user name in CONNECT
+     */
+    record Policy(List<AuthProvider> methods, AnonymousAccess anonymous, boolean userNameIsClientId) {}
+
+    /**
+     * @param nodeWide the policy for a connection whose listener is not in {@code listeners}
+     * @param listeners the policy of each listener, by name
      * @param bindsSessions whether a session can only be opened by the user who created it
      * @param threads the providers' thread pool, which {@link #close} shuts down
      */
     AuthenticatorChain(
-            List<AuthProvider> methods,
-            AnonymousAccess anonymous,
+            Policy nodeWide,
+            Map<String, Policy> listeners,
             ClusterAccounts accounts,
             boolean bindsSessions,
             AccessControl access,
             AuthThreadPool threads) {
         this.bindsSessions = bindsSessions;
-        this.methods = List.copyOf(methods);
-        this.anonymous = anonymous;
+        this.nodeWide = nodeWide;
+        this.listeners = Map.copyOf(listeners);
+        this.providers = Stream.concat(Stream.of(nodeWide), listeners.values().stream())
+                .flatMap(policy -> policy.methods().stream())
+                .distinct()
+                .toList();
         this.accounts = accounts;
         this.access = access;
         this.threads = threads;
@@ -78,10 +105,11 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
      */
     public static AuthenticatorChain ofUsers(Path passwordFile, int waitingMax) throws UnusableFileException {
         AuthThreadPool threads = new AuthThreadPool(1, waitingMax);
+        AuthProvider users = PasswordFileAuthProvider.open(
+                passwordFile, ClusterAccounts.NONE, threads, new VerifiedPasswordCache(), true);
         return new AuthenticatorChain(
-                List.of(PasswordFileAuthProvider.open(
-                        passwordFile, ClusterAccounts.NONE, threads, new VerifiedPasswordCache(), true)),
-                AnonymousAccess.NONE,
+                new Policy(List.of(users), AnonymousAccess.NONE, false),
+                Map.of(),
                 ClusterAccounts.NONE,
                 false,
                 AccessControl.OPEN,
@@ -102,7 +130,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     @Override
     public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
         AuthRequest client = new AuthRequest(connect, peer);
-        for (AuthProvider each : methods) {
+        for (AuthProvider each : policy(client).methods()) {
             AuthExchange first = each.dialogue(method, client);
             if (first != null) {
                 return new EnhancedAuthSession(
@@ -113,7 +141,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return null;
     }
 
+    private Policy policy(AuthRequest client) {
+        return listeners.getOrDefault(client.peer().listener(), nodeWide);
+    }
+
     private void ask(int next, AuthRequest client, Consumer<AuthenticationStep> answer) {
+        List<AuthProvider> methods = policy(client).methods();
         if (next == methods.size()) {
             answer(AuthExchange.Reply.end(ofNobody(client)), client, answer);
             return;
@@ -129,14 +162,24 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns the result for a client that no provider knows. */
     private AuthResult ofNobody(AuthRequest client) {
+        AnonymousAccess anonymous = policy(client).anonymous();
         if (client.isAnonymous()) {
-            return allowsAnonymous() ? AuthResult.accepted(null) : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
+            return anonymous != AnonymousAccess.NONE
+                    ? AuthResult.accepted(null)
+                    : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
         }
         return anonymous == AnonymousAccess.ALL ? AuthResult.accepted(null) : AuthResult.refused("");
     }
 
     private void answer(AuthExchange.Reply reply, AuthRequest client, Consumer<AuthenticationStep> answer) {
         if (reply.verdict() instanceof AuthResult.Accepted accepted) {
+            if (claimsOtherUsersId(client, accepted)) {
+                answer.accept(
+                        AuthenticationStep.refused(
+                                ReasonCode.NOT_AUTHORIZED,
+                                "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires"));
+                return;
+            }
             ClientIdentity identity = identity(client, accepted);
             String user = accepted.userName() == null ? client.userName() : accepted.userName();
             String ban = accounts.ban(identity.clientId(), user, identity.address());
@@ -145,7 +188,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 return;
             }
             Credential credential = untilBanned(accepted.credential(), identity, user);
-            access.permit(identity, permissions -> {
+            access.ofListener(client.peer().listener()).permit(identity, permissions -> {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.refused(
                             ReasonCode.SERVER_UNAVAILABLE,
@@ -160,6 +203,16 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether the client id comes from a user name that the credentials do not prove. A token or a SCRAM
+     * exchange names its user independently of the User Name in CONNECT.
+     */
+    private boolean claimsOtherUsersId(AuthRequest client, AuthResult.Accepted accepted) {
+        Policy policy = policy(client);
+        boolean isUnchecked = accepted.userName() == null && policy.anonymous() == AnonymousAccess.ALL;
+        return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(accepted.userName());
+    }
+
     private Credential untilBanned(Credential credential, ClientIdentity client, @Nullable String user) {
         return () -> {
             String ban = accounts.ban(client.clientId(), user, client.address());
@@ -167,14 +220,15 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         };
     }
 
-    /** Returns whether a client can connect without credentials. */
+    /** Returns whether a client can connect to any listener without credentials. */
     public boolean allowsAnonymous() {
-        return anonymous != AnonymousAccess.NONE;
+        Collection<Policy> policies = listeners.isEmpty() ? List.of(nodeWide) : listeners.values();
+        return policies.stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
     }
 
-    /** Returns the users of the password file, which are none if no file is configured. */
+    /** Returns the users of the node-wide password file, which are none if no file is configured. */
     public PasswordFile passwordFile() {
-        for (AuthProvider method : methods) {
+        for (AuthProvider method : nodeWide.methods()) {
             if (method instanceof PasswordFileAuthProvider passwords) {
                 return passwords.file();
             }
@@ -216,12 +270,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns a number that grows whenever credentials may have been revoked. */
     public int revision() {
-        return methods.stream().mapToInt(AuthProvider::revision).sum();
+        return providers.stream().mapToInt(AuthProvider::revision).sum();
     }
 
     /** Reloads changed files. Thread-safe. */
     public void refresh() {
-        methods.forEach(AuthProvider::refresh);
+        providers.forEach(AuthProvider::refresh);
         access.refresh();
     }
 
@@ -234,7 +288,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     @Override
     public void close() {
         refresher.shutdownNow();
-        methods.forEach(AuthProvider::close);
+        providers.forEach(AuthProvider::close);
         access.close();
         threads.close();
     }

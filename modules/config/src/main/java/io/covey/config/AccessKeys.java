@@ -45,7 +45,8 @@ public final class AccessKeys {
             .integer(256, 1, 10_000);
 
     public static final Key<String> HTTP_CA_FILE = KEYS.define("access.http.ca-file")
-            .describe("CA certificates, as PEM, that verify the https:// server of access.http.url; reloaded"
+            .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
+                    + " of access.http.url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
             .path("");
 

@@ -66,7 +66,8 @@ public final class AuthKeys {
             .duration(Unit.MILLISECONDS, 5000, 10, 9000);
 
     public static final Key<String> JWT_CA_FILE = KEYS.define("auth.jwt.ca-file")
-            .describe("CA certificates, as PEM, that verify the https:// server of auth.jwt.jwks-url; reloaded"
+            .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
+                    + " of auth.jwt.jwks-url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
             .path("");
 
@@ -189,7 +190,8 @@ public final class AuthKeys {
             .integer(256, 1, 10_000);
 
     public static final Key<String> HTTP_CA_FILE = KEYS.define("auth.http.ca-file")
-            .describe("CA certificates, as PEM, that verify the https:// server of auth.http.url; reloaded"
+            .describe("CA certificates (PEM file, directory or Java trust store) that verify the https:// server"
+                    + " of auth.http.url; reloaded"
                     + " when it changes; empty: the JVM's trust store")
             .path("");
 

@@ -172,6 +172,12 @@ public final class Configuration {
         return String.valueOf(source(key.name()));
     }
 
+    /** Returns whether a key was set explicitly, rather than by a default. */
+    public boolean isSet(Key<?> key) {
+        String source = source(key);
+        return !source.equals("default") && !source.startsWith("default with ");
+    }
+
     /** Returns where the value of a key comes from, or null for an unknown key. */
     public @Nullable String source(String key) {
         Value value = values.get(key);

@@ -273,6 +273,7 @@ public final class ConfigurationLoader {
                 .findFirst()
                 .ifPresent(key ->
                         values.putIfAbsent("auth.allow-anonymous", new Value("false", DEFAULT + " with " + key)));
+        Configuration.names("listeners", values.keySet()).forEach(this::fillListenerDefaults);
         for (Setting setting : Settings.ALL) {
             String section = setting.key().substring(0, setting.key().indexOf('.'));
             if (Settings.NAMED.contains(section)) {
@@ -282,6 +283,27 @@ public final class ConfigurationLoader {
             } else {
                 fillDefault(setting.key(), setting);
             }
+        }
+    }
+
+    /** Fills in the defaults of a listener that depend on other keys. */
+    private void fillListenerDefaults(String name) {
+        Value type = values.get(ListenerKeys.TYPE.named(name).name());
+        if (type != null && type.text().equals("unix")) {
+            String port = ListenerKeys.PORT.named(name).name();
+            Value given = values.get(port);
+            if (given == null || given.source().equals(DEFAULT)) {
+                values.put(port, new Value("0", DEFAULT));
+            }
+        }
+        String anonymous = ListenerKeys.ALLOW_ANONYMOUS.named(name).name();
+        String passwordKey = ListenerKeys.PASSWORD_FILE.named(name).name();
+        Value passwordFile = values.get(passwordKey);
+        Value nodeWide = values.get(AuthKeys.ALLOW_ANONYMOUS.name());
+        if (passwordFile != null && !passwordFile.text().isEmpty()) {
+            values.putIfAbsent(anonymous, new Value("false", DEFAULT + " with " + passwordKey));
+        } else if (nodeWide != null) {
+            values.putIfAbsent(anonymous, new Value(nodeWide.text(), DEFAULT + " with " + AuthKeys.ALLOW_ANONYMOUS));
         }
     }
 

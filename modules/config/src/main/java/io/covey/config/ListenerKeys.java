@@ -14,10 +14,39 @@ public final class ListenerKeys {
 
     public static final Key<String> TYPE = KEYS.define("listeners.*.type")
             .describe("transport of this listener; websocket accepts the subprotocols mqtt and mqttv3.1; tls"
-                    + " and secure-websocket add TLS 1.2 or 1.3")
+                    + " and secure-websocket add TLS 1.2 or 1.3; unix is a Unix domain socket at socket-file")
             .knownAs("listeners.tcp, listeners.ws", "tcp-listener, websocket-listener", "protocol")
             .inVerneMq("listener.tcp, listener.ssl, listener.ws, listener.wss")
-            .choice("tcp", List.of("tcp", "tls", "websocket", "secure-websocket"));
+            .choice("tcp", List.of("tcp", "tls", "websocket", "secure-websocket", "unix"));
+
+    public static final Key<String> SOCKET_FILE = KEYS.define("listeners.*.socket-file")
+            .describe("path of the socket of a unix listener, which has no host and no port")
+            .path("");
+
+    public static final Key<String> SOCKET_ACCESS = KEYS.define("listeners.*.socket-access")
+            .describe("which local users may connect to socket-file; owner, group and all set the file mode 600, 660"
+                    + " and 666")
+            .choice("group", List.of("owner", "group", "all"));
+
+    public static final Key<Boolean> ALLOW_ANONYMOUS = KEYS.define("listeners.*.allow-anonymous")
+            .describe("whether clients of this listener may connect without credentials; defaults to false if the"
+                    + " listener has a password-file, and otherwise to auth.allow-anonymous")
+            .bool(true);
+
+    public static final Key<String> PASSWORD_FILE = KEYS.define("listeners.*.password-file")
+            .describe("password file for the clients of this listener, in place of the authentication methods under"
+                    + " auth and the stored users; reloaded when it changes")
+            .path("");
+
+    public static final Key<String> ACCESS_FILE = KEYS.define("listeners.*.access-file")
+            .describe("ACL file for the clients of this listener, in place of all other ACL rules; same formats as"
+                    + " access.file; reloaded when it changes")
+            .path("");
+
+    public static final Key<Boolean> USER_NAME_AS_CLIENT_ID = KEYS.define("listeners.*.user-name-as-client-id")
+            .describe("whether the user name replaces the client id; a client without a user name is refused")
+            .knownAs("mqtt.use_username_as_clientid", "", "use_username_as_clientid")
+            .bool(false);
 
     public static final Key<String> CERTIFICATE_FILE = KEYS.define("listeners.*.certificate-file")
             .describe("server certificate of a TLS listener, as PEM with its intermediate certificates, or as"
@@ -39,7 +68,8 @@ public final class ListenerKeys {
             .list("");
 
     public static final Key<String> CLIENT_CA_FILE = KEYS.define("listeners.*.client-ca-file")
-            .describe("CA certificates, as PEM, that verify client certificates (mutual TLS); reloaded when it"
+            .describe("CA certificates that verify client certificates (mutual TLS), as a PEM file, a directory or a"
+                    + " Java trust store; reloaded when it"
                     + " changes; empty: no client certificate is requested")
             .knownAs("listeners.ssl.*.ssl_options.cacertfile", "tls-tcp-listener/tls/truststore/path", "cafile")
             .inVerneMq("listener.*.cafile")

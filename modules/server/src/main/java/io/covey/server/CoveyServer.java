@@ -284,6 +284,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     @Override
     public void checkUsers() {
         settings.auth().check();
+        AccessRules.checkListeners(settings.configuration());
         settings.management().check(settings.configuration());
     }
 

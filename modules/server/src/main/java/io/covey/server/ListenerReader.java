@@ -33,18 +33,25 @@ final class ListenerReader {
                 configuration.get(MqttKeys.MAX_PACKET_SIZE),
                 configuration.get(MqttKeys.MAX_CONNECT_SIZE),
                 configuration.get(MqttKeys.USER_PROPERTIES));
+        ListenerSockets.check(configuration);
         List<ListenerSettings> listeners = new ArrayList<>();
         for (Configuration.Listener listener : configuration.listeners()) {
             ListenerSettings settings =
                     switch (listener.type()) {
-                        case "tcp", "tls" -> ListenerSettings.tcp(listener.name(), listener.host(), listener.port());
+                        case "unix" ->
+                            ListenerSettings.unix(listener.name(), ListenerSockets.read(configuration, listener));
+                        case "tcp", "tls" ->
+                            ListenerSettings.tcp(listener.name(), listener.host(), listener.port())
+                                    .on(ListenAddresses.of(listener.host()));
                         case "websocket", "secure-websocket" ->
-                            ListenerSettings.webSocket(listener.name(), listener.host(), listener.port());
+                            ListenerSettings.webSocket(listener.name(), listener.host(), listener.port())
+                                    .on(ListenAddresses.of(listener.host()));
                         default -> throw new IllegalStateException("unknown listener type " + listener.type());
                     };
             TlsSettings tls = ListenerCertificates.of(configuration, listener);
             ListenerSettings plain = settings.with(limits)
-                    .on(ListenAddresses.of(listener.host()))
+                    .withUserNameAsClientId(
+                            configuration.get(ListenerKeys.USER_NAME_AS_CLIENT_ID.named(listener.name())))
                     .at(paths(configuration, listener))
                     .forPagesOf(origins(configuration, ListenerKeys.ALLOWED_ORIGINS.named(listener.name())))
                     .behind(ProxyAddresses.of(configuration, listener))
@@ -88,10 +95,12 @@ final class ListenerReader {
      * Rejects a non-loopback listener unless authentication is configured or anonymous access is explicitly allowed.
      */
     static void rejectUnprotected(Configuration configuration, List<ListenerSettings> listeners) {
-        boolean anonymousByDefault = configuration.get(AuthKeys.ALLOW_ANONYMOUS)
-                && configuration.source(AuthKeys.ALLOW_ANONYMOUS).startsWith("default");
         for (ListenerSettings listener : listeners) {
-            if (anonymousByDefault && !isLoopback(configuration, listener)) {
+            Key<Boolean> anonymous = ListenerKeys.ALLOW_ANONYMOUS.named(listener.name());
+            boolean anonymousByDefault = configuration.get(anonymous)
+                    && !configuration.isSet(anonymous)
+                    && !configuration.isSet(AuthKeys.ALLOW_ANONYMOUS);
+            if (anonymousByDefault && listener.socket() == null && !isLoopback(configuration, listener)) {
                 throw new ConfigurationException(host(configuration, listener)
                         + " is reachable from other machines, but no authentication is configured; set "
                         + "auth.password-file, or auth.allow-anonymous=true to serve anonymous clients there, "

@@ -36,7 +36,11 @@ final class ListenerStatuses {
         return new ListenerRoutes.Status(
                 name,
                 settings.configuration().get(ListenerKeys.TYPE.named(name)),
-                listener.hosts().stream().map(host -> address(host, port)).toList(),
+                listener.socket() == null
+                        ? listener.hosts().stream()
+                                .map(host -> address(host, port))
+                                .toList()
+                        : listener.hosts(),
                 bound == null ? null : bound.connections(name),
                 settings.configuration().get(ListenerKeys.PROXY_PROTOCOL.named(name)),
                 tls != null && tls.certificate() instanceof ServerCertificates certificates

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,9 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
 
     private final @Nullable ForwardedHeader forwarded;
 
+    /** Null for a listener on a port. Clients of a Unix domain socket have no address limits and no TCP keepalive. */
+    private final @Nullable UnixSocket unixSocket;
+
     private final ConnectionGate gate;
     private final AcceptThrottle acceptThrottle;
     private final ChannelFutureListener onClose = this::closed;
@@ -53,6 +57,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         this.listener = settings.name();
         this.direct = settings.proxies().isEmpty();
         this.forwarded = settings.forwarded();
+        this.unixSocket = settings.socket();
         this.gate = gate;
     }
 
@@ -74,9 +79,17 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         List<Future<Void>> closed = new ArrayList<>();
         for (Channel socket : listening) {
             Promise<Void> done = Promise.promise();
+            boolean wasBound = socket.isActive();
             socket.close().addListener(ignored -> {
                 acceptThrottle.close().forEach(this::refuse);
-                done.complete();
+                try {
+                    if (unixSocket != null && wasBound) {
+                        unixSocket.delete(); // only the native transport does this itself
+                    }
+                    done.complete();
+                } catch (IOException failure) {
+                    done.fail(failure);
+                }
             });
             closed.add(done.future());
         }
@@ -105,12 +118,13 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
             refuse(connection);
             gate.refused(listener, ConnectionGate.Refusal.DESCRIPTORS);
         } else if (direct
+                && unixSocket == null
                 && (forwarded == null || !forwarded.trusts(connection.remoteAddress()))
                 && !admits(connection)) {
             refuse(connection);
         } else {
             connection.closeFuture().addListener(onClose);
-            if (!keepAliveInherited) {
+            if (!keepAliveInherited && unixSocket == null) {
                 TcpKeepAlive.begin(connection);
             }
             acceptThrottle.arrived(context, connection);

@@ -3,12 +3,13 @@ package io.covey.wire;
 import io.covey.protocol.ConnAck;
 import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
+import io.covey.protocol.Properties;
 import io.covey.protocol.ReasonCode;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Intercepts a connection's CONNECT and CONNACK, to apply the identity from the client certificate and to count
+ * Intercepts a connection's CONNECT and CONNACK, to apply the identity from the client certificate or the user name, and to count
  * authentication failures. Confined to the connection's event loop.
  */
 final class ConnectInspector {
@@ -16,7 +17,7 @@ final class ConnectInspector {
     private final ListenerSettings settings;
     private final ConnectionGate gate;
 
-    /** The client id from the certificate, kept for the CONNACK if the client sent an empty client id. */
+    /** The client id that the listener has set, kept for the CONNACK if the client sent an empty client id. */
     private String assignedId = "";
 
     ConnectInspector(MqttChannel mqtt, ListenerSettings settings, ConnectionGate gate) {
@@ -26,19 +27,51 @@ final class ConnectInspector {
     }
 
     /**
-     * Returns the client's first packet, with the certificate identity applied if the listener is configured for it. If
-     * the certificate lacks the identity, refuses the client and returns null.
+     * Returns the client's first packet, with the user name and client id that the listener is configured to set. If
+     * the client lacks the value to set, refuses it and returns null.
      */
     @Nullable
     ControlPacket first(ControlPacket packet) {
+        if (!(packet instanceof Connect connect)) {
+            return packet;
+        }
+        Connect named = withCertificateIdentity(connect);
+        if (named != null && settings.userNameAsClientId()) {
+            named = withUserNameAsClientId(named);
+        }
+        if (named != null && connect.version().isV5() && connect.clientId().isEmpty()) {
+            assignedId = named.clientId();
+        }
+        return named;
+    }
+
+    /** Replaces the client id. The session is opened only after the authenticator has verified the user name. */
+    private @Nullable Connect withUserNameAsClientId(Connect connect) {
+        String user = connect.userName();
+        if (user != null && !user.isEmpty()) {
+            return connect.withClientId(user);
+        }
+        gate.refusedBeforeMqtt(
+                settings.name(),
+                mqtt.remoteAddress(),
+                "no_user_name",
+                "the client sent no user name",
+                "Configure a user name in the client, or turn off listeners." + settings.name()
+                        + ".user-name-as-client-id");
+        mqtt.send(new ConnAck(false, ReasonCode.NOT_AUTHORIZED, Properties.EMPTY));
+        mqtt.close();
+        return null;
+    }
+
+    private @Nullable Connect withCertificateIdentity(Connect connect) {
         TlsSettings tls = settings.tls();
         CertificateIdentity identity = tls == null ? settings.proxiedIdentity() : tls.identity();
-        if (identity == null || !(packet instanceof Connect connect)) {
-            return packet;
+        if (identity == null) {
+            return connect;
         }
         X509Certificate certificate = mqtt.certificate();
         if (certificate == null && mqtt.certifiedName() == null && !identity.isRequired()) {
-            return packet;
+            return connect;
         }
         String name =
                 certificate == null ? mqtt.certifiedName() : identity.name().of(certificate);
@@ -46,11 +79,7 @@ final class ConnectInspector {
             refuse(identity, certificate == null);
             return null;
         }
-        Connect named = identity.named(connect, name);
-        if (connect.version().isV5() && connect.clientId().isEmpty()) {
-            assignedId = named.clientId();
-        }
-        return named;
+        return identity.named(connect, name);
     }
 
     private void refuse(CertificateIdentity identity, boolean byProxy) {

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DatagramChannel;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
 import java.util.function.Consumer;
@@ -27,6 +28,21 @@ final class InterceptingTransport implements Transport {
     public void configure(TcpConfig config, boolean domainSocket, ServerBootstrap bootstrap) {
         delegate.configure(config, domainSocket, bootstrap);
         correction.accept(bootstrap);
+    }
+
+    @Override
+    public boolean supportsDomainSockets() {
+        return delegate.supportsDomainSockets();
+    }
+
+    @Override
+    public java.net.SocketAddress convert(SocketAddress address) {
+        return delegate.convert(address);
+    }
+
+    @Override
+    public SocketAddress convert(java.net.SocketAddress address) {
+        return delegate.convert(address);
     }
 
     @Override

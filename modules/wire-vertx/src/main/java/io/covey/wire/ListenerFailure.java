@@ -9,13 +9,18 @@ public final class ListenerFailure extends RuntimeException {
 
     ListenerFailure(ListenerSettings settings, String host, Throwable cause) {
         super(
-                "listeners." + settings.name() + ".port: cannot listen on " + host + ":" + settings.port() + ": "
+                "listeners." + settings.name() + (settings.socket() == null ? ".port" : ".socket-file")
+                        + ": cannot listen on " + address(settings, host) + ": "
                         + reason(cause),
                 cause,
                 false,
                 false);
         listener = settings.name();
-        address = host + ":" + settings.port();
+        address = address(settings, host);
+    }
+
+    private static String address(ListenerSettings settings, String host) {
+        return settings.socket() == null ? host + ":" + settings.port() : host;
     }
 
     /** Returns the listener's name. */
@@ -23,7 +28,7 @@ public final class ListenerFailure extends RuntimeException {
         return listener;
     }
 
-    /** Returns the listener's address as host:port. */
+    /** Returns the listener's address as host:port, or the path of its socket. */
     public String address() {
         return address;
     }

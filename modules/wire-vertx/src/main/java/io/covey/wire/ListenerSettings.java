@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param proxiedIdentity how a plaintext listener derives the identity from a client certificate that the proxy
  *     verified; null to use the values in CONNECT
  * @param forwarded how trusted HTTP proxies pass the address of a WebSocket client; null to use the peer's address
+ * @param socket the Unix domain socket that replaces the bind addresses and the port, or null
+ * @param userNameAsClientId whether the user name in CONNECT replaces the client id
  */
 public record ListenerSettings(
         String name,
@@ -30,7 +32,9 @@ public record ListenerSettings(
         List<AddressRange> proxies,
         @Nullable CertificateIdentity proxiedIdentity,
         List<String> allowedOrigins,
-        @Nullable ForwardedHeader forwarded) {
+        @Nullable ForwardedHeader forwarded,
+        @Nullable UnixSocket socket,
+        boolean userNameAsClientId) {
     /** The default paths of common client libraries and other brokers. */
     private static final List<String> USUAL_PATHS = List.of("/mqtt", "/ws", "/");
 
@@ -38,6 +42,7 @@ public record ListenerSettings(
 
     /** The transport under MQTT. */
     public enum Type {
+        /** A byte stream: TCP or a Unix domain socket. */
         TCP,
         WEBSOCKET
     }
@@ -118,7 +123,9 @@ public record ListenerSettings(
                 List.of(),
                 null,
                 List.of(),
-                null);
+                null,
+                null,
+                false);
     }
 
     /** Returns the settings of a WebSocket listener with the default paths and limits. */
@@ -134,7 +141,9 @@ public record ListenerSettings(
                 List.of(),
                 null,
                 List.of(),
-                null);
+                null,
+                null,
+                false);
     }
 
     /** Returns a copy with the given limits. */
@@ -150,7 +159,9 @@ public record ListenerSettings(
                 proxies,
                 proxiedIdentity,
                 allowedOrigins,
-                forwarded);
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy with the given bind addresses. */
@@ -166,13 +177,27 @@ public record ListenerSettings(
                 proxies,
                 proxiedIdentity,
                 allowedOrigins,
-                forwarded);
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy with the given WebSocket paths. */
     public ListenerSettings at(List<String> paths) {
         return new ListenerSettings(
-                name, type, hosts, port, paths, limits, tls, proxies, proxiedIdentity, allowedOrigins, forwarded);
+                name,
+                type,
+                hosts,
+                port,
+                paths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy with the given TLS settings. */
@@ -188,7 +213,9 @@ public record ListenerSettings(
                 proxies,
                 proxiedIdentity,
                 allowedOrigins,
-                forwarded);
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy that expects the PROXY protocol from the given addresses. */
@@ -204,24 +231,98 @@ public record ListenerSettings(
                 others,
                 proxiedIdentity,
                 allowedOrigins,
-                forwarded);
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy that takes client identities from certificates verified by the proxies. */
     public ListenerSettings namedByProxies(@Nullable CertificateIdentity identity) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, proxies, identity, allowedOrigins, forwarded);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                identity,
+                allowedOrigins,
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy that allows only the given WebSocket origins. */
     public ListenerSettings forPagesOf(List<String> origins) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, origins, forwarded);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                origins,
+                forwarded,
+                socket,
+                userNameAsClientId);
     }
 
     /** Returns a copy that takes the addresses of WebSocket clients from the given header. */
     public ListenerSettings forwardedBy(@Nullable ForwardedHeader header) {
         return new ListenerSettings(
-                name, type, hosts, port, webSocketPaths, limits, tls, proxies, proxiedIdentity, allowedOrigins, header);
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                header,
+                socket,
+                userNameAsClientId);
+    }
+
+    /** Returns the settings of a listener on a Unix domain socket, whose only address is the path, with port 0. */
+    public static ListenerSettings unix(String name, UnixSocket socket) {
+        return new ListenerSettings(
+                name,
+                Type.TCP,
+                List.of(socket.file().toString()),
+                0,
+                USUAL_PATHS,
+                Limits.DEFAULT,
+                null,
+                List.of(),
+                null,
+                List.of(),
+                null,
+                socket,
+                false);
+    }
+
+    /** Returns a copy that does or does not replace client ids with user names. */
+    public ListenerSettings withUserNameAsClientId(boolean replaces) {
+        return new ListenerSettings(
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded,
+                socket,
+                replaces);
     }
 }

@@ -673,12 +673,14 @@ final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientCo
 
     @Override
     public String remoteAddress() {
-        return text(remote);
+        return settings.socket() == null ? text(remote) : UnixSocket.CLIENT_ADDRESS;
     }
 
     @Override
     public String localAddress() {
-        return text(channel.localAddress());
+        return settings.socket() == null
+                ? text(channel.localAddress())
+                : settings.hosts().get(0);
     }
 
     static String text(@Nullable SocketAddress address) {

@@ -5,8 +5,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.net.NetServerInternal;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.mqtt.MqttServer;
 import io.vertx.mqtt.MqttServerOptions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open listeners of a node. A listener has one server socket per address. Vert.x assigns accepted connections to
@@ -51,9 +55,28 @@ public final class MqttListeners {
         List<PipelineInitializer> takeovers = settings.stream()
                 .map(each -> new PipelineInitializer(each, acceptor, gate, loops.eventLoops()))
                 .toList();
+        for (ListenerSettings listener : settings) {
+            try {
+                prepareSocket(loops, listener.socket());
+            } catch (IOException failure) {
+                return Future.failedFuture(
+                        new ListenerFailure(listener, listener.hosts().get(0), failure));
+            }
+        }
         Promise<MqttListeners> done = Promise.promise();
         openNext(loops, takeovers.iterator(), new LinkedHashMap<>(), done);
         return done.future();
+    }
+
+    private static void prepareSocket(VertxEventLoops loops, @Nullable UnixSocket socket) throws IOException {
+        if (socket == null) {
+            return;
+        }
+        if (!((VertxInternal) loops.vertx()).transport().supportsDomainSockets()
+                || !socket.file().getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            throw new IOException("Unix domain sockets are not available on this platform; use a tcp listener");
+        }
+        socket.prepare();
     }
 
     /** Opens the listeners without node-wide limits. */
@@ -97,11 +120,12 @@ public final class MqttListeners {
         for (String host : settings.hosts()) {
             all = all.compose(before -> listen(loops, takeover, host, open));
         }
-        return all.map(opened -> new Listener(takeover, open.get(0).actualPort(), List.copyOf(open)))
+        return all.map(opened -> new Listener(
+                        takeover, settings.socket() == null ? open.get(0).actualPort() : 0, List.copyOf(open)))
                 .recover(failure -> {
                     open.forEach(server -> server.close());
                     // A port that is free on the first address may be taken on the next.
-                    boolean again = settings.port() == 0 && !open.isEmpty() && tries > 1;
+                    boolean again = settings.socket() == null && settings.port() == 0 && !open.isEmpty() && tries > 1;
                     return again ? open(loops, takeover, tries - 1) : Future.failedFuture(failure);
                 });
     }
@@ -132,6 +156,11 @@ public final class MqttListeners {
         Promise<NetServerInternal> done = Promise.promise();
         loop.context().runOnContext(ignored -> {
             InterceptingVertx corrected = new InterceptingVertx(vertx, accepting, takeover);
+            UnixSocket socket = takeover.settings().socket();
+            if (socket != null) {
+                listen(corrected, socket).onComplete(done);
+                return;
+            }
             MqttServer.create(corrected, options(takeover))
                     .endpointHandler(endpoint -> {
                         throw new IllegalStateException("vertx-mqtt saw a packet");
@@ -141,6 +170,23 @@ public final class MqttListeners {
                     .onComplete(done);
         });
         return done.future();
+    }
+
+    /** Binds a Unix domain socket with a plain NetServer, because vertx-mqtt listens only on ports. */
+    private static Future<NetServerInternal> listen(InterceptingVertx vertx, UnixSocket socket) {
+        return vertx.createNetServer(new NetServerOptions())
+                .connectHandler(connection -> {
+                    throw new IllegalStateException("Vert.x saw a connection");
+                })
+                .listen(SocketAddress.domainSocketAddress(socket.file().toString()))
+                .compose(listening -> {
+                    try {
+                        socket.applyPermissions();
+                        return Future.succeededFuture(vertx.server());
+                    } catch (IOException failure) {
+                        return listening.close().transform(closed -> Future.failedFuture(failure));
+                    }
+                });
     }
 
     private static MqttServerOptions options(PipelineInitializer takeover) {
@@ -159,7 +205,7 @@ public final class MqttListeners {
         return options;
     }
 
-    /** Returns the bound port of a listener. */
+    /** Returns the bound port of a listener, or 0 for a Unix domain socket. */
     public int port(String listener) {
         return listener(listener).port();
     }
@@ -191,6 +237,7 @@ public final class MqttListeners {
         List<Future<Void>> closed = new ArrayList<>();
         for (Listener listener : listeners.values()) {
             Future<Void> acceptThrottle = listener.takeover().stopAccepting();
+            closed.add(acceptThrottle);
             closed.add(acceptThrottle.transform(done -> listener.takeover().closeConnections(timeout)));
             for (NetServerInternal server : listener.servers()) {
                 closed.add(acceptThrottle.transform(done -> server.shutdown(timeout)));

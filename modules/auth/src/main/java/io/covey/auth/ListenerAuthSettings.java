@@ -1,0 +1,51 @@
+package io.covey.auth;
+
+import io.covey.config.AuthKeys;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+
+/** The keys with which one listener overrides the node-wide authentication. */
+record ListenerAuthSettings(Configuration configuration, String name) {
+    Key<String> passwordFile() {
+        return ListenerKeys.PASSWORD_FILE.named(name);
+    }
+
+    boolean hasPasswordFile() {
+        return !configuration.get(passwordFile()).isEmpty();
+    }
+
+    boolean userNameIsClientId() {
+        return configuration.get(ListenerKeys.USER_NAME_AS_CLIENT_ID.named(name));
+    }
+
+    /** Returns whether clients may connect without credentials, given the effective node-wide setting. */
+    boolean allowsAnonymous(boolean nodeWide) {
+        Key<Boolean> key = ListenerKeys.ALLOW_ANONYMOUS.named(name);
+        return configuration.isSet(key) || hasPasswordFile() ? configuration.get(key) : nodeWide;
+    }
+
+    /** Throws a configuration error if no client could connect, or if the keys contradict each other. */
+    void validate(boolean hasNodeWideMethod, boolean nodeWideAnonymous) {
+        if (!hasNodeWideMethod && !hasPasswordFile() && !allowsAnonymous(nodeWideAnonymous)) {
+            Key<Boolean> own = ListenerKeys.ALLOW_ANONYMOUS.named(name);
+            Key<Boolean> key = configuration.isSet(own) ? own : AuthKeys.ALLOW_ANONYMOUS;
+            throw new ConfigurationException(key + ": 'false' (from " + configuration.source(key)
+                    + ") is not allowed without auth.password-file or another authentication method, because no"
+                    + " client could connect; set auth.password-file or " + passwordFile());
+        }
+        if (!userNameIsClientId()) {
+            return;
+        }
+        Key<Boolean> key = ListenerKeys.USER_NAME_AS_CLIENT_ID.named(name);
+        Key<String> identity = ListenerKeys.CERTIFICATE_IDENTITY.named(name);
+        if (configuration.get(identity).equals("client-id")) {
+            throw configuration.notAllowed(key, "true", "false, because " + identity + " sets the client id");
+        }
+        if (!hasPasswordFile() && configuration.get(AuthKeys.JWT_FROM).equals("user-name")) {
+            throw configuration.notAllowed(
+                    key, "true", "false, because with " + AuthKeys.JWT_FROM + " the user name is a token");
+        }
+    }
+}
