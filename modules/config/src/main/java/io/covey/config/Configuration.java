@@ -27,6 +27,11 @@ public final class Configuration {
         Value(String text, String source) {
             this(text, source, null);
         }
+
+        /** Returns whether this is a default, which may depend on another key. */
+        boolean isDefault() {
+            return source.equals("default") || source.startsWith("default with ");
+        }
     }
 
     /**
@@ -174,8 +179,8 @@ public final class Configuration {
 
     /** Returns whether a key was set explicitly, rather than by a default. */
     public boolean isSet(Key<?> key) {
-        String source = source(key);
-        return !source.equals("default") && !source.startsWith("default with ");
+        Value value = values.get(key.name());
+        return value != null && !value.isDefault();
     }
 
     /** Returns where the value of a key comes from, or null for an unknown key. */

@@ -143,7 +143,11 @@ public final class ConfigurationLoader {
             return;
         }
         String key = Variables.keyOf(name);
-        String secret = key == null ? Variables.secretOfFile(name) : null;
+        // ..._WEB_KEY_PASSWORD_FILE is the file of web's key-password, not the password-file of a listener web-key.
+        boolean isAmbiguous = key != null
+                && key.endsWith("-key.password-file")
+                && !Variables.nameOf(key).equals(name);
+        String secret = key == null || isAmbiguous ? Variables.secretOfFile(name) : null;
         if (secret != null) {
             readSecretFile(name, value, secret, byKey);
             return;
@@ -292,7 +296,7 @@ public final class ConfigurationLoader {
         if (type != null && type.text().equals("unix")) {
             String port = ListenerKeys.PORT.named(name).name();
             Value given = values.get(port);
-            if (given == null || given.source().equals(DEFAULT)) {
+            if (given == null || given.isDefault()) {
                 values.put(port, new Value("0", DEFAULT));
             }
         }
@@ -330,7 +334,7 @@ public final class ConfigurationLoader {
             String section = key.substring(0, key.lastIndexOf('.') + 1);
             String from = values.entrySet().stream()
                     .filter(entry -> entry.getKey().startsWith(section)
-                            && !entry.getValue().source().equals(DEFAULT))
+                            && !entry.getValue().isDefault())
                     .map(entry ->
                             entry.getKey() + " is from " + entry.getValue().source())
                     .findFirst()
