@@ -54,7 +54,7 @@ final class ConnectInspector {
         gate.refusedBeforeMqtt(
                 settings.name(),
                 mqtt.remoteAddress(),
-                "no_user_name",
+                "not_authorized",
                 "the client sent no user name",
                 "Configure a user name in the client, or turn off listeners." + settings.name()
                         + ".user-name-as-client-id");
