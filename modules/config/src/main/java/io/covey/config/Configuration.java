@@ -27,6 +27,11 @@ public final class Configuration {
         Value(String text, String source) {
             this(text, source, null);
         }
+
+        /** Returns whether this is a default, which may depend on another key. */
+        boolean isDefault() {
+            return source.equals("default") || source.startsWith("default with ");
+        }
     }
 
     /**
@@ -170,6 +175,12 @@ public final class Configuration {
     /** Returns where the value of a key comes from, for messages. */
     public String source(Key<?> key) {
         return String.valueOf(source(key.name()));
+    }
+
+    /** Returns whether a key was set explicitly, rather than by a default. */
+    public boolean isSet(Key<?> key) {
+        Value value = values.get(key.name());
+        return value != null && !value.isDefault();
     }
 
     /** Returns where the value of a key comes from, or null for an unknown key. */

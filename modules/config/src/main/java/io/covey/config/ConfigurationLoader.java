@@ -143,7 +143,11 @@ public final class ConfigurationLoader {
             return;
         }
         String key = Variables.keyOf(name);
-        String secret = key == null ? Variables.secretOfFile(name) : null;
+        // ..._WEB_KEY_PASSWORD_FILE is the file of web's key-password, not the password-file of a listener web-key.
+        boolean isAmbiguous = key != null
+                && key.endsWith("-key.password-file")
+                && !Variables.nameOf(key).equals(name);
+        String secret = key == null || isAmbiguous ? Variables.secretOfFile(name) : null;
         if (secret != null) {
             readSecretFile(name, value, secret, byKey);
             return;
@@ -273,6 +277,7 @@ public final class ConfigurationLoader {
                 .findFirst()
                 .ifPresent(key ->
                         values.putIfAbsent("auth.allow-anonymous", new Value("false", DEFAULT + " with " + key)));
+        Configuration.names("listeners", values.keySet()).forEach(this::fillListenerDefaults);
         for (Setting setting : Settings.ALL) {
             String section = setting.key().substring(0, setting.key().indexOf('.'));
             if (Settings.NAMED.contains(section)) {
@@ -282,6 +287,27 @@ public final class ConfigurationLoader {
             } else {
                 fillDefault(setting.key(), setting);
             }
+        }
+    }
+
+    /** Fills in the defaults of a listener that depend on other keys. */
+    private void fillListenerDefaults(String name) {
+        Value type = values.get(ListenerKeys.TYPE.named(name).name());
+        if (type != null && type.text().equals("unix")) {
+            String port = ListenerKeys.PORT.named(name).name();
+            Value given = values.get(port);
+            if (given == null || given.isDefault()) {
+                values.put(port, new Value("0", DEFAULT));
+            }
+        }
+        String anonymous = ListenerKeys.ALLOW_ANONYMOUS.named(name).name();
+        String passwordKey = ListenerKeys.PASSWORD_FILE.named(name).name();
+        Value passwordFile = values.get(passwordKey);
+        Value nodeWide = values.get(AuthKeys.ALLOW_ANONYMOUS.name());
+        if (passwordFile != null && !passwordFile.text().isEmpty()) {
+            values.putIfAbsent(anonymous, new Value("false", DEFAULT + " with " + passwordKey));
+        } else if (nodeWide != null) {
+            values.putIfAbsent(anonymous, new Value(nodeWide.text(), DEFAULT + " with " + AuthKeys.ALLOW_ANONYMOUS));
         }
     }
 
@@ -308,7 +334,7 @@ public final class ConfigurationLoader {
             String section = key.substring(0, key.lastIndexOf('.') + 1);
             String from = values.entrySet().stream()
                     .filter(entry -> entry.getKey().startsWith(section)
-                            && !entry.getValue().source().equals(DEFAULT))
+                            && !entry.getValue().isDefault())
                     .map(entry ->
                             entry.getKey() + " is from " + entry.getValue().source())
                     .findFirst()
