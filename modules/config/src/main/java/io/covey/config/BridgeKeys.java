@@ -66,7 +66,8 @@ public final class BridgeKeys {
             .bool(false);
 
     public static final Key<String> CA_FILE = KEYS.define("bridges.*.ca-file")
-            .describe("CA certificates, as PEM, that verify the remote broker; reloaded when it changes;"
+            .describe("CA certificates (PEM file, directory or Java trust store) that verify"
+                    + " the remote broker; reloaded when it changes;"
                     + " empty: the JVM's trust store")
             .knownAs("connectors.mqtt.*.ssl.cacertfile", "", "bridge_cafile")
             .inVerneMq("vmq_bridge.*.cafile")

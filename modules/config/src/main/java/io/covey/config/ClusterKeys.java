@@ -69,7 +69,8 @@ public final class ClusterKeys {
             .secret();
 
     public static final Key<String> EVENT_BUS_CA_FILE = KEYS.define("cluster.event-bus.ca-file")
-            .describe("CA certificates, as PEM, that verify the other nodes; use a dedicated CA, because any"
+            .describe("CA certificates (PEM file, directory or Java trust store) that verify"
+                    + " the other nodes; use a dedicated CA, because any"
                     + " certificate it has issued gives access to the event bus")
             .path("");
 

@@ -37,7 +37,8 @@ public final class TargetKeys {
             .secret();
 
     public static final Key<String> CA_FILE = KEYS.define("sinks.*.ca-file")
-            .describe("http, kafka: CA certificates, as PEM, that verify the server; reloaded when it changes;"
+            .describe("http, kafka: CA certificates (PEM file, directory or Java trust store) that verify"
+                    + " the server; reloaded when it changes;"
                     + " empty: the JVM's trust store")
             .reloadable()
             .path("");

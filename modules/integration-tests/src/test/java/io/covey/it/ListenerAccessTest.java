@@ -123,6 +123,15 @@ class ListenerAccessTest {
     }
 
     @Test
+    void theAclTesterNamesAListener() {
+        String test = "/api/v1/acl/test?topic=private&user=ann";
+
+        assertThat(node.get(test)).containsPattern("allowed\" ?: ?true");
+        assertThat(node.get(test + "&listener=public")).containsPattern("allowed\" ?: ?false");
+        assertThat(node.get(test + "&listener=missing")).contains("listener must be");
+    }
+
+    @Test
     void mosquittoClientsUseTheUnixSocket() throws Exception {
         ExternalTools.requireMosquittoClients();
         overSocket("mosquitto_pub", "-q", "2", "-r", "-t", "socket/greeting", "-m", "hello");

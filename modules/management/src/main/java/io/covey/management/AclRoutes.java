@@ -49,6 +49,14 @@ public final class AclRoutes implements Routes {
                         .put("file", configuration.get(AccessKeys.FILE)));
     }
 
+    /** Returns the listener whose ACL is tested, or the empty string for the node-wide ACL. */
+    private String listener(Parameters parameters) {
+        List<String> names = settings.effective().listeners().stream()
+                .map(Configuration.Listener::name)
+                .toList();
+        return parameters.oneOf("listener", "", names);
+    }
+
     private void test(RoutingContext context) {
         Parameters parameters = Parameters.of(context);
         boolean publishes = parameters
@@ -68,7 +76,9 @@ public final class AclRoutes implements Routes {
                 Objects.requireNonNullElse(parameters.text("address"), ""),
                 rules == null ? Map.of() : Map.of(ClientIdentity.RULES, rules));
         QoS qos = QoS.values()[(int) parameters.number("qos", 0, 0, 2)];
-        AccessRules.CheckResult result = chain.access().test(client, publishes, topic, qos, parameters.flag("retain"));
+        AccessRules.CheckResult result = chain.access()
+                .ofListener(listener(parameters))
+                .test(client, publishes, topic, qos, parameters.flag("retain"));
         Responses.json(
                 context,
                 new JsonObject()
