@@ -3,6 +3,7 @@ const {newClient} = require('sparkplug-client');
 
 const client = newClient({
   serverUrl: process.argv[2], groupId: 'plant', edgeNode: 'line-1', clientId: 'line-1', version: 'spBv1.0',
+  username: 'edge', password: 'unchecked',
 });
 let births = 0;
 

@@ -79,7 +79,7 @@ class SparkplugTest {
         }
     }
 
-    private static void assertDecoded(NodeProcess node) {
+    private static void assertDecoded(NodeProcess node) throws Exception {
         try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
             browser.go("topics?topic=" + CERTIFICATES + DEVICE_BIRTH);
             browser.awaitText("\"births\": 2,");
