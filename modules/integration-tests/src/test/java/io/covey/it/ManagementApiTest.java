@@ -95,6 +95,7 @@ class ManagementApiTest {
         client.retain(topic, "x", 1);
         Map<String, String> samples = Map.of(
                 "/api/v1/subscriptions", "topic=" + encoded(topic),
+                "/api/v1/topics/values", "topic=" + encoded(topic),
                 "/api/v1/acl/test", "topic=" + encoded(topic),
                 "/api/v1/explain", "client=" + encoded(probe.id("documented")));
         assertThat(document.jsonQueries()).hasSizeGreaterThan(12).allSatisfy(path -> {
