@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import io.covey.bucket.Command;
 import io.covey.bucket.Result;
+import io.covey.protocol.BridgeStateTopics;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -256,6 +257,9 @@ final class SubscribeFlow {
                 shard.systemTopics
                         .matching(subscription.filter())
                         .forEach(message -> found.add(new FoundMessage(message, subscription)));
+                if (BridgeStateTopics.mayMatch(subscription.filter())) {
+                    toRead.add(subscription); // the states of other brokers' bridges are stored in the buckets
+                }
             } else if (wanted && !TopicFilters.isShared(subscription.filter())) {
                 toRead.add(subscription);
             }
@@ -337,8 +341,10 @@ final class SubscribeFlow {
         List<Message> messages = page.messages();
         emptyReads = messages.isEmpty() ? emptyReads + 1 : 0;
         for (int i = 0; i < messages.size(); i++) {
-            found.add(new FoundMessage(messages.get(i), read.subscription));
-            foundBytes += messages.get(i).sizeBytes();
+            if (!shard.systemTopics.publishes(messages.get(i).topic())) {
+                found.add(new FoundMessage(messages.get(i), read.subscription));
+                foundBytes += messages.get(i).sizeBytes();
+            }
         }
         if (page.more()) {
             continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));

@@ -25,14 +25,19 @@ final class SystemTopics {
         this.fanOut = fanOut;
     }
 
-    /** Returns whether only the broker publishes to this topic. */
+    /** Returns whether a topic is under {@code $SYS}. */
     static boolean isOne(String topic) {
         return topic.startsWith(BELOW);
     }
 
-    /** Returns whether this filter matches only the broker's own topics [MQTT-4.7.2-1]. */
+    /** Returns whether this filter matches only topics under {@code $SYS} [MQTT-4.7.2-1]. */
     static boolean areAllOf(String filter) {
         return filter.startsWith(BELOW) || filter.equals(ROOT);
+    }
+
+    /** Returns whether this node publishes the topic. Its message then hides one that a client has retained. */
+    boolean publishes(String topic) {
+        return isOne(topic) && retained.containsKey(topic);
     }
 
     /** Stores the latest messages of all topics, and sends those that have changed. */

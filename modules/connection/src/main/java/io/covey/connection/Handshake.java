@@ -59,7 +59,7 @@ final class Handshake {
     static ConnectionParameters parameters(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         checkAuthentication(connect);
         checkClientId(connect, settings);
-        checkWill(connect.will(), settings);
+        checkWill(connect, settings);
 
         boolean assigned = connect.clientId().isEmpty();
         String clientId = assigned
@@ -126,11 +126,12 @@ final class Handshake {
         return new ProtocolViolation(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "MQTT-3.1.3-8", message);
     }
 
-    private static void checkWill(Connect.@Nullable Will will, SessionSettings settings) {
+    private static void checkWill(Connect connect, SessionSettings settings) {
+        Connect.Will will = connect.will();
         if (will == null) {
             return;
         }
-        ReasonCode refusal = PublishChecks.rejection(will, settings);
+        ReasonCode refusal = PublishChecks.rejection(will, connect.clientId(), settings);
         if (refusal != null && refusal != ReasonCode.NOT_AUTHORIZED) {
             throw new ProtocolViolation(
                     refusal, "3.1.3", "Will rejected: " + PublishChecks.describe(refusal, will.topic(), settings));
@@ -186,12 +187,12 @@ final class Handshake {
     }
 
     /**
-     * Returns the Will, or null if its topic is reserved for the broker. Mosquitto bridges set a Will under $SYS, so
-     * such clients are accepted and their Will is ignored.
+     * Returns the Will, or null if its topic is reserved for the broker. Such a client is accepted, because a
+     * bridge may have its Will on a state topic under $SYS other than its own.
      */
     private static Connect.@Nullable Will keptWill(Connect connect, SessionSettings settings) {
         Connect.Will will = connect.will();
-        return will == null || PublishChecks.rejection(will, settings) != null ? null : will;
+        return will == null || PublishChecks.rejection(will, connect.clientId(), settings) != null ? null : will;
     }
 
     private static Will will(Connect.Will will, SessionSettings settings, long nowMillis) {

@@ -83,7 +83,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         this.aliases = InboundAliases.of(
                 parameters.isV5() ? settings.topicAliases().fromClientMax() : 0,
                 settings.topicAliases().charactersMax());
-        this.checks = new PublishChecks(settings, permissions);
+        this.checks = new PublishChecks(settings, parameters.clientId(), permissions);
         this.quota = parameters.isV5() && !settings.publishRateLimit().isUnlimited()
                 ? new PublishRateLimiter(
                         settings.publishRateLimit(), settings.inFlight().receiveMaximum(), nowMillis)

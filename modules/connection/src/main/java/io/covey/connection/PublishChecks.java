@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.protocol.BridgeStateTopics;
 import io.covey.protocol.Connect;
 import io.covey.protocol.EventTopics;
 import io.covey.protocol.Properties;
@@ -20,10 +21,12 @@ final class PublishChecks {
     private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
 
     private final SessionSettings settings;
+    private final String clientId;
     private Permissions permissions;
     private String acceptedTopic = "";
 
-    PublishChecks(SessionSettings settings, Permissions permissions) {
+    PublishChecks(SessionSettings settings, String clientId, Permissions permissions) {
+        this.clientId = clientId;
         this.settings = settings;
         this.permissions = permissions;
     }
@@ -42,7 +45,7 @@ final class PublishChecks {
     @Nullable
     ReasonCode rejection(Publish packet, String topic) {
         if (topic != acceptedTopic) {
-            ReasonCode rejection = rejection(topic, settings);
+            ReasonCode rejection = rejection(topic, clientId, settings);
             if (rejection != null) {
                 return rejection;
             }
@@ -86,18 +89,18 @@ final class PublishChecks {
      * does.
      */
     boolean disconnectsPublisher(String topic) {
-        return permissions.disconnectsOnDeniedPublish() && rejection(topic, settings) == null;
+        return permissions.disconnectsOnDeniedPublish() && rejection(topic, clientId, settings) == null;
     }
 
     /** Returns the reason for rejecting a Will, or null. */
-    static @Nullable ReasonCode rejection(Connect.Will will, SessionSettings settings) {
+    static @Nullable ReasonCode rejection(Connect.Will will, String clientId, SessionSettings settings) {
         ReasonCode rejection = TopicFilters.isValidName(will.topic())
-                ? rejection(will.topic(), settings)
+                ? rejection(will.topic(), clientId, settings)
                 : ReasonCode.TOPIC_NAME_INVALID;
         return rejection != null ? rejection : rejection(will.properties(), will.payload(), settings);
     }
 
-    private static @Nullable ReasonCode rejection(String topic, SessionSettings settings) {
+    private static @Nullable ReasonCode rejection(String topic, String clientId, SessionSettings settings) {
         if (TopicFilters.levels(topic) > settings.packets().topicLevelsMax()
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
@@ -109,7 +112,8 @@ final class PublishChecks {
                 || EventTopics.isUnderEvents(topic)
                 || TopicFilters.isShared(topic);
         reserved |= settings.extensions().sparkplugAware() && topic.startsWith(SparkplugTopics.CERTIFICATES);
-        return reserved ? ReasonCode.NOT_AUTHORIZED : null;
+        // A bridge reports its own state under $SYS.
+        return reserved && !topic.equals(BridgeStateTopics.of(clientId)) ? ReasonCode.NOT_AUTHORIZED : null;
     }
 
     private static @Nullable ReasonCode rejection(Properties properties, byte[] payload, SessionSettings settings) {
