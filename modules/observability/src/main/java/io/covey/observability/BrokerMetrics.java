@@ -49,6 +49,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private volatile List<String> bridgeNames = List.of();
+    private volatile Map<String, String> bridgeStateTopics = Map.of();
     private final Map<String, BridgeMetrics> bridges = new ConcurrentHashMap<>();
     private final Meters meters = new Meters();
     private final TopicTraffic traffic = new TopicTraffic(meters.counter(Metric.TOPIC_TREE_SKIPPED, "memory"));
@@ -185,6 +186,15 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Sets the names of the cluster's bridges. {@code $SYS} reports the state of the first 64. */
     public void nameBridges(Collection<String> names) {
         bridgeNames = names.stream().sorted().limit(Long.SIZE).toList();
+    }
+
+    /** Sets additional topics under {@code $SYS} for the states of bridges, by bridge name. */
+    public void useBridgeStateTopics(Map<String, String> topics) {
+        bridgeStateTopics = Map.copyOf(topics);
+    }
+
+    Map<String, String> bridgeStateTopics() {
+        return bridgeStateTopics;
     }
 
     List<String> bridgeNames() {
@@ -353,8 +363,15 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         userNamesHidden = hidden;
     }
 
+    /** Sets whether every connect and disconnect is logged. */
+    public void logConnections(boolean on) {
+        clientLog.logConnections(on);
+    }
+
     void connected(ClientName client) {
-        history.connected(RedactedClient.of(client, userNamesHidden));
+        ClientName shown = RedactedClient.of(client, userNamesHidden);
+        clientLog.logConnected(shown);
+        history.connected(shown);
     }
 
     void turnedAway(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {

@@ -6,15 +6,18 @@ import io.covey.connection.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 
-/** Logs refused connections, forced disconnects and ACL denials, with their causes. */
+/** Logs refused connections, forced disconnects and ACL denials, with their causes, and optionally every connection. */
 final class ClientLog {
     /** Client ids and user names are truncated to this many characters in the log. */
     private static final int SHOWN_MAX = 64;
 
     private final RefusalLog log;
     private final TakeoverLog takeovers;
+    private final Consumer<String> line;
+    private volatile boolean connectionsLogged;
 
     ClientLog(Consumer<String> line) {
+        this.line = line;
         this.log = new RefusalLog(
                 line, System.nanoTime(), Metric.CONNECTIONS_REFUSED.id() + " and " + Metric.CONNECTION_EVENTS.id());
         this.takeovers = new TakeoverLog(log);
@@ -29,7 +32,25 @@ final class ClientLog {
         return takeovers.recentCount(clientId, System.nanoTime());
     }
 
+    void logConnections(boolean on) {
+        connectionsLogged = on;
+    }
+
+    void logConnected(ClientName client) {
+        if (isConnectionLogged(client)) {
+            line.accept("client connected;" + fields(client) + " protocol=" + client.version());
+        }
+    }
+
+    /** Returns false for in-process clients such as the periodic self-test, whose address is their listener's name. */
+    private boolean isConnectionLogged(ClientName client) {
+        return connectionsLogged && !client.remoteAddress().equals(client.listener());
+    }
+
     void logEvent(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
+        if (event == ConnectionEvent.DISCONNECTED && isConnectionLogged(client)) {
+            line.accept("client disconnected;" + fields(client) + " reason=" + Refusal.code(reason));
+        }
         if (event == ConnectionEvent.DISCONNECTED && reason == ReasonCode.SESSION_TAKEN_OVER) {
             takeovers.takenOver(client.clientId(), client.remoteAddress(), System.nanoTime());
             return;
@@ -110,7 +131,13 @@ final class ClientLog {
                     case SUBSCRIPTION_REFUSED -> "rejected a subscription: ";
                     default -> "disconnected a client: ";
                 });
-        text.append(refusal.why()).append(';');
+        text.append(refusal.why()).append(';').append(fields(client));
+        text.append(" reason=").append(Refusal.code(reason));
+        return refusal.remedy().isEmpty() ? text.toString() : text + ". " + refusal.remedy();
+    }
+
+    private static String fields(ClientName client) {
+        StringBuilder text = new StringBuilder();
         if (!client.clientId().isEmpty()) {
             text.append(" clientId=").append(quoted(client.clientId()));
         }
@@ -119,8 +146,7 @@ final class ClientLog {
         }
         text.append(" address=").append(client.remoteAddress());
         text.append(" listener=").append(client.listener());
-        text.append(" reason=").append(Refusal.code(reason));
-        return refusal.remedy().isEmpty() ? text.toString() : text + ". " + refusal.remedy();
+        return text.toString();
     }
 
     private static String describe(Refusal refusal) {

@@ -28,6 +28,21 @@ class ClientLogTest {
     }
 
     @Test
+    void connectionsAreLoggedOnlyOnRequestAndNotForInProcessClients() {
+        log.logConnected(lamp("early"));
+        log.logConnections(true);
+        log.logConnected(new Client("probe", "", "self-test", "self-test"));
+        log.logConnected(lamp("lamp"));
+        log.logEvent(lamp("lamp"), ConnectionEvent.DISCONNECTED, ReasonCode.SUCCESS, "");
+
+        String client = "clientId='lamp' user='anna' address=10.0.0.7:4711 listener=tcp";
+        assertThat(lines)
+                .containsExactly(
+                        "client connected; " + client + " protocol=V5",
+                        "client disconnected; " + client + " reason=success");
+    }
+
+    @Test
     void whoIsRefusedIsNamedWithReasonAndRemedy() {
         log.logEvent(lamp("lamp"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 

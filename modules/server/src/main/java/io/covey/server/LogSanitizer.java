@@ -31,7 +31,12 @@ public final class LogSanitizer extends ThrowableProxyConverter {
     }
 
     private static String escape(String text) {
-        return UNSAFE.matcher(Redaction.tokens(text))
+        return escapeUnsafe(Redaction.tokens(text));
+    }
+
+    /** Replaces characters that could forge a line or control a terminal with escape sequences. */
+    static String escapeUnsafe(String text) {
+        return UNSAFE.matcher(text)
                 .replaceAll(
                         found -> String.format("\\\\u%04x", (int) found.group().charAt(0)));
     }

@@ -1,10 +1,12 @@
 package io.covey.server;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.covey.access.AccessRules;
 import io.covey.broker.Node;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ListenerKeys;
+import io.covey.config.NodeKeys;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
@@ -26,6 +28,7 @@ public final class ServerProcess {
     private static final int HALTED = 70;
     private static final int UNCLEAN_EXIT = 1;
 
+    private final LogOutput logOutput;
     private final ServerSettings settings;
     private final CoveyServer server;
     private final AtomicBoolean stopRequested = new AtomicBoolean();
@@ -37,6 +40,8 @@ public final class ServerProcess {
      * @throws io.covey.config.ConfigurationException if the configuration is invalid
      */
     public ServerProcess(Configuration configuration) {
+        this.logOutput = LogOutput.open(configuration, (LoggerContext) LoggerFactory.getILoggerFactory());
+        configuration.warnings().forEach(LOG::warn);
         this.settings = ServerSettings.of(configuration);
         this.server = new CoveyServer(settings, new ProcessEnvironment());
     }
@@ -51,6 +56,7 @@ public final class ServerProcess {
         settings.auth().check();
         settings.management().check(configuration);
         AccessRules.check(configuration);
+        LogOutput.check(configuration);
     }
 
     /**
@@ -62,7 +68,10 @@ public final class ServerProcess {
     public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
         Reload reload = new Reload(source, server, settings.configuration());
         server.useRunningSettings(reload);
-        return reload;
+        return () -> {
+            logOutput.reopen();
+            reload.run();
+        };
     }
 
     /** Returns whether the node has been ready for clients at least once. */
@@ -129,6 +138,7 @@ public final class ServerProcess {
 
         @Override
         public Backend backend(ServerSettings settings, BucketMemoryTracker load, BrokerMetrics metrics) {
+            metrics.logConnections(settings.configuration().get(NodeKeys.LOG_CONNECTIONS));
             return settings.cluster() == null
                     ? new LocalBackend(
                             settings, load, metrics, LocalBackend.emptyBuckets(settings), false, (reason, cause) -> {
