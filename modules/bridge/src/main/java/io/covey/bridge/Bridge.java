@@ -153,6 +153,7 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         remote = null;
         if (connected != null) {
             connected.disconnect();
+            notifyLocally(false);
         }
         closeLocal();
         context.log.flush(true);
@@ -175,6 +176,12 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         queues.tick(now);
         publishState();
         var unused = loop.schedule(TICK_MICROS, this::tick);
+    }
+
+    private void notifyLocally(boolean connected) {
+        if (local != null) {
+            settings.notifications().publishLocally(local, connected);
+        }
     }
 
     private void publishState() {
@@ -271,6 +278,7 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
 
     private void ready(LocalSession session) {
         subscribed = true;
+        notifyLocally(false); // also after a lost connection, and after the failure of the node that ran the bridge
         if (stateLoaded || !settings.retained().compared()) {
             connectLater(session);
         } else {
@@ -335,6 +343,7 @@ final class Bridge implements LocalSession.Listener, RemoteSession.Listener {
         connectedBefore = true;
         sessionUncertain = false;
         publishState();
+        notifyLocally(true);
         environment.events().connected(true);
     }
 

@@ -8,8 +8,10 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.MqttKeys;
 import io.covey.config.StorageKeys;
+import io.covey.protocol.BridgeStateTopics;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
+import io.covey.protocol.TopicFilters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +61,7 @@ final class BridgeReader {
                     text(BridgeKeys.RETRY_MAX),
                     "at least the " + retryMin + " seconds of " + key(BridgeKeys.RETRY_MIN));
         }
+        BridgeSettings.Session session = session(version);
         return new BridgeSettings(
                 name,
                 new BridgeSettings.Remote(
@@ -67,7 +70,7 @@ final class BridgeReader {
                         version,
                         retryMin,
                         seconds(BridgeKeys.RETRY_MAX)),
-                session(version),
+                session,
                 new TopicRuleReader(configuration, key(BridgeKeys.TOPICS)).read(given()),
                 new BridgeSettings.Retained(
                         !get(BridgeKeys.RETAINED_CONFLICT).equals("not-compared"),
@@ -78,7 +81,32 @@ final class BridgeReader {
                         get(BridgeKeys.MAX_PACKET_SIZE),
                         QoS.of(get(BridgeKeys.MAX_QOS)),
                         get(BridgeKeys.MESSAGE_RATE),
-                        seconds(BridgeKeys.ACK_TIMEOUT)));
+                        seconds(BridgeKeys.ACK_TIMEOUT)),
+                notifications(session.clientId()));
+    }
+
+    private StateNotifications notifications(String clientId) {
+        String where = get(BridgeKeys.NOTIFICATIONS);
+        String configured = get(BridgeKeys.NOTIFICATION_TOPIC);
+        if (where.equals("none")) {
+            if (!configured.isEmpty()) {
+                throw configuration.notAllowed(
+                        key(BridgeKeys.NOTIFICATIONS),
+                        where,
+                        "local or both, since " + key(BridgeKeys.NOTIFICATION_TOPIC) + " is set");
+            }
+            return StateNotifications.NONE;
+        }
+        String topic = configured.isEmpty() ? BridgeStateTopics.of(clientId) : configured;
+        if (!TopicMapper.isValid(topic)
+                || TopicFilters.hasWildcard(topic)
+                || (topic.startsWith("$") && !BridgeStateTopics.contains(topic))) {
+            throw configuration.notAllowed(
+                    key(BridgeKeys.NOTIFICATION_TOPIC),
+                    topic,
+                    "a topic without + and #; one that starts with $ must be " + BridgeStateTopics.of("ID"));
+        }
+        return new StateNotifications(topic, where.equals("both"));
     }
 
     private QueueLimits queue() {

@@ -28,7 +28,8 @@ public record BridgeSettings(
         List<TopicRule> topics,
         Retained retained,
         QueueLimits queue,
-        Limits limits) {
+        Limits limits,
+        StateNotifications notifications) {
     /**
      * Limits of a remote broker that it does not announce.
      *

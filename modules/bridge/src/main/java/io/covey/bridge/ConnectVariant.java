@@ -39,7 +39,8 @@ record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
         return version.isV5() || bridgeBit;
     }
 
-    Connect connect(BridgeSettings.Session session, int receiveMaximum, int packetBytesMax) {
+    Connect connect(
+            BridgeSettings.Session session, Connect.@Nullable Will will, int receiveMaximum, int packetBytesMax) {
         byte[] password = session.password().get();
         Properties properties = version.isV5()
                 ? Properties.builder()
@@ -55,7 +56,7 @@ record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
                 session.keepAliveSeconds(),
                 properties,
                 session.clientId(),
-                null,
+                will,
                 session.userName().isEmpty() ? null : session.userName(),
                 password);
     }

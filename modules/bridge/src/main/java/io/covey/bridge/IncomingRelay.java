@@ -140,6 +140,7 @@ final class IncomingRelay {
                     "its name in this cluster would be empty or too long: check the prefixes in "
                             + context.key("topics"));
         } else if (loopDetector.isLoop(packet.properties())
+                || topic.equals(context.settings.notifications().topic()) // the Will of an earlier connection
                 || (echoFilter != null
                         && echoFilter.isEcho(packet.topic(), packet.payload(), context.loop.monotonicMillis()))) {
             context.events.dropped(false, BridgeEvents.Drop.LOOP);

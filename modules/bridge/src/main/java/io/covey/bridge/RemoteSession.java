@@ -1,6 +1,7 @@
 package io.covey.bridge;
 
 import io.covey.protocol.ConnAck;
+import io.covey.protocol.Connect;
 import io.covey.protocol.ControlPacket;
 import io.covey.protocol.Disconnect;
 import io.covey.protocol.Properties;
@@ -109,7 +110,10 @@ final class RemoteSession implements RemoteInput {
         if (!stopped && reason == null) {
             end = CloseStage.CLOSED;
             int receiveMaximum = Math.min(settings.session().receiveMaximum(), local.receiveMaximum());
-            connection.send(variant.connect(settings.session(), receiveMaximum, context.environment.packetBytesMax()));
+            Connect.Will will =
+                    settings.notifications().will(settings.retained().sent());
+            connection.send(
+                    variant.connect(settings.session(), will, receiveMaximum, context.environment.packetBytesMax()));
         }
     }
 
@@ -154,6 +158,7 @@ final class RemoteSession implements RemoteInput {
                 Objects.requireNonNull(output), RemoteLimits.of(answer, variant.version(), settings), context.loop);
         relay = new Relay(context, link, local, variant, address, answer.sessionPresent(), this::close);
         owner.onConnAck(this, answer);
+        settings.notifications().publishRemotely(link, true, context.loop.clusterMillis());
         relay.start();
     }
 
@@ -231,6 +236,8 @@ final class RemoteSession implements RemoteInput {
         if (link != null && relay != null) {
             link.end();
             relay.leave();
+            // DISCONNECT discards the Will [MQTT-3.14.4-3].
+            settings.notifications().publishRemotely(link, false, context.loop.clusterMillis());
             link.output.send(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
             context.events.connected(false);
         }

@@ -137,7 +137,7 @@ final class RetainedReadConnection {
                 return;
             }
             BridgeSettings.Session session = context.settings.session();
-            Connect own = variant.connect(session, 1, context.environment.packetBytesMax());
+            Connect own = variant.connect(session, null, 1, context.environment.packetBytesMax());
             // The reader announces no Maximum Packet Size: a message that the broker omits for it would look deleted.
             // Its clean start also removes the session of the probe.
             connection.send(new Connect(

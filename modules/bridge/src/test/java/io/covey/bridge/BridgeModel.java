@@ -72,7 +72,8 @@ final class BridgeModel implements BridgeEvents, AutoCloseable {
                 rules,
                 retained,
                 queue,
-                limits);
+                limits,
+                StateNotifications.NONE);
         Node node = cluster.node();
         bridge = new Bridge(
                 settings,

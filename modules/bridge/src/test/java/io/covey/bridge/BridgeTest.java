@@ -65,6 +65,8 @@ class BridgeTest {
         public void deadLetters(int messages) {}
     };
 
+    private StateNotifications notifications = StateNotifications.NONE;
+
     private BridgeSettings settings(List<TopicRule> topics) {
         return new BridgeSettings(
                 "attic",
@@ -78,7 +80,8 @@ class BridgeTest {
                 topics,
                 new BridgeSettings.Retained(compared, true, true),
                 QueueLimits.BUCKET_DEFAULTS,
-                new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
+                new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30),
+                notifications);
     }
 
     private Bridge start(TopicRule... topics) {
@@ -113,6 +116,57 @@ class BridgeTest {
 
     private static Publish publish(String topic, QoS qos, int packetId, Properties properties) {
         return new Publish(false, qos, true, topic, packetId, properties, new byte[] {1});
+    }
+
+    private List<String> localStates() {
+        return cluster.received(Publish.class).stream()
+                .map(state -> state.topic() + "=" + (char) state.payload()[0])
+                .toList();
+    }
+
+    @Test
+    void theStateIsRetainedOnBothSidesWithAWillAtTheRemoteBroker() {
+        notifications = new StateNotifications("link", true);
+        Bridge bridge = start(OUT);
+        assertThat(remote.connect().will())
+                .isEqualTo(new io.covey.protocol.Connect.Will(
+                        "link", new byte[] {'0'}, QoS.AT_MOST_ONCE, true, Properties.EMPTY));
+
+        remote.accepts(false, Properties.EMPTY);
+        bridge.stop();
+        loop.pass(0);
+
+        assertThat(localStates()).containsExactly("link=0", "link=1", "link=0");
+        assertThat(remote.published)
+                .allMatch(sent -> sent.delivery().retain())
+                .extracting(sent -> (char) sent.delivery().message().payload()[0])
+                .containsExactly('1', '0');
+    }
+
+    @Test
+    void aLocalStateFollowsALostConnectionAndIsNotSentToTheRemoteBroker() {
+        notifications = new StateNotifications("link", false);
+        start(OUT);
+        assertThat(remote.connect().will()).isNull();
+
+        remote.accepts(false, Properties.EMPTY);
+        assertThat(remote.published).isEmpty();
+        assertThat(localStates()).containsExactly("link=0", "link=1");
+        remote.breaks();
+        loop.pass(0);
+
+        assertThat(localStates()).as("on the reopened local connection").containsExactly("link=0");
+    }
+
+    @Test
+    void theBridgesOwnWillDoesNotComeBackAndOverwriteItsState() {
+        notifications = new StateNotifications("link", true);
+        start(new TopicRule("#", TopicRule.Direction.IN, QoS.AT_LEAST_ONCE, "", ""));
+        remote.accepts(true, Properties.EMPTY);
+
+        remote.sends(new Publish(false, QoS.AT_MOST_ONCE, true, "link", 0, Properties.EMPTY, new byte[] {'0'}));
+
+        assertThat(localStates()).containsExactly("link=0", "link=1");
     }
 
     @Test

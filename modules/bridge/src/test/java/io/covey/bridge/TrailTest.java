@@ -18,7 +18,8 @@ class TrailTest {
             List.of(),
             new BridgeSettings.Retained(true, true, true),
             QueueLimits.BUCKET_DEFAULTS,
-            new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
+            new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30),
+            StateNotifications.NONE);
 
     private static final Properties OF_PUBLISHER =
             Properties.builder().addUserProperty("unit", "metre").build();

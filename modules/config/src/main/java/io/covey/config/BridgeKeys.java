@@ -59,6 +59,19 @@ public final class BridgeKeys {
             .reloadable()
             .bool(true);
 
+    public static final Key<String> NOTIFICATIONS = KEYS.define("bridges.*.notifications")
+            .describe("where the bridge's state is retained, as 1 or 0; local: in this cluster; both: also at the"
+                    + " remote broker, with a will")
+            .knownAs("", "", "notifications, notifications_local_only")
+            .reloadable()
+            .choice("none", List.of("none", "local", "both"));
+
+    public static final Key<String> NOTIFICATION_TOPIC = KEYS.define("bridges.*.notification-topic")
+            .describe("topic of the bridge's state; empty: $SYS/broker/connection/CLIENT-ID/state")
+            .knownAs("", "", "notification_topic")
+            .reloadable()
+            .text("");
+
     public static final Key<Boolean> TLS = KEYS.define("bridges.*.tls")
             .describe("whether addresses without mqtt:// or mqtts:// use TLS")
             .knownAs("connectors.mqtt.*.ssl.enable", "", "bridge_cafile")

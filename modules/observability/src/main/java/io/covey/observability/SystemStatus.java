@@ -84,6 +84,10 @@ public final class SystemStatus {
         List<String> names = metrics.bridgeNames();
         for (int i = 0; i < names.size(); i++) {
             addMessage(broker.root + "connection/" + names.get(i) + "/state", connected >>> i & 1, clusterMillis, to);
+            String topic = metrics.bridgeStateTopics().get(names.get(i));
+            if (topic != null) {
+                addMessage(topic, connected >>> i & 1, clusterMillis, to);
+            }
         }
     }
 

@@ -175,6 +175,10 @@ final class NodeBridges {
         current = changes.all();
         bridges.applySettings(changes.all(), now.get(MqttKeys.MAX_PACKET_SIZE));
         metrics.nameBridges(changes.all().stream().map(BridgeSettings::name).toList());
+        metrics.useBridgeStateTopics(changes.all().stream()
+                .filter(bridge -> bridge.notifications().isSystemTopic())
+                .collect(Collectors.toMap(
+                        BridgeSettings::name, bridge -> bridge.notifications().topic())));
         return changes;
     }
 
