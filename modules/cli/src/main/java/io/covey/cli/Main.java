@@ -40,6 +40,7 @@ public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(
             StartCommand.class,
             CheckCommand.class,
+            ImportCommand.class,
             HealthCommand.class,
             StatusCommands.StatusCommand.class,
             DrainCommand.class,
@@ -247,7 +248,6 @@ public final class Main {
             Configuration configuration = options.load();
             Logger log = LoggerFactory.getLogger(
                     Main.class); // not static, because the other commands start faster without initializing logging
-            configuration.warnings().forEach(log::warn);
             ServerProcess process = new ServerProcess(configuration);
             log.info("{}", options.source().description());
             if (printConfiguration) {

@@ -62,7 +62,8 @@ enum OtherBroker {
     }
 
     private static String hint(OtherBroker broker) {
-        return "; this looks like a configuration file for " + broker.title + "; see " + broker.guide
+        return "; this looks like a configuration file for " + broker.title
+                + (broker == MOSQUITTO ? ", which `covey import` translates" : "") + "; see " + broker.guide
                 + " for the equivalent keys";
     }
 

@@ -35,6 +35,12 @@ final class Mosquitto implements AutoCloseable {
         return new Mosquitto(configuration, port);
     }
 
+    /** Starts it with a complete configuration file, and waits for the listener on this port. */
+    static Mosquitto startWith(Path configuration, int port) throws Exception {
+        ExternalTools.require("mosquitto");
+        return new Mosquitto(configuration, port);
+    }
+
     private Process launch() throws Exception {
         Process launched = new ProcessBuilder("mosquitto", "-c", configuration.toString())
                 .redirectErrorStream(true)
