@@ -66,6 +66,10 @@ final class ListenerImport {
         }
         policies.forEach(this::rejectIfClosed);
         applyPolicies();
+        if (policies.values().stream().anyMatch(policy -> policy.accessFile() == null)) {
+            result.warnings.add("clients without an ACL can also subscribe to Covey's client events, which show the"
+                    + " addresses of other clients; see docs/events.md");
+        }
         connectionLimits.addAll(source.global.takeAll("global_max_connections", "global_max_clients"));
         connectionLimits.removeIf(option -> option.number() < 0);
         applyLowest(connectionLimits, "mqtt.connections", 1);

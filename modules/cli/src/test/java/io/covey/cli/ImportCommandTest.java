@@ -81,8 +81,13 @@ class ImportCommandTest {
 
     @Test
     void withoutAListenerAnonymousClientsAreServedOnLoopbackOnly() throws IOException {
-        Configuration configuration = imported("pid_file /run/m.pid\npersistence true\n"
-                + "persistence_location /var/lib/mosquitto/\nlog_dest file /var/log/mosquitto/mosquitto.log\n");
+        Configuration configuration = imported(
+                """
+                pid_file /run/m.pid
+                persistence true
+                persistence_location /var/lib/mosquitto/
+                log_dest file /var/log/mosquitto/mosquitto.log
+                """);
 
         assertKeys(
                 configuration,
