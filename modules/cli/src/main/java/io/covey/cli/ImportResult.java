@@ -73,7 +73,8 @@ final class ImportResult {
                 value instanceof List<?> list
                         ? list.stream()
                                 .map(String::valueOf)
-                                .collect(Collectors.joining(key.endsWith(".topics") ? "; " : ","))
+                                .collect(Collectors.joining(
+                                        key.endsWith(".topics") || key.endsWith(".rules") ? "; " : ","))
                         : value.toString()));
         return ConfigurationLoader.load(texts, source);
     }

@@ -67,8 +67,8 @@ final class ListenerImport {
         policies.forEach(this::rejectIfClosed);
         applyPolicies();
         if (policies.values().stream().anyMatch(policy -> policy.accessFile() == null)) {
-            result.warnings.add("clients without an ACL can also subscribe to Covey's client events, which show the"
-                    + " addresses of other clients; see docs/events.md");
+            // Mosquitto has no client events, which show the addresses of other clients.
+            result.set("access.rules", List.of("deny subscribe $events/#, $SYS/brokers/#", "allow all"));
         }
         connectionLimits.addAll(source.global.takeAll("global_max_connections", "global_max_clients"));
         connectionLimits.removeIf(option -> option.number() < 0);
@@ -121,10 +121,7 @@ final class ListenerImport {
             result.set(prefix + "host", host);
             result.set(prefix + "port", port);
             ports.add(port);
-            if (address.isPresent() && host.equals(ALL_ADDRESSES)) {
-                line.ifPresent(option -> result.warn(
-                        option, "in Covey, 0.0.0.0 includes IPv6; check the firewall, or name one IPv4 address"));
-            }
+            family(section, address.orElse("")).ifPresent(family -> result.set(prefix + "address-family", family));
         }
         if (type.endsWith("websocket")) {
             line.ifPresent(option ->
@@ -160,12 +157,20 @@ final class ListenerImport {
 
     private String host(MosquittoSection section, String given) {
         String host = section.take("bind_interface").map(this::interfaceAddress).orElse(given);
-        String bracketed = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-        section.take("socket_domain")
-                .filter(option -> bracketed.equals(ALL_ADDRESSES) || bracketed.equals("[::]"))
-                .ifPresent(option ->
-                        result.reject(option, "Covey would listen on IPv4 and IPv6; give the listener an address"));
-        return bracketed;
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    /** Returns the only IP version that a listener serves. In Covey, either wildcard address includes both. */
+    private static Optional<String> family(MosquittoSection section, String address) {
+        Optional<MosquittoOption> domain = section.take("socket_domain");
+        if (domain.isPresent() && !List.of("ipv4", "ipv6").contains(domain.get().word())) {
+            throw domain.get().invalid("ipv4 or ipv6");
+        }
+        return domain.map(MosquittoOption::word).or(() -> switch (address) {
+            case ALL_ADDRESSES -> Optional.of("ipv4");
+            case "::", "[::]", "::0" -> Optional.of("ipv6");
+            default -> Optional.empty();
+        });
     }
 
     private String interfaceAddress(MosquittoOption option) {

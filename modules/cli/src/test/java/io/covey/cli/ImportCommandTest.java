@@ -104,6 +104,20 @@ class ImportCommandTest {
     }
 
     @Test
+    void theResultIsNotOpenToOtherIpVersionsOrForClientEvents() throws IOException {
+        assertKeys(
+                imported("allow_anonymous true\nlistener 1 0.0.0.0\nlistener 2\nsocket_domain ipv6\nlistener 3"),
+                """
+                listeners.tcp.address-family=ipv4
+                listeners.tcp-2.address-family=ipv6
+                listeners.tcp-3.address-family=any
+                """);
+        String yaml = directory.resolve("covey.yaml").toString();
+        assertThat(covey("access", "--config", yaml, "subscribe", "$events/#")).isOne();
+        assertThat(covey("access", "--config", yaml, "subscribe", "$SYS/#")).isZero();
+    }
+
+    @Test
     void aListenerBindsAllAddressesAndDeniesAnonymousClients() throws IOException {
         assertKeys(
                 imported("listener 1884\npassword_file passwd"),
@@ -254,7 +268,7 @@ class ImportCommandTest {
             listener 1883 > the listener on port 1883 accepts no client
             listener 70000 > line 1: listener
             listener 1883|max_qos 1 > line 2: max_qos
-            listener 1883|socket_domain ipv4 > line 2: socket_domain
+            listener 1883|socket_domain unix > line 2: socket_domain
             listener 1883|use_identity_as_username true > line 2: use_identity_as_username
             listener 1883|require_certificate true > line 2: require_certificate
             require_certificate true|listener 1883 > line 1: require_certificate

@@ -19,6 +19,11 @@ public final class ListenerKeys {
             .inVerneMq("listener.tcp, listener.ssl, listener.ws, listener.wss")
             .choice("tcp", List.of("tcp", "tls", "websocket", "secure-websocket", "unix"));
 
+    public static final Key<String> ADDRESS_FAMILY = KEYS.define("listeners.*.address-family")
+            .describe("IP version that clients must connect with; others are closed immediately")
+            .knownAs("", "", "socket_domain")
+            .choice("any", List.of("any", "ipv4", "ipv6"));
+
     public static final Key<String> SOCKET_FILE = KEYS.define("listeners.*.socket-file")
             .describe("path of the socket of a unix listener, which has no host and no port")
             .path("");

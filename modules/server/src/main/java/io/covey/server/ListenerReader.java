@@ -6,12 +6,14 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
 import io.covey.config.MqttKeys;
+import io.covey.wire.AddressFamily;
 import io.covey.wire.ListenerSettings;
 import io.covey.wire.TlsSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -50,6 +52,9 @@ final class ListenerReader {
                     };
             TlsSettings tls = ListenerCertificates.of(configuration, listener);
             ListenerSettings plain = settings.with(limits)
+                    .withFamily(AddressFamily.valueOf(configuration
+                            .get(ListenerKeys.ADDRESS_FAMILY.named(listener.name()))
+                            .toUpperCase(Locale.ROOT)))
                     .withUserNameAsClientId(
                             configuration.get(ListenerKeys.USER_NAME_AS_CLIENT_ID.named(listener.name())))
                     .at(paths(configuration, listener))

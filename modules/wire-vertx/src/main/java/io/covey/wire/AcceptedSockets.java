@@ -41,6 +41,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     /** Null for a listener on a port. Clients of a Unix domain socket have no address limits and no TCP keepalive. */
     private final @Nullable UnixSocket unixSocket;
 
+    private final AddressFamily family;
     private final ConnectionGate gate;
     private final AcceptThrottle acceptThrottle;
     private final ChannelFutureListener onClose = this::closed;
@@ -58,6 +59,7 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         this.direct = settings.proxies().isEmpty();
         this.forwarded = settings.forwarded();
         this.unixSocket = settings.socket();
+        this.family = settings.family();
         this.gate = gate;
     }
 
@@ -117,6 +119,9 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         if (!gate.socketOpened()) {
             refuse(connection);
             gate.refused(listener, ConnectionGate.Refusal.DESCRIPTORS);
+        } else if (unixSocket == null && !family.includes(connection.remoteAddress())) {
+            refuse(connection);
+            gate.refused(listener, ConnectionGate.Refusal.ADDRESS_FAMILY);
         } else if (direct
                 && unixSocket == null
                 && (forwarded == null || !forwarded.trusts(connection.remoteAddress()))

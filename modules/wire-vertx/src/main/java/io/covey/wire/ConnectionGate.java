@@ -64,7 +64,9 @@ public final class ConnectionGate {
         /** The client's address has exceeded its connection rate limit. */
         ADDRESS_RATE,
         /** The client's address is temporarily blocked after authentication failures. */
-        ADDRESS_WAITS
+        ADDRESS_WAITS,
+        /** The listener does not serve the IP version of the client's address. */
+        ADDRESS_FAMILY
     }
 
     /**

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param forwarded how trusted HTTP proxies pass the address of a WebSocket client; null to use the peer's address
  * @param socket the Unix domain socket that replaces the bind addresses and the port, or null
  * @param userNameAsClientId whether the user name in CONNECT replaces the client id
+ * @param family the IP versions of the peers that may connect
  */
 public record ListenerSettings(
         String name,
@@ -34,7 +35,8 @@ public record ListenerSettings(
         List<String> allowedOrigins,
         @Nullable ForwardedHeader forwarded,
         @Nullable UnixSocket socket,
-        boolean userNameAsClientId) {
+        boolean userNameAsClientId,
+        AddressFamily family) {
     /** The default paths of common client libraries and other brokers. */
     private static final List<String> USUAL_PATHS = List.of("/mqtt", "/ws", "/");
 
@@ -125,7 +127,8 @@ public record ListenerSettings(
                 List.of(),
                 null,
                 null,
-                false);
+                false,
+                AddressFamily.ANY);
     }
 
     /** Returns the settings of a WebSocket listener with the default paths and limits. */
@@ -143,7 +146,8 @@ public record ListenerSettings(
                 List.of(),
                 null,
                 null,
-                false);
+                false,
+                AddressFamily.ANY);
     }
 
     /** Returns a copy with the given limits. */
@@ -161,7 +165,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy with the given bind addresses. */
@@ -179,7 +184,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy with the given WebSocket paths. */
@@ -197,7 +203,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy with the given TLS settings. */
@@ -215,7 +222,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy that expects the PROXY protocol from the given addresses. */
@@ -233,7 +241,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy that takes client identities from certificates verified by the proxies. */
@@ -251,7 +260,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy that allows only the given WebSocket origins. */
@@ -269,7 +279,8 @@ public record ListenerSettings(
                 origins,
                 forwarded,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns a copy that takes the addresses of WebSocket clients from the given header. */
@@ -287,7 +298,8 @@ public record ListenerSettings(
                 allowedOrigins,
                 header,
                 socket,
-                userNameAsClientId);
+                userNameAsClientId,
+                family);
     }
 
     /** Returns the settings of a listener on a Unix domain socket, whose only address is the path, with port 0. */
@@ -305,7 +317,27 @@ public record ListenerSettings(
                 List.of(),
                 null,
                 socket,
-                false);
+                false,
+                AddressFamily.ANY);
+    }
+
+    /** Returns a copy that serves only these IP versions. */
+    public ListenerSettings withFamily(AddressFamily served) {
+        return new ListenerSettings(
+                name,
+                type,
+                hosts,
+                port,
+                webSocketPaths,
+                limits,
+                tls,
+                proxies,
+                proxiedIdentity,
+                allowedOrigins,
+                forwarded,
+                socket,
+                userNameAsClientId,
+                served);
     }
 
     /** Returns a copy that does or does not replace client ids with user names. */
@@ -323,6 +355,7 @@ public record ListenerSettings(
                 allowedOrigins,
                 forwarded,
                 socket,
-                replaces);
+                replaces,
+                family);
     }
 }

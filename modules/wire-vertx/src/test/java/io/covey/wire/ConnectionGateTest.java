@@ -7,6 +7,7 @@ import io.covey.protocol.Connect;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.wire.ConnectionGate.Limits;
 import io.covey.wire.ConnectionGate.Refusal;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -51,6 +52,20 @@ class ConnectionGateTest {
 
     private static Limits limits(int connections, int perSecond, int halfOpen) {
         return new Limits(connections, perSecond, halfOpen, Long.MAX_VALUE, Long.MAX_VALUE, 60);
+    }
+
+    @Test
+    void aListenerServesOnlyItsAddressFamily() throws Exception {
+        try (WireFixture fixture =
+                        new WireFixture(new FakeBroker(), 1, gate(Limits.NONE), TCP.withFamily(AddressFamily.IPV6));
+                TestClient client = fixture.connect()) {
+            assertThat(client.receiveAll()).isEmpty();
+            assertThat(refused.poll(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    .isEqualTo("tcp ADDRESS_FAMILY");
+        }
+        assertThat(AddressFamily.IPV4.includes(new InetSocketAddress("127.0.0.1", 1)))
+                .isTrue();
+        assertThat(AddressFamily.IPV4.includes(new InetSocketAddress("::1", 1))).isFalse();
     }
 
     @Test

@@ -36,6 +36,7 @@ export default {
   'listeners.*.cipher-suites': '监听器接受的密码套件，使用 IANA 名称，优先的在前，每个 TLS 版本至少一个；为空：默认套件',
   'listeners.*.forwarded-header': '连接来自 proxy-addresses 之一时，WebSocket 监听器从哪个 HTTP 头获取客户端地址',
   'listeners.*.tls-record-size': '握手之后监听器发送的一条 TLS 记录中的最大数据量；对于缓冲区小且不发送 max_fragment_length 的客户端请调低',
+  'listeners.*.address-family': '客户端连接时必须使用的 IP 版本；其他连接会被立即关闭',
   'listeners.*.tls-library': 'auto 优先使用握手更快的 BoringSSL；java 还接受由其他密钥类型的 CA 签发的 Ed25519 和 P-521 客户端证书',
   'management.host': '管理端口（REST API、控制台和指标）的地址；localhost 和 0.0.0.0 的含义与监听器相同',
   'management.port': 'REST API、控制台和指标的端口',
