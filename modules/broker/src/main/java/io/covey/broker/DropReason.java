@@ -38,7 +38,9 @@ public enum DropReason {
     /** A QoS 0 message that exceeded its publisher's rate limit. */
     PUBLISH_RATE,
     /** The message left the cluster through a bridge and returned through other brokers' bridges. */
-    BRIDGE_LOOP;
+    BRIDGE_LOOP,
+    /** A delayed QoS 0 message that could not be stored, or a due one that a quota rejected until its retry timeout. */
+    DELAYED_REJECTED;
 
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     static DropReason of(QuotaReason quotaReason) {
@@ -47,6 +49,7 @@ public enum DropReason {
             case BUCKET -> BUCKET_FULL;
             case NODE -> NODE_FULL;
             case STORAGE -> STORAGE_FULL;
+            case DELAYED_MESSAGES, UPGRADE -> DELAYED_REJECTED;
             case RETAINED_MESSAGES, RETAINED_BYTES -> RETAINED_FULL;
         };
     }

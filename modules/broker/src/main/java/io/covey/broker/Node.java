@@ -281,6 +281,11 @@ public final class Node {
         return new RankingPort(shards, shards.get(operatorShard()));
     }
 
+    /** Returns the port that cancels delayed messages. Thread-safe. */
+    public DelayedPort delayed() {
+        return new DelayedPort(shards.get(operatorShard()));
+    }
+
     /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(operatorShard());

@@ -25,6 +25,7 @@ import java.util.Map;
  */
 final class OutboxDelivery implements Publication.Owner {
     private final Shard shard;
+    private final DelayedPublisher delayed;
     private final Map<EntryKey, InFlightEntry> inFlight = new HashMap<>();
 
     private record EntryKey(int partition, long number) {}
@@ -38,6 +39,7 @@ final class OutboxDelivery implements Publication.Owner {
 
     OutboxDelivery(Shard shard) {
         this.shard = shard;
+        this.delayed = new DelayedPublisher(shard);
     }
 
     /** Returns whether this shard has executed an entry that may still be in the outbox. */
@@ -75,6 +77,8 @@ final class OutboxDelivery implements Publication.Owner {
             Command command = new SharedCommand.ReturnToGroup(
                     back.filter(), back.clientId(), back.incarnation(), back.messages(), back.left(), origin);
             lane(shard.lanes.partitionOfShared(back.filter())).submit(command, true, result -> done(key));
+        } else if (entry.effect() instanceof OutboxEffect.PublishDelayed due) {
+            delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
             new EventPublisher(shard, partition, entry.number(), page, () -> done(key, true)).dispatch();
         }
@@ -205,5 +209,6 @@ final class OutboxDelivery implements Publication.Owner {
     /** Drops everything. The next owner of each bucket executes its entries. */
     void close() {
         inFlight.clear();
+        delayed.close();
     }
 }

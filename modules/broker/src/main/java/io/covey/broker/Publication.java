@@ -46,6 +46,9 @@ final class Publication implements Consumer<Result>, QueuedPacket {
     boolean retained;
     /** Whether the message is dropped because it returned through a ring of bridges. */
     boolean returned;
+    /** The delay of a message that is stored in its publisher's bucket instead of being fanned out, otherwise -1. */
+    int delaySeconds = -1;
+
     /** The number of unconfirmed appends. */
     int outstanding;
     /** The number of matching sessions and shards. */
@@ -106,7 +109,11 @@ final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Whether the topic's bucket must store the message before anyone receives it. */
     boolean awaitsRetaining() {
-        return message.retain() && !retained && !returned;
+        return message.retain() && !retained && !returned && !isDelayed();
+    }
+
+    boolean isDelayed() {
+        return delaySeconds >= 0;
     }
 
     /** Records that a bucket has confirmed an append, which the given quota has rejected unless it is null. */

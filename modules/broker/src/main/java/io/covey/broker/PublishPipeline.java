@@ -2,6 +2,8 @@ package io.covey.broker;
 
 import io.covey.bucket.Command;
 import io.covey.bucket.DeduplicationId;
+import io.covey.bucket.DelayedCommand;
+import io.covey.bucket.DelayedMessage;
 import io.covey.bucket.DropReport;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
@@ -118,10 +120,16 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
     /** Queues a publish; the next {@link #run} may start it. */
     @Override
     public void publish(long token, Message message, int packetId) {
+        publishDelayed(token, message, packetId, -1);
+    }
+
+    @Override
+    public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
         boolean answered = message.qos() != QoS.AT_MOST_ONCE;
         long nowMicros = answered ? shard.loop.monotonicMicros() : 0;
         Publication publication =
                 new Publication(this, message, connection.clientId(), token, packetId, null, nowMicros);
+        publication.delaySeconds = delaySeconds;
         connection.events().publishReceived(connection.clientId(), message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
@@ -228,6 +236,11 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
             return false;
         }
         boolean noSubscribers = publication.refused != null || publication.returned;
+        if (publication.isDelayed() && !noSubscribers) {
+            remove(publication);
+            storeDelayed(publication);
+            return true;
+        }
         BackPressureSource blocked = noSubscribers ? null : shard.fanOut.blocked(publication.message);
         if (blocked != null) {
             connection.pause(blocked);
@@ -250,6 +263,46 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         return true;
     }
 
+    /** Stores a delayed message in the client's own bucket, whose confirmation completes the publish. */
+    private void storeDelayed(Publication publication) {
+        if (!DelayedPort.isSupported(shard)) {
+            publication.refused = QuotaReason.UPGRADE;
+            finished(publication);
+            return;
+        }
+        DeduplicationId origin = publication.origin;
+        if (origin != null) {
+            watermarks().sent(origin.number(), shard.lanes.partitionOfClient(connection.clientId()));
+        }
+        ClientName client = connection.name();
+        Command store = new DelayedCommand.Store(
+                new DelayedMessage(
+                        connection.clientId(), client.userName(), client.remoteAddress(), publication.message),
+                publication.delaySeconds,
+                shard.sessionSettings().extensions().delayed().partitionMessagesMax(),
+                origin);
+        publication.outstanding++;
+        publication.matched++; // the subscribers are not known yet, so 0x10 would be a guess
+        connection
+                .lane()
+                .submit(
+                        store,
+                        true,
+                        result -> publication.confirmed(
+                                result instanceof Result.QuotaExceeded exceeded ? exceeded.quotaReason() : null));
+        BackPressureSource congested = connection.lane().congestion();
+        if (congested != null) {
+            connection.pause(congested);
+        }
+    }
+
+    private DeduplicationWatermarks watermarks() {
+        if (numbers == null) {
+            numbers = new DeduplicationWatermarks(shard.lanes, connection.clientId(), connection.incarnation());
+        }
+        return numbers;
+    }
+
     private void retain(Publication publication) {
         publication.retaining = true;
         Message message = publication.message;
@@ -263,11 +316,7 @@ final class PublishPipeline implements PublishHandler, Publication.Owner { // [M
         if (origin == null) {
             return;
         }
-        DeduplicationWatermarks known = numbers;
-        if (known == null) {
-            known = new DeduplicationWatermarks(shard.lanes, connection.clientId(), connection.incarnation());
-            numbers = known;
-        }
+        DeduplicationWatermarks known = watermarks();
         known.sent(origin.number(), shard.fanOut.partitions(publication.message.topic()));
         if (publication.message.retain()) {
             known.sent(origin.number(), shard.lanes.partitionOfTopic(publication.message.topic()));

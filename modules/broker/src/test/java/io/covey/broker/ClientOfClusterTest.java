@@ -36,7 +36,7 @@ class ClientOfClusterTest {
                 usual.copyPerSubscription(),
                 List.of(filter),
                 usual.information(),
-                SessionSettings.Extensions.NONE);
+                SessionSettings.Extensions.DEFAULT);
     }
 
     private TestClient client(boolean ofCluster) {

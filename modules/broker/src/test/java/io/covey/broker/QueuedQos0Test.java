@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.BucketLimits;
 import io.covey.bucket.QueueOverflow;
+import io.covey.connection.DelayedSettings;
 import io.covey.connection.SessionSettings;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -17,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class QueuedQos0Test {
-    private static final NodeSettings QUEUEING =
-            NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(new SessionSettings.Extensions(true, false)));
+    private static final NodeSettings QUEUEING = NodeSettings.SINGLE.with(
+            SessionSettings.DEFAULT.with(new SessionSettings.Extensions(true, false, DelayedSettings.DEFAULT)));
 
     private TestCluster cluster = new TestCluster().with(QUEUEING);
 

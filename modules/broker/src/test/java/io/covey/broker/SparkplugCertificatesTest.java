@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.connection.DelayedSettings;
 import io.covey.connection.SessionSettings;
 import io.covey.protocol.Connect;
 import io.covey.protocol.Properties;
@@ -17,8 +18,8 @@ class SparkplugCertificatesTest {
 
     private static TestCluster aware() {
         return new TestCluster()
-                .with(NodeSettings.SINGLE.with(
-                        SessionSettings.DEFAULT.with(new SessionSettings.Extensions(false, true))));
+                .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(
+                        new SessionSettings.Extensions(false, true, DelayedSettings.DEFAULT))));
     }
 
     private static TestClient reader(TestCluster.TestNode node, String clientId) {

@@ -70,6 +70,8 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
         return switch (command.type()) {
             case APPEND -> ((Command.Append) command).message().addIfLarge(before);
             case STORE_RETAINED -> ((Command.StoreRetained) command).message().addIfLarge(before);
+            case STORE_DELAYED ->
+                ((DelayedCommand.Store) command).delayed().message().addIfLarge(before);
             case TRANSFER_TO_SESSION ->
                 ((SharedCommand.TransferToSession) command).message().addIfLarge(before);
             case ENQUEUE_RETAINED -> {
@@ -138,6 +140,8 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     LIST_SINK_QUEUES,
                     READ_ADMIN_CHANGES,
                     RANK,
+                    CANCEL_DELAYED,
+                    CANCEL_MATCHING_DELAYED,
                     RECORD_EVENTS,
                     IDENTIFY_CLIENT,
                     REPORT_EVENT,

@@ -60,6 +60,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     BOUND_TO_OTHER_USER,
                     QUEUES_LOADED,
                     SINKS_APPENDED,
+                    DELAYED_CANCELLED,
                     TRANSFER_RESULT -> result;
         };
     }

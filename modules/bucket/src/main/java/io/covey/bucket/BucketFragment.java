@@ -27,6 +27,7 @@ final class BucketFragment {
     final List<RetainedValue> retained = new ArrayList<>();
     final List<ClientEvent> events = new ArrayList<>();
     final Map<Long, OutboxEffect> outbox = new TreeMap<>();
+    final Map<DelayedKey, DelayedMessage> delayed = new TreeMap<>();
 
     SplicedBytes encode(BucketState source) {
         SplicedBytes bytes = new SplicedBytes(FIRST_CAPACITY, new PayloadReferences(0));
@@ -36,6 +37,8 @@ final class BucketFragment {
         ListCodec.write(events, EventCodec::write, out);
         out.varInt(outbox.size());
         outbox.forEach((number, effect) -> effect.write(out.varLong(number)));
+        out.varInt(delayed.size());
+        delayed.forEach((key, message) -> message.write(out.i64(key.dueMillis())));
         return bytes;
     }
 
@@ -58,6 +61,9 @@ final class BucketFragment {
             ListCodec.read(in, EventCodec::read).forEach(state.eventLog()::restore);
             for (int i = ListCodec.count(in); i > 0; i--) {
                 state.outbox().add(in.varLong(), OutboxEffect.read(in));
+            }
+            for (int i = ListCodec.count(in); i > 0; i--) {
+                state.delayed().append(in.i64(), DelayedMessage.read(in));
             }
         }
         sessions.sort(Comparator.comparingLong(SessionState::incarnation));

@@ -35,6 +35,7 @@ final class BucketState {
     private final RankedSearch ranked;
     private final QueueSpiller spiller;
     private final SinkQueues sinks;
+    private final DelayedStore delayed;
     private long batchOwner;
     private boolean routesRequested;
     private long snapshotPasses;
@@ -62,7 +63,8 @@ final class BucketState {
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         receivers = new SubscriptionSearch(index, groups);
-        ranked = new RankedSearch(sessions, groups, retained);
+        delayed = new DelayedStore(memoryAccount, outbox, appendOrigins);
+        ranked = new RankedSearch(sessions, groups, retained, delayed);
         spiller = new QueueSpiller(memoryAccount, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
     }
@@ -135,6 +137,9 @@ final class BucketState {
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
+            case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);
+            case CANCEL_DELAYED -> delayed.cancel(((DelayedCommand.Cancel) command).key());
+            case CANCEL_MATCHING_DELAYED -> delayed.cancel(((DelayedCommand.CancelMatching) command).query());
             case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
             case LEAVE -> groups.leave((SharedCommand.Leave) command, nowMillis);
             case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command, nowMillis);
@@ -173,6 +178,7 @@ final class BucketState {
     private Result finishOutbox(Command.FinishOutbox finish, long nowMillis) {
         outbox.finish(finish.numbers());
         groups.resume(nowMillis);
+        delayed.requestRelease();
         return EmptyResults.DONE;
     }
 
@@ -196,6 +202,7 @@ final class BucketState {
     private Result tick(long nowMillis) {
         sessions.finishDue(nowMillis, TICK_SESSIONS_MAX, TICK_ENTRIES_MAX);
         groups.tick(nowMillis);
+        delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
@@ -211,12 +218,14 @@ final class BucketState {
             return 0;
         }
         long origins = Math.min(appendOrigins.dropDueMillis(), retainOrigins.dropDueMillis());
-        return Math.min(origins, Math.min(sessions.finishDueMillis(), retained.expiryDueMillis()));
+        long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
+        return Math.min(origins, Math.min(sessions.finishDueMillis(), messages));
     }
 
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
     BatchResult finishBatch(List<Result> results) {
         events.finishBatch(timeMillis);
+        delayed.finishBatch(timeMillis);
         RouteDelta delta = index.routes().takeDelta();
         if (routesRequested) {
             routesRequested = false;
@@ -258,7 +267,8 @@ final class BucketState {
                         memoryAccount.refused(),
                         appendOrigins.evicted() + retainOrigins.evicted()),
                 outbox.entries().size(),
-                memoryAccount.bytes());
+                memoryAccount.bytes(),
+                delayed.messages().size());
     }
 
     /**
@@ -283,6 +293,10 @@ final class BucketState {
 
     Outbox outbox() {
         return outbox;
+    }
+
+    DelayedStore delayed() {
+        return delayed;
     }
 
     EventLog eventLog() {

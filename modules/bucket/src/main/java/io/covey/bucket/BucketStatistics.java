@@ -5,6 +5,7 @@ package io.covey.bucket;
  *
  * @param outbox the number of outbox entries
  * @param bytes the estimated size of the whole bucket
+ * @param delayed the number of delayed messages that have not entered the outbox
  */
 public record BucketStatistics(
         SessionCounts sessions,
@@ -13,7 +14,20 @@ public record BucketStatistics(
         RetainedTotals retained,
         DropCounts losses,
         int outbox,
-        long bytes) {
+        long bytes,
+        int delayed) {
+    /** Creates the statistics of a bucket without delayed messages. */
+    public BucketStatistics(
+            SessionCounts sessions,
+            SubscriptionCounts subscriptions,
+            QueueTotals queues,
+            RetainedTotals retained,
+            DropCounts losses,
+            int outbox,
+            long bytes) {
+        this(sessions, subscriptions, queues, retained, losses, outbox, bytes, 0);
+    }
+
     /** The statistics of an empty bucket. */
     public static final BucketStatistics NONE = new BucketStatistics(
             new SessionCounts(0, 0, 0),
@@ -86,6 +100,7 @@ public record BucketStatistics(
                 retained.plus(other.retained),
                 losses.plus(other.losses),
                 outbox + other.outbox,
-                bytes + other.bytes);
+                bytes + other.bytes,
+                delayed + other.delayed);
     }
 }

@@ -195,6 +195,9 @@ public sealed interface Command {
     /** The extension point for {@link EventCommand}, which is declared in its own file. */
     non-sealed interface EventBase extends Command {}
 
+    /** The extension point for {@link DelayedCommand}, which is declared in its own file. */
+    non-sealed interface DelayedBase extends Command {}
+
     /** Adds or replaces subscriptions of a persistent session, including Shared Subscriptions. */
     record Subscribe(String clientId, long epoch, List<Subscription> subscriptions) implements Command {
         /**

@@ -79,6 +79,10 @@ final class CommandCodec {
                 MaintenanceCommandCodec.writeFindRetained(out, (MaintenanceCommand.FindRetained) command);
             case LOAD_SPILLED ->
                 MaintenanceCommandCodec.writeLoadSpilled(out, (MaintenanceCommand.LoadSpilled) command);
+            case STORE_DELAYED -> ((DelayedCommand.Store) command).write(out);
+            case CANCEL_DELAYED -> ((DelayedCommand.Cancel) command).key().write(out);
+            case CANCEL_MATCHING_DELAYED ->
+                ((DelayedCommand.CancelMatching) command).query().write(out);
             case RANK -> RankedCodec.writeRank(out, (MaintenanceCommand.Rank) command);
             case PIN_QUEUE -> out.string(((MaintenanceCommand.PinQueue) command).clientId());
         };
@@ -139,6 +143,9 @@ final class CommandCodec {
             case PURGE_QUEUE -> MaintenanceCommandCodec.readPurgeQueue(in);
             case FIND_RETAINED -> MaintenanceCommandCodec.readFindRetained(in);
             case LOAD_SPILLED -> new MaintenanceCommand.LoadSpilled(ListCodec.read(in, QueuePart::read));
+            case STORE_DELAYED -> DelayedCommand.Store.read(in);
+            case CANCEL_DELAYED -> new DelayedCommand.Cancel(DelayedKey.read(in));
+            case CANCEL_MATCHING_DELAYED -> new DelayedCommand.CancelMatching(DelayedQuery.read(in));
             case RANK -> RankedCodec.readRank(in);
             case PIN_QUEUE -> new MaintenanceCommand.PinQueue(in.string());
         };

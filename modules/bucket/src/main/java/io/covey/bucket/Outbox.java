@@ -2,6 +2,7 @@ package io.covey.bucket;
 
 import io.covey.protocol.Message;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ final class Outbox {
     /** The numbers of unfinished wills by client id, ascending. */
     private final Map<String, TreeSet<Long>> wills = new HashMap<>();
 
+    /** The publisher of each unfinished delayed message, by entry number. */
+    private final Map<Long, String> delayedPublishers = new TreeMap<>();
+
     /** The entries to return in the current batch's result. */
     private final List<OutboxEntry> created = new ArrayList<>();
 
@@ -69,7 +73,7 @@ final class Outbox {
         add(new OutboxEffect.PublishWill(clientId, message));
     }
 
-    /** Returns whether groups of Shared Subscriptions may add an entry. */
+    /** Returns whether Shared Subscriptions and delayed messages, which can wait, may add an entry. */
     boolean admitsShared() {
         return entries.size() < SHARED_ENTRIES_MAX;
     }
@@ -77,6 +81,11 @@ final class Outbox {
     /** Returns whether the next page of client events may be added, which requires that the previous one is finished. */
     boolean admitsEvents() {
         return !hasEvents && entries.size() < ENTRIES_MAX;
+    }
+
+    /** Returns the publishers of the unfinished delayed messages, one element per message. */
+    Collection<String> delayedPublishers() {
+        return delayedPublishers.values();
     }
 
     boolean hasEvents() {
@@ -157,6 +166,9 @@ final class Outbox {
                 memoryAccount.add(-bytes(effect));
                 effect.messages().forEach(memoryAccount::releasePayload);
                 removeWill(number, effect);
+                if (effect instanceof OutboxEffect.PublishDelayed) {
+                    delayedPublishers.remove(number);
+                }
                 hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
             }
         }
@@ -210,6 +222,8 @@ final class Outbox {
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
+        } else if (effect instanceof OutboxEffect.PublishDelayed due) {
+            delayedPublishers.put(number, due.delayed().clientId());
         }
     }
 

@@ -70,6 +70,28 @@ public sealed interface OutboxEffect {
         }
     }
 
+    /**
+     * Publishes a delayed message.
+     *
+     * @param dueMillis when the message became due
+     */
+    record PublishDelayed(long dueMillis, DelayedMessage delayed) implements OutboxEffect {
+        @Override
+        public List<Message> messages() {
+            return List.of(delayed.message());
+        }
+
+        @Override
+        public long bytes() {
+            return delayed.bytes();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            delayed.write(out.u8(7).i64(dueMillis));
+        }
+    }
+
     /** Returns the messages that this effect carries. */
     default List<Message> messages() {
         if (this instanceof PublishWill publish) {
@@ -132,7 +154,8 @@ public sealed interface OutboxEffect {
                 new ReturnToGroup(in.string(), in.string(), in.varLong(), ListCodec.read(in, Message::read), in.bool());
             case 5 -> new PublishEvents(in.i64(), ListCodec.read(in, EventCodec::read));
             case 6 -> new TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in), in.varLong());
-            default -> throw new UnknownFormatException("an outbox effect", tag, 6);
+            case 7 -> new PublishDelayed(in.i64(), DelayedMessage.read(in));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 7);
         };
     }
 }

@@ -22,7 +22,11 @@ public enum QuotaReason {
     /** The bucket has reached {@link BucketLimits#sessionsMax}. */
     SESSIONS,
     /** The publisher's node cannot write to its disk, and rejects the publish before it reaches a bucket. */
-    STORAGE;
+    STORAGE,
+    /** The publisher's bucket has reached its limit for the number or the size of delayed messages. */
+    DELAYED_MESSAGES,
+    /** A member runs a release without delayed publish. The publish is rejected before it reaches a bucket. */
+    UPGRADE;
 
     private static final QuotaReason[] ALL = values();
 

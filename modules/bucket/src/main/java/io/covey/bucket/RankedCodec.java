@@ -11,6 +11,7 @@ final class RankedCodec {
     private static final int GROUPS = 3;
     private static final int OLDEST_RETAINED = 4;
     private static final int RETAINED_LEVEL = 5;
+    private static final int DELAYED = 6;
 
     private RankedCodec() {}
 
@@ -21,6 +22,8 @@ final class RankedCodec {
             out.u8(sessions.key().ordinal()).bool(sessions.descending());
         } else if (query instanceof RankedQuery.Subscriptions subscriptions) {
             out.u8(SUBSCRIPTIONS).string(subscriptions.filterPart()).string(subscriptions.clientIdPart());
+        } else if (query instanceof DelayedQuery delayed) {
+            delayed.write(out.u8(DELAYED));
         } else if (query instanceof RankedQuery.Groups groups) {
             out.u8(GROUPS).string(groups.filterPart());
         } else if (query instanceof RankedQuery.OldestRetained oldest) {
@@ -46,7 +49,8 @@ final class RankedCodec {
                     case GROUPS -> new RankedQuery.Groups(in.string());
                     case OLDEST_RETAINED -> new RankedQuery.OldestRetained(in.string(), in.string(), in.i64());
                     case RETAINED_LEVEL -> new RankedQuery.RetainedLevel(in.string(), in.string());
-                    default -> throw new UnknownFormatException("a query", tag, RETAINED_LEVEL);
+                    case DELAYED -> DelayedQuery.read(in);
+                    default -> throw new UnknownFormatException("a query", tag, DELAYED);
                 };
         return new MaintenanceCommand.Rank(query, in.varInt());
     }
@@ -65,6 +69,8 @@ final class RankedCodec {
             ResultCodec.writeLine(out.u8(SESSIONS), session);
         } else if (item instanceof Result.MatchingSubscription subscription) {
             ResultCodec.writeMatch(out.u8(SUBSCRIPTIONS), subscription);
+        } else if (item instanceof DelayedQuery.Item delayed) {
+            delayed.write(out.u8(DELAYED));
         } else if (item instanceof RankedQuery.GroupSummary group) {
             out.u8(GROUPS).string(group.filter()).varInt(group.members()).varInt(group.connected());
             out.varInt(group.messages())
@@ -89,7 +95,8 @@ final class RankedCodec {
                         in.string(), in.varInt(), in.varInt(), in.varInt(), in.varLong(), in.varLong(), in.i64());
             case OLDEST_RETAINED -> new RankedQuery.RetainedTopic(in.string(), in.i64());
             case RETAINED_LEVEL -> new RankedQuery.Branch(in.string(), in.bool(), in.varInt());
-            default -> throw new UnknownFormatException("a query result", tag, RETAINED_LEVEL);
+            case DELAYED -> DelayedQuery.Item.read(in);
+            default -> throw new UnknownFormatException("a query result", tag, DELAYED);
         };
     }
 }

@@ -11,7 +11,13 @@ import java.util.TreeMap;
  *
  * @param <T> the type of the items
  */
-public sealed interface RankedQuery<T> {
+public sealed interface RankedQuery<T>
+        permits RankedQuery.Sessions,
+                RankedQuery.Subscriptions,
+                RankedQuery.Groups,
+                RankedQuery.OldestRetained,
+                RankedQuery.RetainedLevel,
+                DelayedQuery {
     /** Returns the type of the items. */
     Class<T> itemType();
 

@@ -11,8 +11,10 @@ final class RankedSearch {
     private final SessionTable sessions;
     private final SharedGroups groups;
     private final RetainedStore retained;
+    private final DelayedStore delayed;
 
-    RankedSearch(SessionTable sessions, SharedGroups groups, RetainedStore retained) {
+    RankedSearch(SessionTable sessions, SharedGroups groups, RetainedStore retained, DelayedStore delayed) {
+        this.delayed = delayed;
         this.sessions = sessions;
         this.groups = groups;
         this.retained = retained;
@@ -23,6 +25,9 @@ final class RankedSearch {
         if (query instanceof RankedQuery.RetainedLevel level) {
             List<RankedQuery.Branch> branches = retained.level(level, rank.max());
             return new Result.Ranked(branches.size(), branches);
+        }
+        if (query instanceof DelayedQuery wanted) {
+            return delayed.list(wanted, rank.max());
         }
         Ranking<?> found;
         if (query instanceof RankedQuery.Sessions wanted) {

@@ -100,6 +100,8 @@ public final class Redistribution {
             return Partitions.ofShared(transfer.filter(), countAfter);
         } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
             return Partitions.ofClient(back.clientId(), countAfter);
+        } else if (effect instanceof OutboxEffect.PublishDelayed due) {
+            return Partitions.ofClient(due.delayed().clientId(), countAfter);
         }
         return Partitions.ofClient(((OutboxEffect.PublishWill) effect).clientId(), countAfter);
     }
@@ -160,6 +162,10 @@ public final class Redistribution {
         state.retained().forEach(value -> part.apply(Partitions.ofTopic(value.topic(), countAfter))
                 .retained
                 .add(value));
+        state.delayed().messages().forEach((key, message) -> part.apply(
+                        Partitions.ofClient(message.clientId(), countAfter))
+                .delayed
+                .put(key, message));
         splitOutbox(partition, state, part);
         parts.forEach((target, fragment) -> fragments.accept(target, fragment.encode(state)));
     }

@@ -473,6 +473,14 @@ public sealed interface Result {
         }
     }
 
+    /** The number of delayed messages that a {@link DelayedCommand} has cancelled. */
+    record DelayedCancelled(int messages) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.DELAYED_CANCELLED;
+        }
+    }
+
     /**
      * The result of {@link MaintenanceCommand.ReadAdminChanges}.
      *

@@ -55,6 +55,7 @@ final class ResultCodec {
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
+            case DELAYED_CANCELLED -> out.varInt(((Result.DelayedCancelled) result).messages());
             case RANKED -> RankedCodec.writeRanked(out, (Result.Ranked) result);
             case QUEUE_ON_DISK -> out;
             case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
@@ -98,6 +99,7 @@ final class ResultCodec {
             case QUEUE_CONTENTS -> readQueueContents(in);
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
+            case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
             case RANKED -> RankedCodec.readRanked(in);
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
             case ADMIN_CHANGES ->

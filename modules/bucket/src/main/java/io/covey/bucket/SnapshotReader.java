@@ -68,6 +68,9 @@ final class SnapshotReader {
         if (format >= 7) {
             ListCodec.read(in, EventCodec::read).forEach(state.eventLog()::restore);
         }
+        if (format >= 8) {
+            state.delayed().read(in);
+        }
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);

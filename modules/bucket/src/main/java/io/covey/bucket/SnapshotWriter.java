@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotWriter {
     /**
-     * The newest format version, used only while a subscription gets separate copies or queues QoS 0, or a Shared Subscription has
-     * a strategy or a member with a packet size. Older versions remain readable.
+     * The newest format version, used only for separate copies, queued QoS 0 messages, delayed messages, and Shared
+     * Subscriptions with a strategy or a member with a packet size. Older versions remain readable.
      */
     static final int FORMAT = 8;
 
@@ -72,6 +72,9 @@ final class SnapshotWriter {
         if (format >= FORMAT_WITH_EVENTS) {
             ListCodec.write(List.copyOf(state.eventLog().pending()), EventCodec::write, out);
         }
+        if (format >= FORMAT) {
+            state.delayed().write(out);
+        }
         origins(state.appendOrigins());
         origins(state.retainOrigins());
         senders(senders);
@@ -98,7 +101,7 @@ final class SnapshotWriter {
     }
 
     private static int format(BatchRetryCache senders, BucketState state) {
-        if (state.index().hasBrokerOptions() || usesStrategies(senders, state)) {
+        if (state.index().hasBrokerOptions() || usesStrategies(senders, state) || usesDelays(senders, state)) {
             return FORMAT;
         }
         if (usesEvents(senders, state)) {
@@ -124,6 +127,20 @@ final class SnapshotWriter {
         return durable != null
                 && durable.hasShares()
                 && durable.shares().stream().anyMatch(SharedSubscriptionState::isOrdered);
+    }
+
+    private static boolean usesDelays(BatchRetryCache senders, BucketState state) {
+        return !state.delayed().messages().isEmpty()
+                || !state.outbox().delayedPublishers().isEmpty()
+                || senders.senders().values().stream()
+                        .anyMatch(last -> hasEffect(last.result(), OutboxEffect.PublishDelayed.class::isInstance)
+                                || last.result().results().stream().anyMatch(SnapshotWriter::isDelayResult));
+    }
+
+    private static boolean isDelayResult(Result result) {
+        return result instanceof Result.DelayedCancelled
+                || result instanceof Result.QuotaExceeded exceeded
+                        && exceeded.quotaReason() == QuotaReason.DELAYED_MESSAGES;
     }
 
     private static boolean usesEvents(BatchRetryCache senders, BucketState state) {

@@ -84,11 +84,13 @@ class BatchCodecTest {
         all.remove(Command.SharedBase.class);
         all.addAll(List.of(SharedCommand.class.getPermittedSubclasses()));
         all.remove(Command.EventBase.class); // EventLogTest sends these through the codec
+        all.remove(Command.DelayedBase.class); // DelayedStoreTest does
         all.remove(Command.MaintenanceBase.class);
         all.addAll(List.of(MaintenanceCommand.class.getPermittedSubclasses()));
         assertThat(commands).isEqualTo(all);
         results.add(Result.QuotaExceeded.class); // needs a full bucket; written below
         results.add(Result.QueueOnDisk.class); // needs a spilled queue; written below
+        results.add(Result.DelayedCancelled.class); // DelayedStoreTest reads it from snapshots
         Set<Class<?>> answers = new HashSet<>(List.of(Result.class.getPermittedSubclasses()));
         answers.remove(Result.MaintenanceResult.class);
         answers.addAll(List.of(Result.MaintenanceResult.class.getPermittedSubclasses()));

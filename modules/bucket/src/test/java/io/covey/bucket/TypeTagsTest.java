@@ -30,6 +30,9 @@ class TypeTagsTest {
         if (type == Command.SharedBase.class) {
             return records(SharedCommand.class);
         }
+        if (type == Command.DelayedBase.class) {
+            return records(DelayedCommand.class);
+        }
         if (type == Command.EventBase.class) {
             return records(EventCommand.class);
         }

@@ -29,6 +29,7 @@ final class Settings {
                     AccessKeys.KEYS,
                     MqttKeys.KEYS,
                     SharedSubscriptionKeys.KEYS,
+                    DelayedPublishKeys.KEYS,
                     BridgeKeys.KEYS,
                     SinkKeys.KEYS,
                     TargetKeys.KEYS,

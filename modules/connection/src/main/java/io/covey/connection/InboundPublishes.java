@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.PubAck;
@@ -35,6 +36,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private static final int RELEASED_EARLY = 3;
     private static final int RECEIVED = 4;
     private static final int RELEASING = 5;
+    private static final int NOT_DELAYED = -1;
 
     /**
      * The acknowledgement of a rejected or duplicate PUBLISH, deferred until the earlier publish with token
@@ -113,6 +115,16 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     /** Handles an incoming PUBLISH. */
     void publish(Publish packet, long nowMillis) {
         String topic = aliases.topic(packet);
+        int delaySeconds = NOT_DELAYED;
+        if (DelayedTopic.isDelayed(topic, settings)) {
+            DelayedTopic delayed = DelayedTopic.parse(topic);
+            if (delayed == null) {
+                reject(packet, topic, ReasonCode.TOPIC_NAME_INVALID);
+                return;
+            }
+            delaySeconds = delayed.seconds();
+            topic = delayed.target(); // every check applies to the target
+        }
         ReasonCode refusal = checks.rejection(packet, topic);
         if (refusal != null) {
             reject(packet, topic, refusal);
@@ -123,9 +135,9 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             return;
         }
         switch (packet.qos()) {
-            case AT_MOST_ONCE -> start(packet, topic, nowMillis);
-            case AT_LEAST_ONCE -> atLeastOnce(packet, topic, nowMillis);
-            case EXACTLY_ONCE -> exactlyOnce(packet, topic, nowMillis);
+            case AT_MOST_ONCE -> start(packet, topic, delaySeconds, nowMillis);
+            case AT_LEAST_ONCE -> atLeastOnce(packet, topic, delaySeconds, nowMillis);
+            case EXACTLY_ONCE -> exactlyOnce(packet, topic, delaySeconds, nowMillis);
         }
     }
 
@@ -137,7 +149,9 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         boolean acknowledged =
                 packet.qos() != QoS.AT_MOST_ONCE && (parameters.isV5() || isAcknowledgedBeforeV5(reason));
         if (!acknowledged && reason != ReasonCode.NOT_AUTHORIZED) {
-            throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + checks.describe(reason, topic));
+            String cause =
+                    DelayedTopic.isDelayed(topic, settings) ? DelayedTopic.EXPECTED : checks.describe(reason, topic);
+            throw new ProtocolViolation(reason, "3.3", "PUBLISH rejected: " + cause);
         }
         effects.reportRefused(ConnectionEvent.PUBLISH_REFUSED, reason, topic, packet.qos());
         if (reason == ReasonCode.NOT_AUTHORIZED && checks.disconnectsPublisher(topic)) { // [MQTT311-3.3.5-2]
@@ -162,7 +176,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
-    private void atLeastOnce(Publish packet, String topic, long nowMillis) {
+    private void atLeastOnce(Publish packet, String topic, int delaySeconds, long nowMillis) {
         if (parameters.isV5()) {
             int packetId = packet.packetId();
             if (uses(packetId) || requests.uses(packetId)) { // [MQTT-2.2.1-3]
@@ -172,10 +186,10 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             checkQuota();
             packetIds.put(packetId, QOS_1);
         }
-        start(packet, topic, nowMillis); // [MQTT-4.3.2-5]
+        start(packet, topic, delaySeconds, nowMillis); // [MQTT-4.3.2-5]
     }
 
-    private void exactlyOnce(Publish packet, String topic, long nowMillis) {
+    private void exactlyOnce(Publish packet, String topic, int delaySeconds, long nowMillis) {
         int packetId = packet.packetId();
         switch (packetIds.state(packetId)) {
             case PacketIdStates.FREE -> {
@@ -184,7 +198,7 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                     return;
                 }
                 checkQuota();
-                receive(packet, topic, nowMillis);
+                receive(packet, topic, delaySeconds, nowMillis);
             }
             // A duplicate: it is acknowledged by the pending PUBREC, or by a new one [MQTT-4.3.3-10].
             case PUBLISHING, RELEASED_EARLY -> {}
@@ -193,15 +207,19 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 if (parameters.isV5()) {
                     acknowledgeInOrder(packet, ReasonCode.PACKET_IDENTIFIER_IN_USE);
                 } else {
-                    receive(packet, topic, nowMillis); // its PUBREL has already arrived, so this is a new message
+                    receive(
+                            packet,
+                            topic,
+                            delaySeconds,
+                            nowMillis); // its PUBREL has already arrived, so this is a new message
                 }
             }
         }
     }
 
-    private void receive(Publish packet, String topic, long nowMillis) {
+    private void receive(Publish packet, String topic, int delaySeconds, long nowMillis) {
         packetIds.put(packet.packetId(), PUBLISHING);
-        start(packet, topic, nowMillis);
+        start(packet, topic, delaySeconds, nowMillis);
     }
 
     private void checkQuota() {
@@ -215,15 +233,19 @@ final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
-    private void start(Publish packet, String topic, long nowMillis) {
+    private void start(Publish packet, String topic, int delaySeconds, long nowMillis) {
         QoS qos = packet.qos();
         long token = pending.add(packet.packetId(), qos, packet.payload().length + topic.length());
         holdWhenFull();
         boolean recordFirst = qos == QoS.EXACTLY_ONCE && parameters.persistent();
-        publishes.publish(
-                token,
-                MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis),
-                recordFirst ? packet.packetId() : 0);
+        int packetId = recordFirst ? packet.packetId() : 0;
+        Message message =
+                MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis);
+        if (delaySeconds == NOT_DELAYED) {
+            publishes.publish(token, message, packetId);
+        } else {
+            publishes.publishDelayed(token, message, packetId, delaySeconds);
+        }
     }
 
     /**

@@ -34,6 +34,7 @@ final class PendingConnect {
     PendingConnect(Connect connect, SessionSettings settings, LongSupplier uniqueIds) {
         this.settings = settings;
         this.parameters = Handshake.parameters(connect, settings, uniqueIds);
+        DelayedTopic.checkWill(connect.will(), settings);
         this.connect = connect;
         this.exchange = AuthExchange.of(connect);
     }

@@ -15,6 +15,9 @@ public interface PublishHandler {
      */
     void publish(long token, Message message, int packetId);
 
+    /** Like {@link #publish}, but completes once the message is stored, and publishes it after the delay. */
+    void publishDelayed(long token, Message message, int packetId, int delaySeconds);
+
     /**
      * Releases an incoming QoS 2 Packet Identifier of a persistent session. The result goes to
      * {@link Connection#released}.

@@ -161,8 +161,8 @@ public record SessionSettings(
      * @param queuesQos0 whether new subscriptions of persistent sessions also queue QoS 0 messages
      * @param sparkplugAware whether the broker publishes Sparkplug certificates, and reserves their topics
      */
-    public record Extensions(boolean queuesQos0, boolean sparkplugAware) {
-        public static final Extensions NONE = new Extensions(false, false);
+    public record Extensions(boolean queuesQos0, boolean sparkplugAware, DelayedSettings delayed) {
+        public static final Extensions DEFAULT = new Extensions(false, false, DelayedSettings.DEFAULT);
     }
 
     /** The default settings, as documented in docs/configuration.md. */
@@ -179,7 +179,7 @@ public record SessionSettings(
             new ClientIdPatterns(List.of("nodered*")),
             List.of(),
             new ServerInformation("", ""),
-            Extensions.NONE);
+            Extensions.DEFAULT);
 
     private static final int PACKET_BYTES_MIN = 128;
     private static final int PACKET_BYTES_MAX = 128 << 20;
@@ -253,7 +253,7 @@ public record SessionSettings(
                 ClientIdPatterns.NONE,
                 List.of(),
                 information,
-                Extensions.NONE);
+                new Extensions(false, false, extensions.delayed()));
     }
 
     private static void checkRange(String name, long value, long min, long max) {

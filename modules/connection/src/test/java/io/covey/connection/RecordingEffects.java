@@ -129,6 +129,11 @@ class RecordingEffects implements ConnectionEffects, PacketOutput, PublishHandle
     }
 
     @Override
+    public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
+        throw new AssertionError("unexpected delayed publish to " + message.topic());
+    }
+
+    @Override
     public void release(int packetId) {
         releases.add(packetId);
     }

@@ -51,6 +51,6 @@ final class TestSettings {
                 SessionSettings.DEFAULT.copyPerSubscription(),
                 automaticFilters,
                 new SessionSettings.ServerInformation(responseInformation, serverReference),
-                SessionSettings.Extensions.NONE);
+                SessionSettings.Extensions.DEFAULT);
     }
 }

@@ -35,5 +35,8 @@ public final class FeatureLevel {
     /** Shared Subscriptions have strategies, and know the packet sizes of their members. */
     public static final int SHARED_STRATEGIES = 5;
 
+    /** Buckets store delayed messages, and nodes publish them from the outbox. */
+    public static final int DELAYED_PUBLISH = 5;
+
     private FeatureLevel() {}
 }

@@ -7,11 +7,13 @@ import io.covey.bucket.SharedStrategy;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.DelayedPublishKeys;
 import io.covey.config.Key;
 import io.covey.config.MqttKeys;
 import io.covey.config.SharedSubscriptionKeys;
 import io.covey.config.StorageKeys;
 import io.covey.connection.ClientIdPatterns;
+import io.covey.connection.DelayedSettings;
 import io.covey.connection.SessionSettings;
 import io.covey.local.SpillSettings;
 import io.covey.protocol.TopicFilters;
@@ -108,7 +110,16 @@ final class LimitReader {
                 new SessionSettings.ServerInformation(
                         configuration.get(MqttKeys.RESPONSE_INFORMATION), configuration.get(MqttKeys.SERVER_REFERENCE)),
                 new SessionSettings.Extensions(
-                        configuration.get(MqttKeys.QUEUE_QOS0), configuration.get(MqttKeys.SPARKPLUG_AWARE)));
+                        configuration.get(MqttKeys.QUEUE_QOS0),
+                        configuration.get(MqttKeys.SPARKPLUG_AWARE),
+                        delayed(configuration)));
+    }
+
+    private static DelayedSettings delayed(Configuration configuration) {
+        return new DelayedSettings(
+                configuration.get(DelayedPublishKeys.ENABLED),
+                configuration.get(DelayedPublishKeys.PARTITION_MESSAGES),
+                configuration.seconds(DelayedPublishKeys.RETRY_TIMEOUT));
     }
 
     /** Returns the limit of a connection's queue. The default grows with the packet size, so that it holds the same number of the largest messages. */

@@ -1,0 +1,29 @@
+package io.covey.config;
+
+import java.time.Duration;
+
+/** The keys of delayed publish. */
+public final class DelayedPublishKeys {
+    static final KeyGroup KEYS = new KeyGroup();
+
+    public static final Key<Boolean> ENABLED = KEYS.define("mqtt.delayed.enabled")
+            .describe(
+                    "whether a message to $delayed/SECONDS/TOPIC is published on TOPIC after that delay; if false, these"
+                            + " are ordinary topics; see docs/delayed-publish.md")
+            .knownAs("delayed.enable", "", "")
+            .bool(true);
+
+    public static final Key<Integer> PARTITION_MESSAGES = KEYS.define("mqtt.delayed.partition-messages")
+            .describe("maximum number of delayed messages in one partition; all those of one publisher are in the same"
+                    + " partition")
+            .integer(100_000, 1, 100_000_000);
+
+    public static final Key<Duration> RETRY_TIMEOUT = KEYS.define("mqtt.delayed.retry-timeout")
+            .describe(
+                    "for how long after it became due a delayed message is retried if a full queue or partition rejects"
+                            + " it")
+            .tuning()
+            .duration(Unit.SECONDS, 60, 0, 86_400);
+
+    private DelayedPublishKeys() {}
+}
