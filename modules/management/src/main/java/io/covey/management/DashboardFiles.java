@@ -46,6 +46,7 @@ final class DashboardFiles {
             "client-selection.js",
             "clients.js",
             "configuration.js",
+            "delayed.js",
             "controls.js",
             "english.js",
             "explain.js",

@@ -16,6 +16,7 @@ import io.covey.management.ClientRoutes;
 import io.covey.management.ClusterRoutes;
 import io.covey.management.ConfigurationDigests;
 import io.covey.management.DashboardRoutes;
+import io.covey.management.DelayedRoutes;
 import io.covey.management.Drain;
 import io.covey.management.ExplainRoutes;
 import io.covey.management.HistoryRoutes;
@@ -209,6 +210,7 @@ final class ManagementPort {
                 new TopicTreeRoutes(vertx, node, rpc, metrics.traffic(), node::clusterMillis),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
+                new DelayedRoutes(vertx, node),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),

@@ -215,6 +215,11 @@ const messages = {
   'configuration.storage': '存储',
   'configuration.value': '值',
 
+  'delayed.cancel': '取消此消息',
+  'delayed.due': '发布时间',
+  'delayed.none': '没有延迟消息。客户端向 $delayed/SECONDS/TOPIC 发布即可创建。',
+  'delayed.title': '延迟消息',
+  'delayed.total': '{n} 条延迟消息',
   'diagnosis.checksPerformed': '检查过程',
   'diagnosis.diagnose': '诊断',
   'diagnosis.expectedTopicOptional': '它应该收到的主题（可选）',

@@ -216,6 +216,11 @@ const messages = {
   'configuration.storage': 'Storage',
   'configuration.value': 'Value',
 
+  'delayed.cancel': 'Cancel the message',
+  'delayed.due': 'Due',
+  'delayed.none': 'No delayed messages. Clients create them by publishing to $delayed/SECONDS/TOPIC.',
+  'delayed.title': 'Delayed messages',
+  'delayed.total': '{n} delayed {n|message|messages}',
   'diagnosis.checksPerformed': 'Checks performed',
   'diagnosis.diagnose': 'Diagnose',
   'diagnosis.expectedTopicOptional': 'Expected topic (optional)',

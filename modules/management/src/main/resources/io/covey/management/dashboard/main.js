@@ -12,6 +12,7 @@ import {Changes} from './changes.js';
 import {Client} from './client.js';
 import {Clients} from './clients.js';
 import {Configuration} from './configuration.js';
+import {DelayedMessages} from './delayed.js';
 import {Listeners} from './listeners.js';
 import {Messages} from './messages.js';
 import {NodeDetails} from './node.js';
@@ -36,6 +37,7 @@ const PAGES = [
   ['topics', t('topics.title'), Topics, 'M3 3h8v5H8v4h5v-2h8v5h-8v-1H8v4h5v-1h8v5h-8v-2H6V8H3z'],
   ['traffic', t('traffic.title'), BusiestTopics, '', 'topics'],
   ['retained', t('common.retainedMessages'), Retained, 'M6 2h12v20l-6-4-6 4zm2 2v14.300l4-2.700 4 2.700V4z'],
+  ['delayed', t('delayed.title'), DelayedMessages, 'M6 2h12v6l-4 4 4 4v6H6v-6l4-4-4-4zm2 2v3.200l4 4 4-4V4z'],
   ['subscriptions', t('common.subscriptions'), Subscriptions, 'M4 5h9v2H4zm0 6h7v2H4zm0 6h9v2H4zm11-9 5 4-5 4v-3h-2v-2h2z'],
   ['groups', t('subscriptions.groups'), SharedGroups, '', 'subscriptions'],
   ['receivers', t('frame.subscribers'), Receivers, '', 'subscriptions'],
