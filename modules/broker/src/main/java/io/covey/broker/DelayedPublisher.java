@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.bucket.Command;
 import io.covey.bucket.DeduplicationId;
 import io.covey.bucket.DelayedMessage;
+import io.covey.bucket.DropReport;
 import io.covey.bucket.OutboxEffect;
 import io.covey.bucket.QuotaReason;
 import io.covey.bucket.Result;
@@ -161,6 +162,10 @@ final class DelayedPublisher {
                 return true;
             }
             shard.events.dropped(DropReason.DELAYED_REJECTED, 1);
+            if (message.qos() != QoS.AT_MOST_ONCE) {
+                shard.events.lost(
+                        DropReport.of(publication.publisher, DropReport.Cause.DELAYED_REJECTED, retrySeconds, message));
+            }
             return false;
         }
 

@@ -179,6 +179,7 @@ class DelayedPublishTest {
         assertThat(resumed.payloads()).isEqualTo(drained ? List.of("1", "2", "3") : List.of("1"));
         assertThat(node.events.dropped.getOrDefault(DropReason.DELAYED_REJECTED, 0))
                 .isEqualTo(drained ? 0 : 2);
+        assertThat(node.events.lost).hasSize(drained ? 0 : 2);
     }
 
     @Test

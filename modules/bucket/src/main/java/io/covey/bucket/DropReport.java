@@ -70,7 +70,9 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** A client event was not recorded, because too many were waiting to be published. */
         EVENTS_FULL,
         /** A client event did not reach the receivers in a bucket, because a quota rejected it there. */
-        EVENT_REJECTED;
+        EVENT_REJECTED,
+        /** A quota rejected a due delayed message until its retry timeout, in seconds. The receiver is its publisher. */
+        DELAYED_REJECTED;
 
         /** Returns the {@code reason} in log lines and in client events. */
         public String reason() {

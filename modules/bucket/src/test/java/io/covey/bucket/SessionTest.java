@@ -403,7 +403,8 @@ class SessionTest {
         assertThatThrownBy(() -> new Command.Subscribe(
                         "c", 1, List.of(subscription("/".repeat(Command.Subscribe.LEVELS_MAX), QoS.AT_LEAST_ONCE))))
                 .hasMessageContaining("levels");
-        assertThatThrownBy(() -> new Command.Append(bucket.message("a", "x", QoS.AT_MOST_ONCE), "p", null))
+        assertThatThrownBy(() -> new Command.Append(
+                        bucket.message("a", "x", QoS.AT_MOST_ONCE), "p", null, List.of("$share/g/a")))
                 .hasMessageContaining("qos");
     }
 }

@@ -66,6 +66,7 @@ public final class Main {
             RolesCommand.class,
             AclCommand.class,
             BanCommand.class,
+            DelayedPublishCommand.class,
             TokensCommand.class,
             StatusCommands.ExportCommand.class,
             PasswordCommand.class,

@@ -35,6 +35,7 @@ class DashboardTest {
             "traffic",
             "subscriptions",
             "groups",
+            "delayed",
             "listeners",
             "backup",
             "retained",

@@ -153,6 +153,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.QUEUE_OLDEST_AGE_SECONDS, oldestQueuedSeconds);
         meters.register(Metric.RETAINED_MESSAGES, () -> owned.get().retained().messages());
         meters.register(Metric.RETAINED_BYTES, () -> owned.get().retained().bytes());
+        meters.register(Metric.DELAYED_MESSAGES, () -> owned.get().delayed());
         meters.register(Metric.ORIGINS_FORGOTTEN, () -> owned.get().losses().forgottenOrigins());
         meters.register(Metric.WILLS_PENDING, () -> owned.get().outbox());
         meters.register(Metric.BUCKETS_BYTES, heldBytes::getAsLong);
@@ -468,7 +469,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     void publishRefused(ReasonCode reason, @Nullable QuotaReason quota) {
-        String why = quota == null ? reason.name() : quota.name() + "_FULL";
+        String why = quota == null ? reason.name() : quota.name() + (quota == QuotaReason.UPGRADE ? "" : "_FULL");
         meters.counter(Metric.PUBLISHES_REFUSED, lower(why)).increment();
     }
 

@@ -57,6 +57,10 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                         "Raise the limit and mqtt.queue.transient-bytes, or add members");
             case OUTBOX_FULL ->
                 new DropExplanation(reason, "OutboxEntries", value, "The limit is fixed; check for overloaded nodes");
+            case DELAYED_REJECTED ->
+                withoutLimit(
+                        reason,
+                        "A subscriber's queue or a partition stayed full; raise its limit or mqtt.delayed.retry-timeout");
             case EVENTS_FULL ->
                 withoutLimit(
                         reason,

@@ -304,6 +304,7 @@ public enum Metric {
             "This is the lag of the slowest or longest-offline subscriber."),
     RETAINED_MESSAGES(Kind.GAUGE, "mqtt_retained_messages", "retained messages in owned partitions", ""),
     RETAINED_BYTES(Kind.GAUGE, "mqtt_retained_bytes", "size of the messages in mqtt_retained_messages", ""),
+    DELAYED_MESSAGES(Kind.GAUGE, "mqtt_delayed_messages", "delayed messages that wait in owned partitions", ""),
     TOPIC_TREE_SKIPPED(
             Kind.COUNTER,
             "covey_topic_tree_skipped_messages_total",
