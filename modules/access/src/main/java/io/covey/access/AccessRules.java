@@ -33,6 +33,7 @@ public final class AccessRules implements AccessControl {
     private volatile RuleSource source;
     private final @Nullable HttpAclService service;
     private final boolean endsRefusedPublisher;
+    private final WithoutRules withoutRules;
     private final DenialListener denials;
 
     /** The ACLs of the listeners that have their own file, by listener name. */
@@ -63,6 +64,7 @@ public final class AccessRules implements AccessControl {
         this.source = source;
         this.endsRefusedPublisher =
                 configuration.get(AccessKeys.REFUSED_PUBLISH).equals("disconnect");
+        this.withoutRules = WithoutRules.of(configuration);
         this.denials = denials;
         for (String listener : listenersWithFile(configuration)) {
             WatchedFile<Rules> file = watch(configuration, ListenerKeys.ACCESS_FILE.named(listener), List.of());
@@ -143,6 +145,11 @@ public final class AccessRules implements AccessControl {
         return CheckResult.ofSubscribe(rulesOf(configuration).of(client), filter, qos);
     }
 
+    /** Checks whether a client may subscribe while no ACL is configured. */
+    public static CheckResult checkSubscribeWithoutAcl(Configuration configuration, String filter) {
+        return WithoutRules.of(configuration).checkSubscribe(filter);
+    }
+
     /**
      * Validates one rule.
      *
@@ -158,7 +165,7 @@ public final class AccessRules implements AccessControl {
         String stored = client.attributes().get(ClientIdentity.RULES);
         Rules shared = source.rules();
         if (stored == null && service == null && shared == Rules.NOT_CONFIGURED) {
-            return new CheckResult(true, "");
+            return publishes ? new CheckResult(true, "") : withoutRules.checkSubscribe(topic);
         }
         ClientRules rules = shared.of(client, stored == null ? null : ClientAclParser.ofStored(stored, client));
         return publishes
@@ -267,8 +274,8 @@ public final class AccessRules implements AccessControl {
 
     private Permissions permissions(ClientIdentity client, @Nullable RuleTree own) {
         // Never Permissions.ALL: the first rule may be added while the client is connected.
-        return new RulePermissions(
-                () -> source.rules(), client, own, own == null && service == null, denials, endsRefusedPublisher);
+        WithoutRules fallback = own == null && service == null ? withoutRules : WithoutRules.NOTHING;
+        return new RulePermissions(() -> source.rules(), client, own, fallback, denials, endsRefusedPublisher);
     }
 
     @Override

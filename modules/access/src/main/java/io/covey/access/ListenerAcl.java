@@ -24,7 +24,7 @@ final class ListenerAcl implements AccessControl {
     @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
         answer.accept(new RulePermissions(
-                file::content, client, null, /* openWithoutRules= */ false, denials, disconnectsOnDeniedPublish));
+                file::content, client, null, WithoutRules.NOTHING, denials, disconnectsOnDeniedPublish));
     }
 
     @Override

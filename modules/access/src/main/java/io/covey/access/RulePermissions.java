@@ -21,7 +21,7 @@ final class RulePermissions implements Permissions {
     private final DenialListener denials;
     private final boolean endsRefusedPublisher;
     private final @Nullable RuleTree perClientRules;
-    private final boolean openWithoutRules;
+    private final WithoutRules withoutRules;
     private Rules rules;
 
     /** Null while the client is unrestricted. */
@@ -34,17 +34,17 @@ final class RulePermissions implements Permissions {
     /**
      * @param source supplies the active rules
      * @param perClientRules the per-client rules, or null
-     * @param openWithoutRules whether the client is unrestricted while no rules are configured
+     * @param withoutRules what the client may do while no rules are configured
      */
     RulePermissions(
             Supplier<Rules> source,
             ClientIdentity client,
             @Nullable RuleTree perClientRules,
-            boolean openWithoutRules,
+            WithoutRules withoutRules,
             DenialListener denials,
             boolean endsRefusedPublisher) {
         this.perClientRules = perClientRules;
-        this.openWithoutRules = openWithoutRules;
+        this.withoutRules = withoutRules;
         this.source = source;
         this.client = client;
         this.denials = denials;
@@ -54,7 +54,9 @@ final class RulePermissions implements Permissions {
     }
 
     private @Nullable ClientRules select(Rules all) {
-        return openWithoutRules && all == Rules.NOT_CONFIGURED ? null : all.of(client, perClientRules);
+        return withoutRules != WithoutRules.NOTHING && all == Rules.NOT_CONFIGURED
+                ? null
+                : all.of(client, perClientRules);
     }
 
     private @Nullable ClientRules own() {
@@ -89,6 +91,10 @@ final class RulePermissions implements Permissions {
     public boolean maySubscribe(String filter, QoS qos, boolean shared) {
         ClientRules current = own();
         if (current == null) {
+            if (withoutRules.hides(filter)) {
+                denials.refused(client, "subscribe", filter, WithoutRules.EVENTS_HIDDEN);
+                return false;
+            }
             return true;
         }
         Decision decision = current.decideSubscribe(filter, qos, shared);
@@ -102,7 +108,7 @@ final class RulePermissions implements Permissions {
     public boolean mayReceive(String topic) {
         ClientRules current = own();
         if (current == null) {
-            return true;
+            return !withoutRules.hides(topic);
         }
         if (topic.equals(
                 received)) { // compared by value, because messages from other nodes have their own string objects
@@ -118,13 +124,15 @@ final class RulePermissions implements Permissions {
     @Override
     public @Nullable String whyNotSubscribe(String topic) {
         ClientRules current = own();
-        return current == null ? null : why(current.decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
+        return current == null
+                ? withoutRules.whyHidden(topic)
+                : why(current.decideSubscribe(topic, QoS.AT_MOST_ONCE, false));
     }
 
     @Override
     public @Nullable String whyNotReceive(String topic) {
         ClientRules current = own();
-        return current == null ? null : why(current.decide(topic, Operation.RECEIVE));
+        return current == null ? withoutRules.whyHidden(topic) : why(current.decide(topic, Operation.RECEIVE));
     }
 
     private static @Nullable String why(Decision decision) {

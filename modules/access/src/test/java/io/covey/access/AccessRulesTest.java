@@ -59,6 +59,24 @@ class AccessRulesTest {
     }
 
     @Test
+    void clientEventsCanBeHiddenWithoutAnAcl() {
+        assertThat(permissions(open(), ANN).mayReceive("$events/client_connected"))
+                .isTrue();
+
+        AccessControl rules = open("access.open-events=false");
+        Permissions ann = permissions(rules, ANN);
+
+        assertThat(ann.maySubscribe("$events/#", QoS.AT_MOST_ONCE, false)).isFalse();
+        assertThat(refusals).containsExactly("subscribe $events/# by access.open-events: false");
+        assertThat(ann.maySubscribe("$SYS/#", QoS.AT_MOST_ONCE, false)).isTrue();
+        assertThat(ann.mayReceive("$SYS/brokers/n1/clients/c/connected")).isFalse();
+        assertThat(List.of("$SYS/broker/uptime", "$aws/things/a", "a")).allMatch(ann::mayReceive);
+        assertThat(rules.test(ANN, false, "$share/g/$events/#", QoS.AT_MOST_ONCE, false)
+                        .allowed())
+                .isFalse();
+    }
+
+    @Test
     void changedRulesHoldForClientsThatAreConnected() {
         AccessControl rules = open("access.rules=allow publish a");
         Permissions ann = permissions(rules, ANN);

@@ -86,10 +86,13 @@ final class AccessCommand implements Callable<Integer> {
         CheckResult response = publish
                 ? AccessRules.checkPublish(configuration, client, topic, QoS.of(qos), retain)
                 : AccessRules.checkSubscribe(configuration, client, topic, QoS.of(qos));
+        if (isOpen(configuration)) {
+            response = publish ? new CheckResult(true, "") : AccessRules.checkSubscribeWithoutAcl(configuration, topic);
+        }
         CommandLine command = StorageCommands.commandLine(spec);
         command.getOut().println(describe(configuration, response));
         command.getOut().flush();
-        return response.allowed() || isOpen(configuration) ? 0 : DENIED;
+        return response.allowed() ? 0 : DENIED;
     }
 
     private static boolean isOpen(Configuration configuration) {
@@ -103,7 +106,7 @@ final class AccessCommand implements Callable<Integer> {
     }
 
     private static String describe(Configuration configuration, CheckResult response) {
-        if (isOpen(configuration)) {
+        if (isOpen(configuration) && response.allowed()) {
             return "allowed: no ACL rules are configured";
         }
         String why = response.rule().isEmpty() ? "no ACL rule allows it" : response.rule();

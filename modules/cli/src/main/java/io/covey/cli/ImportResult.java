@@ -73,8 +73,7 @@ final class ImportResult {
                 value instanceof List<?> list
                         ? list.stream()
                                 .map(String::valueOf)
-                                .collect(Collectors.joining(
-                                        key.endsWith(".topics") || key.endsWith(".rules") ? "; " : ","))
+                                .collect(Collectors.joining(key.endsWith(".topics") ? "; " : ","))
                         : value.toString()));
         return ConfigurationLoader.load(texts, source);
     }

@@ -68,7 +68,7 @@ final class ListenerImport {
         applyPolicies();
         if (policies.values().stream().anyMatch(policy -> policy.accessFile() == null)) {
             // Mosquitto has no client events, which show the addresses of other clients.
-            result.set("access.rules", List.of("deny subscribe $events/#, $SYS/brokers/#", "allow all"));
+            result.set("access.open-events", false);
         }
         connectionLimits.addAll(source.global.takeAll("global_max_connections", "global_max_clients"));
         connectionLimits.removeIf(option -> option.number() < 0);

@@ -22,6 +22,10 @@ public final class AccessKeys {
             .reloadable()
             .path("");
 
+    public static final Key<Boolean> OPEN_EVENTS = KEYS.define("access.open-events")
+            .describe("whether clients without an ACL may receive client events ($events/ and $SYS/brokers/)")
+            .bool(true);
+
     public static final Key<String> HTTP_URL = KEYS.define("access.http.url")
             .describe("URL of an authorization service that returns the ACL rules of each connecting client;"
                     + " it receives a POST request with clientid, username, peerhost and client_attrs as JSON;"

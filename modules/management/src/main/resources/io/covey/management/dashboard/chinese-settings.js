@@ -117,6 +117,7 @@ export default {
   'auth.http.cache': '认证成功的结果的缓存时长；0：不缓存',
   'access.rules': '发布和订阅的 ACL 规则，例如 allow user ann subscribe news/#；第一条匹配的规则生效；参见 docs/authorization.md',
   'access.file': '包含更多 ACL 规则的文件，每行一条，也可以是未经修改的 Mosquitto acl_file 或 EMQX acl.conf；文件变化时重新加载',
+  'access.open-events': '没有 ACL 的客户端是否可以接收客户端事件（$events/ 和 $SYS/brokers/）',
   'access.http.url': '授权服务的 URL，它返回每个连接中的客户端的 ACL 规则；它接收含 clientid、username、peerhost 和 client_attrs 的 JSON POST 请求；参见 docs/authorization.md',
   'access.http.authorization': '请求 access.http.url 时 Authorization 头的值',
   'access.http.ca-file': '用于验证 access.http.url 的 https:// 服务器的 CA 证书（PEM 文件、目录或 Java 信任库）；文件变化时重新加载；为空：JVM 的信任库',
