@@ -35,7 +35,7 @@ export function DelayedMessages({page, parameters, mayChange}) {
   /** @type {[unknown, (message: DelayedMessage) => unknown, string?][]} */
   const columns = [
     [t('delayed.due'), (message) => clock(message.dueAt)],
-    [t('common.topic'), (message) => html`<${Said} text=${message.topic} />`],
+    [t('common.topic'), (message) => html`<${Said} text=${message.topic} />`, 'words'],
     [t('common.clientId'), (message) => html`<${ClientLink} id=${message.clientId} />`],
     ['QoS', (message) => message.qos],
     [t('common.payload'), (message) => bytes(message.payloadBytes), 'number'],

@@ -92,7 +92,7 @@ function Plots() {
 
 function Nodes({nodes}) {
   const columns = [
-    [t('common.node'), (node) => html`<a href=${address('node', {id: node.name})}><b><${Said} text=${node.name} /></b></a>`],
+    [t('common.node'), (node) => html`<a href=${address('node', {id: node.name})}><b><${Said} text=${node.name} /></b></a>`, 'words'],
     [t('common.state'), (node) => html`<${Badge} kind=${(STATES[node.state] ?? ['', ''])[0]}>${(STATES[node.state] ?? ['', node.state])[1]}<//>`],
     ...(nodes.some((node) => node.zone) ? [[t('overview.zone'), (node) => node.zone || '–']] : []),
     [t('overview.version'), (node) => node.version ?? '–'],
