@@ -63,8 +63,7 @@ final class SharedMemberships {
             filters = new LinkedHashSet<>();
         }
         filters.add(filter);
-        boolean supported = shard.lanes.state.members().featureLevel() >= FeatureLevel.SHARED_STRATEGIES;
-        SharedPolicy policy = supported ? shard.settings.shared().policy(filter) : SharedPolicy.ROUND_ROBIN;
+        SharedPolicy policy = policy(filter);
         submit(
                 filter,
                 new SharedCommand.Join(
@@ -78,8 +77,16 @@ final class SharedMemberships {
                         room(policy),
                         completed,
                         policy,
-                        supported ? packetBytesMax() : SharedCommand.Join.ANY_SIZE),
+                        supportsPolicies() ? packetBytesMax() : SharedCommand.Join.ANY_SIZE),
                 joined);
+    }
+
+    private boolean supportsPolicies() {
+        return shard.lanes.state.members().featureLevel() >= FeatureLevel.SHARED_STRATEGIES;
+    }
+
+    private SharedPolicy policy(String filter) {
+        return supportsPolicies() ? shard.settings.shared().policy(filter) : SharedPolicy.ROUND_ROBIN;
     }
 
     /**
@@ -111,10 +118,12 @@ final class SharedMemberships {
     void progressed(List<Result.ShareProgress> shares) {
         for (int i = 0; i < shares.size(); i++) {
             Result.ShareProgress share = shares.get(i);
+            boolean ordered = policy(share.filter()).strategy().isOrdered();
+            long epoch = ordered ? connection.epoch() : SharedCommand.ReportProgress.ANY_EPOCH;
             submit(
                     share.filter(),
                     new SharedCommand.ReportProgress(
-                            share.filter(), connection.clientId(), connection.incarnation(), share.completed()),
+                            share.filter(), connection.clientId(), connection.incarnation(), share.completed(), epoch),
                     result -> {});
         }
     }

@@ -127,7 +127,8 @@ final class CommandCodec {
             case JOIN -> SharedCommandCodec.readJoin(in, tag == CommandType.JOIN_WITH_POLICY_TAG);
             case LEAVE -> SharedCommandCodec.readLeave(in);
             case MEMBER_OFFLINE -> SharedCommandCodec.readMemberOffline(in);
-            case REPORT_PROGRESS -> SharedCommandCodec.readReportProgress(in);
+            case REPORT_PROGRESS ->
+                SharedCommandCodec.readReportProgress(in, tag == CommandType.PROGRESS_WITH_EPOCH_TAG);
             case SETTLE_OFFERS -> SharedCommandCodec.readSettleOffers(in);
             case TRANSFER_TO_SESSION ->
                 SharedCommandCodec.readTransferToSession(in, tag == CommandType.ORDERED_TRANSFER_TAG);
@@ -293,6 +294,9 @@ final class CommandCodec {
         }
         if (command instanceof SharedCommand.TransferToSession transfer && transfer.isOrdered()) {
             return CommandType.ORDERED_TRANSFER_TAG;
+        }
+        if (command instanceof SharedCommand.ReportProgress progress && progress.hasEpoch()) {
+            return CommandType.PROGRESS_WITH_EPOCH_TAG;
         }
         return command instanceof Command.CloseSession close && close.reason() != null
                 ? CommandType.CLOSE_WITH_REASON_TAG

@@ -83,6 +83,9 @@ public enum CommandType {
     /** The tag of a {@link #TRANSFER_TO_SESSION} command of an ordered group. */
     static final int ORDERED_TRANSFER_TAG = 73;
 
+    /** The tag of a {@link #REPORT_PROGRESS} command that also carries the connection's epoch. */
+    static final int PROGRESS_WITH_EPOCH_TAG = 74;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -96,6 +99,7 @@ public enum CommandType {
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(ORDERED_TRANSFER_TAG, TRANSFER_TO_SESSION);
+        register(PROGRESS_WITH_EPOCH_TAG, REPORT_PROGRESS);
     }
 
     private final int tag;

@@ -110,8 +110,24 @@ public sealed interface SharedCommand extends Command.SharedBase {
         }
     }
 
-    /** Reports how many of the group's messages a member's session has completed since it subscribed. */
-    record ReportProgress(String filter, String clientId, long incarnation, long completed) implements SharedCommand {
+    /**
+     * Reports how many of the group's messages a member's session has completed since it subscribed.
+     *
+     * @param epoch the epoch of the reporting connection, or {@link #ANY_EPOCH}
+     */
+    record ReportProgress(String filter, String clientId, long incarnation, long completed, long epoch)
+            implements SharedCommand {
+        /** For round-robin groups, whose commands older releases must be able to replay. */
+        public static final long ANY_EPOCH = Long.MAX_VALUE;
+
+        public ReportProgress(String filter, String clientId, long incarnation, long completed) {
+            this(filter, clientId, incarnation, completed, ANY_EPOCH);
+        }
+
+        boolean hasEpoch() {
+            return epoch != ANY_EPOCH;
+        }
+
         @Override
         public CommandType type() {
             return CommandType.REPORT_PROGRESS;

@@ -50,13 +50,19 @@ final class SharedCommandCodec {
     }
 
     static ByteWriter writeReportProgress(ByteWriter out, SharedCommand.ReportProgress progress) {
-        return writeHead(progress.filter(), progress.clientId(), out)
+        writeHead(progress.filter(), progress.clientId(), out)
                 .varLong(progress.incarnation())
                 .varLong(progress.completed());
+        return progress.hasEpoch() ? out.varLong(progress.epoch()) : out;
     }
 
-    static Command readReportProgress(ByteReader in) {
-        return new SharedCommand.ReportProgress(in.string(), in.string(), in.varLong(), in.varLong());
+    static Command readReportProgress(ByteReader in, boolean withEpoch) {
+        return new SharedCommand.ReportProgress(
+                in.string(),
+                in.string(),
+                in.varLong(),
+                in.varLong(),
+                withEpoch ? in.varLong() : SharedCommand.ReportProgress.ANY_EPOCH);
     }
 
     static ByteWriter writeSettleOffers(ByteWriter out, SharedCommand.SettleOffers settle) {

@@ -116,6 +116,10 @@ final class SharedGroups {
         if (group == null) {
             return EmptyResults.DONE;
         }
+        if (member != null && member.incarnation == progress.incarnation() && member.epoch > progress.epoch()) {
+            // The newer connection has sent its own count, or has subscribed again and counts from zero.
+            return EmptyResults.DONE;
+        }
         group.reportProgress(progress.clientId(), progress.incarnation(), progress.completed());
         if (member != null && member.incarnation == progress.incarnation()) {
             member.stalled = false;

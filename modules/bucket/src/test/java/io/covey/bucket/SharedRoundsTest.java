@@ -55,6 +55,20 @@ class SharedRoundsTest {
     }
 
     @Test
+    void aLateReportOfAnEarlierSubscriptionDoesNotStallTheNewOne() {
+        bucket.run(join("a", 1, true, BY_TOPIC, 0));
+        bucket.run(new SharedCommand.Leave(FILTER, "a", 1, 2));
+        bucket.run(join("a", 2, true, BY_TOPIC, 0));
+        bucket.run(new SharedCommand.ReportProgress(FILTER, "a", 1, 94, 1));
+        List.of("1", "2").forEach(text -> bucket.run(append("t", text)));
+        assertThat(given()).isEmpty();
+
+        bucket.run(new SharedCommand.ReportProgress(FILTER, "a", 1, 1, 2));
+
+        assertThat(given()).containsExactly("2");
+    }
+
+    @Test
     void aNewConnectionDeclinesATransferForTheOldOne() {
         Result.SessionOpened first = bucket.connect("a");
         bucket.subscribe("a", first.epoch(), FILTER, QoS.AT_LEAST_ONCE);
@@ -106,7 +120,9 @@ class SharedRoundsTest {
             case 3 -> new SharedCommand.SettleOffers(FILTER, clientId, step, number, new long[0]);
             case 4 -> new SharedCommand.SettleOffers(FILTER, clientId, step, new long[0], number);
             case 5 -> new SharedCommand.DeclineTransfer(number[0], false, step);
-            case 6 -> new SharedCommand.ReportProgress(FILTER, clientId, 1, random.nextInt(step / 10 + 1));
+            case 6 ->
+                new SharedCommand.ReportProgress(
+                        FILTER, clientId, 1, random.nextInt(step / 10 + 1), random.nextInt(step + 1));
             case 7 ->
                 new SharedCommand.ReturnToGroup(
                         FILTER, clientId, 1, List.of(bucket.message("t", "m", QoS.AT_LEAST_ONCE)), false, null);
