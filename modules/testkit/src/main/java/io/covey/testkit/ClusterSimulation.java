@@ -175,15 +175,17 @@ public final class ClusterSimulation {
 
     /** Waits until all acknowledged messages have arrived, except those that a full queue has dropped. */
     private void settle() {
-        if (QuiescenceWait.await(events, this::isSettled)) {
+        // An ordered group resumes after its stall timeout if a progress report is lost.
+        long stallMicros = scenario.strategy().isOrdered() ? Scenario.STALL_TIMEOUT_MILLIS * 1_000L : 0;
+        long timeoutMicros = QuiescenceWait.TIMEOUT_MICROS + stallMicros;
+        if (QuiescenceWait.await(events, timeoutMicros, this::isSettled)) {
             return;
         }
         List<Missing> missing = history.missing();
-        throw new History.InvariantViolated(
-                "not settled after " + QuiescenceWait.TIMEOUT_MICROS / 1_000_000 + " s: missing "
-                        + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
-                        + population.unsettled() + "; in sync and serving: " + hosts.allServe()
-                        + "; chunks copied and collected: " + hosts.spill().isSettled() + " " + addOn.unsettled());
+        throw new History.InvariantViolated("not settled after " + timeoutMicros / 1_000_000 + " s: missing "
+                + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
+                + population.unsettled() + "; in sync and serving: " + hosts.allServe()
+                + "; chunks copied and collected: " + hosts.spill().isSettled() + " " + addOn.unsettled());
     }
 
     private boolean isSettled() {

@@ -20,8 +20,8 @@ final class QuiescenceWait {
      *
      * @return false on timeout
      */
-    static boolean await(EventQueue events, BooleanSupplier settled) {
-        long deadline = events.nowMicros() + TIMEOUT_MICROS;
+    static boolean await(EventQueue events, long timeoutMicros, BooleanSupplier settled) {
+        long deadline = events.nowMicros() + timeoutMicros;
         while (events.nowMicros() < deadline) {
             run(events, POLL_MICROS);
             if (settled.getAsBoolean()) {

@@ -128,6 +128,9 @@ record Scenario(
                 .withQueueOverflow(overflow);
     }
 
+    /** The stall timeout of ordered groups. It is longer than the faults last, because order is not promised after it. */
+    static final int STALL_TIMEOUT_MILLIS = 80_000;
+
     /** Returns the strategy of all groups. It follows from the features, and is round robin in half of the runs. */
     SharedStrategy strategy() {
         long bits =

@@ -81,6 +81,8 @@ final class SharedGroupChecker {
         }
         // If the first copy expired or met a full queue, the publisher's retry comes after later messages.
         boolean mayBeLate = message.expires || message.unordered || history.mayHaveMetFullQueue(message);
+        // The same holds if a transient member lost the first copy, or the group had no member then.
+        mayBeLate |= history.mayBePublishedTwice(message) && keeps.containsValue(false);
         if (ordered && before.isEmpty() && message.qos != QoS.AT_MOST_ONCE && !mayBeLate) {
             long highest = newest.merge(key.orderingKey() + " " + message.qos, key.number(), Math::max);
             if (highest > key.number()) {

@@ -82,8 +82,7 @@ final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient.Nodes,
         VersionHistory lineage = new VersionHistory(partitions, !tampering.isForClientsToSee());
         this.grid = new SimulatedGrid(events, network, partitions, scenario, this, lineage);
         this.calls = new InFlightBatches(events);
-        // Longer than the faults last, because order is not promised after this timeout.
-        this.sharedPolicies = new SharedPolicies(scenario.strategy(), Map.of(), 80_000);
+        this.sharedPolicies = new SharedPolicies(scenario.strategy(), Map.of(), Scenario.STALL_TIMEOUT_MILLIS);
         this.bugInjector = new BugInjector(tampering, this::deliver);
         SpillScenario settings = scenario.spill();
         this.spill = settings == null

@@ -63,6 +63,7 @@ class SettlingTest {
     }
 
     private boolean settle() {
-        return QuiescenceWait.await(events, () -> history.missing().isEmpty());
+        return QuiescenceWait.await(
+                events, QuiescenceWait.TIMEOUT_MICROS, () -> history.missing().isEmpty());
     }
 }
