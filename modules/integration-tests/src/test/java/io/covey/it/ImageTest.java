@@ -26,8 +26,8 @@ import org.testcontainers.containers.Network;
 /** The container image, as an operator meets it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ImageTest {
-    /** With 75 MB of what {@code covey class-archive} notes on Java 25, 13 MB of RocksDB and 21 MB for Kafka. */
-    private static final long SIZE_BYTES_MAX = 317_000_000;
+    /** Includes the class archive (75 MB on Java 25), RocksDB (13 MB), Kafka (21 MB) and protobuf (2 MB). */
+    private static final long SIZE_BYTES_MAX = 320_000_000;
 
     /** Three times what is promised: other tests run on the same processors. */
     private static final long READY_MILLIS_MAX = 15_000;
