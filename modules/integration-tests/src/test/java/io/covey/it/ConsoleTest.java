@@ -231,7 +231,7 @@ class ConsoleTest {
     }
 
     @Test
-    void editingABridgeKeepsItsPasswordAndItsNameIsNotReused() {
+    void editingABridgeKeepsItsPasswordAndItsNameIsNotReused() throws InterruptedException {
         browser.go("bridges");
         addBridge();
         submitAndClose();
@@ -245,7 +245,11 @@ class ConsoleTest {
         browser.awaitText("The name cloud is in use");
         browser.named("Cancel").click();
         browser.named("Remove").click();
-        submitAndClose();
+        submit();
+        Waiting.until("the bridge is removed", () -> list("bridges", "bridges").isEmpty());
+        browser.awaitPoll("/api/v1/bridges"); // its response lacks the row that owns the dialog
+        browser.awaitText("Applied on all nodes");
+        browser.named("Close").click();
         browser.awaitText("No bridges are configured");
     }
 

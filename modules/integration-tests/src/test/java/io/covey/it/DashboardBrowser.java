@@ -160,6 +160,16 @@ final class DashboardBrowser implements AutoCloseable {
                 () -> driver.findElements(By.cssSelector(".waiting")).isEmpty() ? this : null);
     }
 
+    /** Waits for the response to a request for this path that the page starts from now on. */
+    void awaitPoll(String path) {
+        Object since = driver.executeScript("performance.clearResourceTimings(); return performance.now()");
+        String polled = "return performance.getEntriesByType('resource')"
+                + ".some((entry) => entry.name.endsWith(arguments[0]) && entry.startTime > arguments[1])";
+        until(
+                "no request for " + path,
+                () -> Boolean.TRUE.equals(driver.executeScript(polled, path, since)) ? this : null);
+    }
+
     void press(Keys key) {
         new Actions(driver).sendKeys(key).perform();
     }

@@ -63,6 +63,7 @@ export async function ask(path, {method = 'GET', body, signal} = {}) {
 /**
  * What a path answers, asked again every few seconds while the page is seen.
  * `seconds` 0 asks once; a function computes it from the last response. Without a path nothing is asked.
+ * Periodic responses are discarded while a dialog is open, because they could remove the row that owns the dialog.
  */
 export function useAnswer(path, seconds = 0, method = 'GET') {
   const [state, setState] = useState({answer: null, failure: null, path: null, at: 0});
@@ -74,32 +75,37 @@ export function useAnswer(path, seconds = 0, method = 'GET') {
     const end = new AbortController();
     let timer;
     let asking = false;
-    async function turn() {
+    async function turn(periodic = false) {
       clearTimeout(timer);
       if (asking) {
         return;
       }
       asking = true;
+      const update = (next) => {
+        if (!periodic || !document.querySelector('dialog[open]')) {
+          setState(next);
+        }
+      };
       let answer;
       try {
         answer = await ask(path, {method, signal: end.signal});
-        setState({answer, failure: null, path, at: Date.now()});
+        update({answer, failure: null, path, at: Date.now()});
       } catch (failure) {
         if (end.signal.aborted) {
           return;
         }
         // What was there stays, with the failure beside it.
-        setState((before) => ({answer: before.path === path ? before.answer : null, failure, path, at: before.at}));
+        update((before) => ({answer: before.path === path ? before.answer : null, failure, path, at: before.at}));
       } finally {
         asking = false;
       }
       if (seconds && !document.hidden && !end.signal.aborted) {
-        timer = setTimeout(turn, (typeof seconds === 'function' ? seconds(answer) : seconds) * 1000);
+        timer = setTimeout(() => turn(true), (typeof seconds === 'function' ? seconds(answer) : seconds) * 1000);
       }
     }
     function seen() {
       if (!document.hidden && seconds) {
-        turn();
+        turn(true);
       } else {
         clearTimeout(timer);
       }
