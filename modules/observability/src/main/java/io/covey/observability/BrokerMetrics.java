@@ -5,6 +5,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.NodeEvents;
+import io.covey.broker.spi.Redaction;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
 import io.covey.bucket.eviction.OfflineDropCounts;

@@ -2,6 +2,7 @@ package io.covey.observability;
 
 import io.covey.access.ClientIdentity;
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.Redaction;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;

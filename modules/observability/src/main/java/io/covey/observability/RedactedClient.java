@@ -1,6 +1,7 @@
 package io.covey.observability;
 
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.Redaction;
 import io.covey.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 

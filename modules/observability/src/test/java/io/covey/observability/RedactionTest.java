@@ -2,9 +2,11 @@ package io.covey.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.spi.Redaction;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,5 +45,11 @@ class RedactionTest {
 
     private static RedactedClient client(String userName) {
         return new RedactedClient("lamp", userName, "10.0.0.7:1", ProtocolVersion.V5, "tcp");
+    }
+
+    @Test
+    void aUriKeepsOnlyHarmlessValues() {
+        assertThat(Redaction.uri("/users/" + JWT + "?key=log.level&password=a;b&p%77=$1&key=a;pw=b", Set.of("key")))
+                .isEqualTo("/users/[redacted]?key=log.level&password=[redacted]&p%77=[redacted]&key=[redacted]");
     }
 }

@@ -3,7 +3,7 @@ package io.covey.server;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import io.covey.observability.Redaction;
+import io.covey.broker.spi.Redaction;
 import io.vertx.core.json.JsonObject;
 
 /** Formats a log event as one line of JSON. Logback's own JSON encoder would not redact tokens. */

@@ -2,7 +2,7 @@ package io.covey.server;
 
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.covey.observability.Redaction;
+import io.covey.broker.spi.Redaction;
 import java.util.regex.Pattern;
 
 /**

@@ -2,13 +2,13 @@ package io.covey.management.trace;
 
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.management.messages.OperatorClient;
 import io.covey.management.trace.TraceStep.Kind;
-import io.covey.observability.Redaction;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
