@@ -12,6 +12,9 @@ public interface RunningSettings {
     /** Returns the effective configuration. */
     Configuration effective();
 
+    /** Returns the configuration that these overrides would give, without applying it. */
+    Configuration preview(Map<String, String> values);
+
     /** Overrides keys until the next restart. If any change is invalid, none is applied. */
     void change(Map<String, String> values);
 

@@ -53,6 +53,11 @@ class SettingsRoutesTest {
         }
 
         @Override
+        public Configuration preview(Map<String, String> values) {
+            return effective();
+        }
+
+        @Override
         public void change(Map<String, String> values) {
             apply("change");
         }

@@ -163,6 +163,15 @@ public final class Reload implements Runnable, RunningSettings {
     }
 
     @Override
+    public synchronized Configuration preview(Map<String, String> values) {
+        Map<String, String> all = new TreeMap<>(changes);
+        all.putAll(values);
+        Configuration now = load(stored, all, values.keySet());
+        requireChangeable(values.keySet());
+        return now;
+    }
+
+    @Override
     public synchronized void change(Map<String, String> values) {
         Map<String, String> all = new TreeMap<>(changes);
         all.putAll(values);
