@@ -45,6 +45,11 @@ public interface AccessControl {
         return this;
     }
 
+    /** Returns the active ACL file, or null if there is none. */
+    default @Nullable AclFileListing listing() {
+        return null;
+    }
+
     /** Reloads the rules if their file has changed. Called every second; may block. */
     default void refresh() {
         // Without a file there is nothing to reload.

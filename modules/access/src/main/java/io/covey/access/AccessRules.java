@@ -11,7 +11,6 @@ import io.covey.config.WatchedFile;
 import io.covey.connection.spi.Permissions;
 import io.covey.outbound.HttpSettings;
 import io.covey.protocol.QoS;
-import io.covey.protocol.topic.TopicFilters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +49,7 @@ public final class AccessRules implements AccessControl {
             List<Rule> configured = AccessRules.configured(configuration);
             String path = configuration.get(AccessKeys.FILE);
             if (path.isEmpty()) {
-                return new RuleSource(configured.isEmpty() ? Rules.NOT_CONFIGURED : new Rules(configured), null);
+                return new RuleSource(Rules.configured(configured), null);
             }
             return new RuleSource(new Rules(List.of()), watch(configuration, AccessKeys.FILE, configured));
         }
@@ -118,36 +117,20 @@ public final class AccessRules implements AccessControl {
      *
      * @param rule the deciding rule and its location, or the empty string if no rule matches
      */
-    public record CheckResult(boolean allowed, String rule) {
-        static CheckResult ofPublish(ClientRules rules, String topic, QoS qos, boolean retain) {
-            return of(rules.decide(topic, Operation.publish(qos, retain)));
-        }
+    public record CheckResult(boolean allowed, String rule) {}
 
-        static CheckResult ofSubscribe(ClientRules rules, String filter, QoS qos) {
-            return of(rules.decideSubscribe(TopicFilters.plainFilter(filter), qos, TopicFilters.isShared(filter)));
-        }
-
-        private static CheckResult of(ClientRules.Decision decision) {
-            Rule rule = decision.rule();
-            return new CheckResult(decision.allowed(), rule == null ? "" : rule.describe());
-        }
-    }
-
-    /** Loads the rules and checks whether a client may publish. Throws like {@link #open}. */
-    public static CheckResult checkPublish(
-            Configuration configuration, ClientIdentity client, String topic, QoS qos, boolean retain) {
-        return CheckResult.ofPublish(rulesOf(configuration).of(client), topic, qos, retain);
-    }
-
-    /** Loads the rules and checks whether a client may subscribe. Throws like {@link #open}. */
-    public static CheckResult checkSubscribe(
-            Configuration configuration, ClientIdentity client, String filter, QoS qos) {
-        return CheckResult.ofSubscribe(rulesOf(configuration).of(client), filter, qos);
-    }
-
-    /** Checks whether a client may subscribe while no ACL is configured. */
-    public static CheckResult checkSubscribeWithoutAcl(Configuration configuration, String filter) {
-        return WithoutRules.of(configuration).checkSubscribe(filter);
+    /** Loads the node-wide rules and tests an operation, without a running node. Throws like {@link #open}. */
+    public static CheckResult testConfigured(
+            Configuration configuration,
+            ClientIdentity client,
+            boolean publishes,
+            String topic,
+            QoS qos,
+            boolean retain) {
+        Rules rules = rulesOf(configuration);
+        WithoutRules fallback = WithoutRules.of(configuration);
+        return new RulePermissions(() -> rules, client, List.of(), fallback, DenialListener.NONE, false)
+                .test(publishes, topic, qos, retain);
     }
 
     /**
@@ -162,15 +145,12 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public CheckResult test(ClientIdentity client, boolean publishes, String topic, QoS qos, boolean retain) {
-        String stored = client.attributes().get(ClientIdentity.RULES);
-        Rules shared = source.rules();
-        if (stored == null && service == null && shared == Rules.NOT_CONFIGURED) {
-            return publishes ? new CheckResult(true, "") : withoutRules.checkSubscribe(topic);
-        }
-        ClientRules rules = shared.of(client, stored == null ? null : ClientAclParser.ofStored(stored, client));
-        return publishes
-                ? CheckResult.ofPublish(rules, topic, qos, retain)
-                : CheckResult.ofSubscribe(rules, topic, qos);
+        return permissions(client, suppliedRules(client), DenialListener.NONE).test(publishes, topic, qos, retain);
+    }
+
+    @Override
+    public @Nullable AclFileListing listing() {
+        return source.rules().listing;
     }
 
     /** Validates the rules. Throws like {@link #open}. */
@@ -198,7 +178,7 @@ public final class AccessRules implements AccessControl {
         String path = configuration.get(key);
         try {
             return path.isEmpty()
-                    ? new Rules(first)
+                    ? Rules.configured(first)
                     : WatchedFile.read(Path.of(path), FILE_KIND, BYTES_MAX, (lines, file) -> read(first, lines, file));
         } catch (UnusableFileException error) {
             throw configuration.unusable(key, error);
@@ -227,7 +207,7 @@ public final class AccessRules implements AccessControl {
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .limit(1)
                 .anyMatch(MosquittoRules::isLine);
-        return new Rules(all, fromMosquittoFile);
+        return new Rules(all, fromMosquittoFile, AclFileListing.of(file, lines));
     }
 
     /**
@@ -259,23 +239,33 @@ public final class AccessRules implements AccessControl {
 
     @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
-        String stored = client.attributes().get(ClientIdentity.RULES);
-        if (stored != null) {
-            answer.accept(permissions(client, ClientAclParser.ofStored(stored, client)));
-            return;
+        if (service == null || client.attributes().containsKey(ClientIdentity.ACL)) {
+            answer.accept(permissions(client, suppliedRules(client), denials));
+        } else {
+            service.find(
+                    client, found -> answer.accept(found == null ? null : permissions(client, found.rules(), denials)));
         }
-        String acl = client.attributes().get(ClientIdentity.ACL);
-        if (acl != null || service == null) {
-            answer.accept(permissions(client, acl == null ? null : ClientAclParser.of(acl, client)));
-            return;
-        }
-        service.find(client, found -> answer.accept(found == null ? null : permissions(client, found.rules())));
     }
 
-    private Permissions permissions(ClientIdentity client, @Nullable RuleTree own) {
+    /** Returns the rules that came with the client's authentication, or null. */
+    private static @Nullable RuleTree suppliedRules(ClientIdentity client) {
+        String acl = client.attributes().get(ClientIdentity.ACL);
+        return acl == null || acl.equals(ClientIdentity.EMPTY_ACL) ? null : ClientAclParser.of(acl, client);
+    }
+
+    private RulePermissions permissions(ClientIdentity client, @Nullable RuleTree supplied, DenialListener listener) {
+        List<RuleTree> own = new ArrayList<>();
+        String stored = client.attributes().get(ClientIdentity.RULES);
+        if (stored != null) {
+            own.add(ClientAclParser.ofStored(stored, client));
+        }
+        if (supplied != null) {
+            own.add(supplied);
+        }
         // Never Permissions.ALL: the first rule may be added while the client is connected.
-        WithoutRules fallback = own == null && service == null ? withoutRules : WithoutRules.NOTHING;
-        return new RulePermissions(() -> source.rules(), client, own, fallback, denials, endsRefusedPublisher);
+        WithoutRules fallback = own.isEmpty() ? withoutRules : WithoutRules.NOTHING;
+        return new RulePermissions(
+                () -> source.rules(), client, List.copyOf(own), fallback, listener, endsRefusedPublisher);
     }
 
     @Override

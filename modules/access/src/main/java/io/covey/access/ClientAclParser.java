@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses per-client rules from the {@code acl} field of a token or an HTTP response. Supports both of EMQX's JSON
- * formats: a list of rules, and the older lists of topics. Per-client rules take precedence over all other rules.
+ * formats: a list of rules, and the older lists of topics. Per-client rules take precedence over the configured rules.
  *
  * <p>If the rules cannot be parsed, the client is denied everything and the reason is logged.
  */
@@ -27,6 +27,9 @@ final class ClientAclParser {
 
     private static final Map<String, String> ACTIONS = Map.of("pub", "publish", "sub", "subscribe");
     private static final Map<String, String> FLAGS = Map.of("0", "false", "1", "true");
+
+    /** The rules of a stored user precede those from a token, a database or a service. */
+    private static final int STORED_ORDER = Integer.MIN_VALUE / 2;
 
     private ClientAclParser() {}
 
@@ -57,15 +60,19 @@ final class ClientAclParser {
             int tab = line.indexOf('\t');
             rules.add(RuleParser.parse(line.substring(tab + 1), new RuleLocation(line.substring(0, tab), 0, "")));
         });
-        return tree(rules, client);
+        return tree(rules, client, STORED_ORDER);
     }
 
     private static RuleTree tree(List<Rule> rules, ClientIdentity client) {
+        return tree(rules, client, -rules.size());
+    }
+
+    private static RuleTree tree(List<Rule> rules, ClientIdentity client, int firstOrder) {
         RuleTree tree = new RuleTree();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
             for (TopicPattern topics : rule.clients().matches(client) ? rule.topics() : List.<TopicPattern>of()) {
-                tree.add(new Entry(i - rules.size(), rule.operations(), rule), topics);
+                tree.add(new Entry(firstOrder + i, rule.operations(), rule), topics);
             }
         }
         return tree;

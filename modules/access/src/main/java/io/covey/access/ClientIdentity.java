@@ -16,6 +16,9 @@ public record ClientIdentity(
     /** The attribute that holds per-client rules. Its value is a JSON object with a field of the same name. */
     public static final String ACL = "acl";
 
+    /** A value of {@link #ACL} without rules. Like any value, it replaces the request to {@code access.http.url}. */
+    public static final String EMPTY_ACL = "{}";
+
     /**
      * The attribute that holds the rules of a stored user and its roles, one per line: the rule's origin, a tab, and
      * the rule in Covey's syntax.

@@ -5,6 +5,9 @@ package io.covey.access;
  * block.
  */
 public interface DenialListener {
+    /** Ignores the denials, as a test of the rules must. */
+    DenialListener NONE = (client, action, topic, rule) -> {};
+
     /** A listener that ignores all denials. */
     DenialListener IGNORED = (client, action, topic, rule) -> {};
 

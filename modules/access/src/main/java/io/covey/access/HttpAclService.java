@@ -71,7 +71,9 @@ final class HttpAclService {
         fields.put("clientid", client.clientId());
         fields.put("username", Objects.requireNonNullElse(client.userName(), ""));
         fields.put("peerhost", client.address());
-        fields.put("client_attrs", client.attributes());
+        Map<String, String> attributes = new HashMap<>(client.attributes());
+        attributes.remove(ClientIdentity.RULES);
+        fields.put("client_attrs", attributes);
         return fields;
     }
 

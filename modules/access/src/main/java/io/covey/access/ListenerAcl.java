@@ -3,6 +3,7 @@ package io.covey.access;
 import io.covey.config.WatchedFile;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +24,23 @@ final class ListenerAcl implements AccessControl {
 
     @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
-        answer.accept(new RulePermissions(
-                file::content, client, null, WithoutRules.NOTHING, denials, disconnectsOnDeniedPublish));
+        answer.accept(permissions(client, denials));
+    }
+
+    private RulePermissions permissions(ClientIdentity client, DenialListener listener) {
+        return new RulePermissions(
+                file::content, client, List.of(), WithoutRules.NOTHING, listener, disconnectsOnDeniedPublish);
+    }
+
+    @Override
+    public @Nullable AclFileListing listing() {
+        return file.content().listing;
     }
 
     @Override
     public AccessRules.CheckResult test(
             ClientIdentity client, boolean publishes, String topic, QoS qos, boolean retain) {
-        ClientRules rules = file.content().of(client);
-        return publishes
-                ? AccessRules.CheckResult.ofPublish(rules, topic, qos, retain)
-                : AccessRules.CheckResult.ofSubscribe(rules, topic, qos);
+        return permissions(client, DenialListener.NONE).test(publishes, topic, qos, retain);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.covey.access;
 import io.covey.access.ClientRules.Decision;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.TopicFilters;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ final class RulePermissions implements Permissions {
     private final ClientIdentity client;
     private final DenialListener denials;
     private final boolean endsRefusedPublisher;
-    private final @Nullable RuleTree perClientRules;
+    private final List<RuleTree> perClientRules;
     private final WithoutRules withoutRules;
     private Rules rules;
 
@@ -33,13 +35,13 @@ final class RulePermissions implements Permissions {
 
     /**
      * @param source supplies the active rules
-     * @param perClientRules the per-client rules, or null
+     * @param perClientRules the rules of the stored user, and those that authentication has supplied
      * @param withoutRules what the client may do while no rules are configured
      */
     RulePermissions(
             Supplier<Rules> source,
             ClientIdentity client,
-            @Nullable RuleTree perClientRules,
+            List<RuleTree> perClientRules,
             WithoutRules withoutRules,
             DenialListener denials,
             boolean endsRefusedPublisher) {
@@ -133,6 +135,22 @@ final class RulePermissions implements Permissions {
     public @Nullable String whyNotReceive(String topic) {
         ClientRules current = own();
         return current == null ? withoutRules.whyHidden(topic) : why(current.decide(topic, Operation.RECEIVE));
+    }
+
+    /** Performs the check that a connection performs, and names the deciding rule. */
+    AccessRules.CheckResult test(boolean publishes, String topic, QoS qos, boolean retain) {
+        String filter = publishes ? topic : TopicFilters.plainFilter(topic);
+        boolean shared = TopicFilters.isShared(topic);
+        boolean allowed = publishes ? mayPublish(topic, qos, retain) : maySubscribe(filter, qos, shared);
+        ClientRules current = own();
+        if (current == null) {
+            return new AccessRules.CheckResult(allowed, allowed ? "" : WithoutRules.EVENTS_HIDDEN);
+        }
+        Decision decision = publishes
+                ? current.decide(topic, Operation.publish(qos, retain))
+                : current.decideSubscribe(filter, qos, shared);
+        Rule rule = decision.rule();
+        return new AccessRules.CheckResult(allowed, rule == null ? "" : rule.describe());
     }
 
     private static @Nullable String why(Decision decision) {

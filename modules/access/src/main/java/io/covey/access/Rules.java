@@ -14,6 +14,10 @@ final class Rules {
     static final Rules NOT_CONFIGURED = new Rules(List.of());
 
     final boolean fromMosquittoFile;
+
+    /** The file that the rules come from, or null. */
+    final @Nullable AclFileListing listing;
+
     private final int size;
 
     /** The rules for a specific user name, indexed by that name. */
@@ -28,10 +32,11 @@ final class Rules {
     private record Group(ClientMatcher who, RuleTree tree) {}
 
     Rules(List<Rule> rules) {
-        this(rules, false);
+        this(rules, false, null);
     }
 
-    Rules(List<Rule> rules, boolean fromMosquittoFile) {
+    Rules(List<Rule> rules, boolean fromMosquittoFile, @Nullable AclFileListing listing) {
+        this.listing = listing;
         this.fromMosquittoFile = fromMosquittoFile;
         size = rules.size();
         for (int i = 0; i < rules.size(); i++) {
@@ -41,6 +46,11 @@ final class Rules {
                 tree.add(new Entry(i, rule.operations(), rule), topics);
             }
         }
+    }
+
+    /** Returns the rules of a configuration without an ACL file. */
+    static Rules configured(List<Rule> rules) {
+        return rules.isEmpty() ? NOT_CONFIGURED : new Rules(rules);
     }
 
     private RuleTree treeOf(ClientMatcher who) {
@@ -77,15 +87,12 @@ final class Rules {
 
     /** Returns the rules that apply to a client. */
     ClientRules of(ClientIdentity client) {
-        return of(client, null);
+        return of(client, List.of());
     }
 
-    /** @param own the per-client rules, or null */
-    ClientRules of(ClientIdentity client, @Nullable RuleTree own) {
-        List<RuleTree> trees = new ArrayList<>();
-        if (own != null) {
-            trees.add(own);
-        }
+    /** @param own the per-client rules */
+    ClientRules of(ClientIdentity client, List<RuleTree> own) {
+        List<RuleTree> trees = new ArrayList<>(own);
         if (client.userName() != null) {
             add(ofUsers.getOrDefault(client.userName(), List.of()), client, trees);
         }

@@ -3,7 +3,6 @@ package io.covey.access;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.protocol.topic.EventTopics;
-import io.covey.protocol.topic.TopicFilters;
 import org.jspecify.annotations.Nullable;
 
 /** What a client may do while no ACL rules are configured. */
@@ -16,6 +15,9 @@ enum WithoutRules {
     static final String EVENTS_HIDDEN = "access.open-events: false";
 
     static WithoutRules of(Configuration configuration) {
+        if (!configuration.get(AccessKeys.HTTP_URL).isEmpty()) {
+            return NOTHING;
+        }
         return configuration.get(AccessKeys.OPEN_EVENTS) ? EVERYTHING : EVERYTHING_EXCEPT_EVENTS;
     }
 
@@ -27,10 +29,5 @@ enum WithoutRules {
     @Nullable
     String whyHidden(String topic) {
         return hides(topic) ? EVENTS_HIDDEN : null;
-    }
-
-    AccessRules.CheckResult checkSubscribe(String filter) {
-        boolean hidden = hides(TopicFilters.plainFilter(filter));
-        return new AccessRules.CheckResult(!hidden, hidden ? EVENTS_HIDDEN : "");
     }
 }

@@ -196,7 +196,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
                 return;
             }
-            Credential credential = untilBanned(accepted.credential(), identity, user);
+            Credential credential = untilRevoked(accepted.credential(), identity, user);
             access.ofListener(client.peer().listener()).permit(identity, permissions -> {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.refused(
@@ -222,10 +222,19 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(accepted.userName());
     }
 
-    private Credential untilBanned(Credential credential, ClientIdentity client, @Nullable String user) {
+    /** Extends a provider's credential, so that a ban or a change of the user's rules also revokes it. */
+    private Credential untilRevoked(Credential credential, ClientIdentity client, @Nullable String user) {
         return () -> {
             String ban = accounts.ban(client.clientId(), user, client.address());
-            return ban == null ? credential.revocation() : ban;
+            String reason = ban == null ? credential.revocation() : ban;
+            if (reason != null) {
+                return reason;
+            }
+            return Objects.equals(
+                            accounts.rules(client.userName()),
+                            client.attributes().get(ClientIdentity.RULES))
+                    ? null
+                    : "the user's ACL rules have changed";
         };
     }
 
@@ -254,11 +263,22 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return bindsSessions ? Objects.requireNonNullElse(accepted.userName(), "") : null;
     }
 
-    private static ClientIdentity identity(AuthRequest client, AuthResult.Accepted accepted) {
+    private ClientIdentity identity(AuthRequest client, AuthResult.Accepted accepted) {
         Map<String, String> attributes =
                 new HashMap<>(CertificateAttributes.of(client.peer().certificate()));
         attributes.putAll(accepted.attributes());
-        return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
+        return withStoredRules(new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes));
+    }
+
+    /** Returns the identity with the current rules of its stored user, whichever provider has authenticated it. */
+    public ClientIdentity withStoredRules(ClientIdentity client) {
+        String rules = accounts.rules(client.userName());
+        if (Objects.equals(rules, client.attributes().get(ClientIdentity.RULES))) {
+            return client;
+        }
+        Map<String, String> attributes = new HashMap<>(client.attributes());
+        attributes.compute(ClientIdentity.RULES, (name, previous) -> rules);
+        return new ClientIdentity(client.clientId(), client.userName(), client.address(), attributes);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures

@@ -36,6 +36,12 @@ public interface ClusterAccounts {
     @Nullable
     User user(String name);
 
+    /** Returns the {@link User#rules} of an authenticated user. Returns null for an anonymous client. */
+    default @Nullable String rules(@Nullable String name) {
+        User stored = name == null ? null : user(name);
+        return stored == null ? null : stored.rules();
+    }
+
     /** Returns whether any stored user can authenticate with SCRAM. */
     boolean hasScram();
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates clients against the users stored in the cluster and, after those, the password file. Changes also apply
- * to connected clients: removing a user or changing its hash or rules revokes the credential.
+ * to connected clients: removing a user or changing its hash revokes the credential.
  *
  * <p>If this is the last provider, an unknown user name takes as long to refuse as a wrong password, which prevents
  * user enumeration.
@@ -99,18 +99,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
 
     /** Returns a user's effective password hash, or null for an unknown user. */
     private @Nullable String hashOf(String user) {
-        return hashOf(user, accounts.user(user));
-    }
-
-    private @Nullable String hashOf(String user, ClusterAccounts.@Nullable User stored) {
+        ClusterAccounts.User stored = accounts.user(user);
         if (stored != null && (stored.isDeleted() || stored.hash() != null)) {
             return stored.hash();
         }
         return users().file.hashOf(user);
-    }
-
-    private static @Nullable String rulesOf(ClusterAccounts.@Nullable User stored) {
-        return stored == null ? null : stored.rules();
     }
 
     @Override
@@ -149,17 +142,15 @@ public final class PasswordFileAuthProvider implements AuthProvider {
 
     private AuthResult accepted(@Nullable String user, @Nullable String hash) {
         String name = Objects.requireNonNull(user, "a password hash requires a user name");
-        String rules = rulesOf(accounts.user(name));
-        Map<String, String> attributes = rules == null ? Map.of() : Map.of(ClientIdentity.RULES, rules);
+        // The rules of a user with a password are complete, so that it connects while access.http.url is down.
+        Map<String, String> attributes =
+                accounts.rules(name) == null ? Map.of() : Map.of(ClientIdentity.ACL, ClientIdentity.EMPTY_ACL);
         return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
-            ClusterAccounts.User stored = accounts.user(name);
-            String current = hashOf(name, stored);
+            String current = hashOf(name);
             if (current == null) {
                 return "the user was deleted";
-            } else if (!current.equals(hash)) {
-                return "the user's password has changed";
             }
-            return Objects.equals(rulesOf(stored), rules) ? null : "the user's ACL rules have changed";
+            return current.equals(hash) ? null : "the user's password has changed";
         });
     }
 

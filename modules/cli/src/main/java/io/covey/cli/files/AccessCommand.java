@@ -85,12 +85,7 @@ public final class AccessCommand implements Callable<Integer> {
             throw new ConfigurationException("--qos: '" + qos + "' is not allowed; expected 0, 1 or 2");
         }
         ClientIdentity client = new ClientIdentity(clientId, user, address, attributes);
-        CheckResult response = publish
-                ? AccessRules.checkPublish(configuration, client, topic, QoS.of(qos), retain)
-                : AccessRules.checkSubscribe(configuration, client, topic, QoS.of(qos));
-        if (isOpen(configuration)) {
-            response = publish ? new CheckResult(true, "") : AccessRules.checkSubscribeWithoutAcl(configuration, topic);
-        }
+        CheckResult response = AccessRules.testConfigured(configuration, client, publish, topic, QoS.of(qos), retain);
         CommandLine command = Terminal.commandLine(spec);
         command.getOut().println(describe(configuration, response));
         command.getOut().flush();

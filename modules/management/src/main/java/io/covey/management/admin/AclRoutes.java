@@ -8,7 +8,6 @@ import io.covey.api.AclApi.Acl;
 import io.covey.api.AclApi.AclDecision;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.auth.AuthenticatorChain;
-import io.covey.auth.password.ClusterAccounts;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.management.http.ApiException;
@@ -75,13 +74,11 @@ public final class AclRoutes implements Routes {
                     + (publishes ? "Topic Name without + and #" : "Topic Filter") + ", not '" + topic + "'");
         }
         String user = query.user();
-        ClusterAccounts.User stored = user == null ? null : state.user(user);
-        String rules = stored == null ? null : stored.rules();
-        ClientIdentity client = new ClientIdentity(
+        ClientIdentity client = chain.withStoredRules(new ClientIdentity(
                 Objects.requireNonNullElse(query.clientId(), ""),
                 user,
                 Objects.requireNonNullElse(query.address(), ""),
-                rules == null ? Map.of() : Map.of(ClientIdentity.RULES, rules));
+                Map.of()));
         AccessRules.CheckResult result = chain.access()
                 .ofListener(listener(query.listener()))
                 .test(client, publishes, topic, QoS.of(query.qos()), query.retain());
