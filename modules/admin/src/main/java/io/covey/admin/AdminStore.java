@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class AdminStore {
     private final long timeoutMillis;
     private final Consumer<Set<RecordKind>> onChange;
     private volatile RecordCache cache = new RecordCache();
+    private final WriteLock lock = new WriteLock(this);
     private boolean isValid;
     private long version;
     private long syncedMillis;
@@ -130,6 +132,7 @@ final class AdminStore {
      */
     void write(List<Change> changes) {
         for (int from = 0; from < changes.size(); from += RECORDS_PER_WRITE) {
+            lock.renew();
             long now = nowMillis();
             List<Message> records = changes.subList(from, Math.min(changes.size(), from + RECORDS_PER_WRITE)).stream()
                     .map(change -> change.toRecord(now))
@@ -152,6 +155,22 @@ final class AdminStore {
             throw new StoreUnavailableException("the change is stored, but takes effect only when partition "
                     + AdminRecords.PARTITION + " is available again");
         }
+    }
+
+    /** Stores a change before any later one, without waiting. It is lost if the partition is unavailable. */
+    void writeAsync(Change change) {
+        transport.write(List.of(change.toRecord(nowMillis())), response -> {});
+    }
+
+    /** Runs a task while no other node runs one. */
+    <T> T exclusively(Supplier<T> task) {
+        return lock.whileHeld(task);
+    }
+
+    /** Returns the cluster time at which a record was written, or 0 if there is none. */
+    long modifiedMillis(RecordKind kind, String key) {
+        Message record = cache.of(kind).get(key);
+        return record == null ? 0 : record.publishedAtMillis();
     }
 
     private <T> T await(CompletableFuture<Optional<T>> response, String consequence) {

@@ -1,6 +1,7 @@
 package io.covey.admin;
 
 import io.covey.auth.password.ClusterAccounts;
+import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,11 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
         /** Disconnects the clients that are banned or whose user has changed. */
         void disconnectRevoked();
+
+        /** Returns the cluster's format version, which limits what the records may contain. */
+        default int formatVersion() {
+            return FormatVersion.OLDEST;
+        }
     }
 
     /** @param isClustered whether other nodes may change the state */
@@ -74,7 +80,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.isClustered = isClustered;
         this.node = node;
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
-        this.users = new Users(store);
+        this.users = new Users(store, node::formatVersion);
         this.bans = new Bans(store);
         this.tokens = new ApiTokens(store);
         this.overrides = new Overrides(store, node);
@@ -230,6 +236,22 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
                 thread);
     }
 
+    /** Like {@link #run}, but no other node changes the state between the task's reads and its writes. */
+    public <T> CompletableFuture<T> change(Supplier<T> task) {
+        if (!isClustered) {
+            return run(task);
+        }
+        return run(() -> store.exclusively(() -> {
+            overrides.reconcile();
+            return task.get();
+        }));
+    }
+
+    /** Returns the cluster time at which a record was written, or 0 if there is none. */
+    public long modifiedMillis(RecordKind kind, String key) {
+        return store.modifiedMillis(kind, key);
+    }
+
     public Users users() {
         return users;
     }
@@ -247,7 +269,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     }
 
     public StateImport newImport() {
-        return new StateImport(store, users, tokens);
+        return new StateImport(users, tokens);
     }
 
     public AuditEntries audit() {

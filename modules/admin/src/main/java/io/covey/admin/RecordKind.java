@@ -12,7 +12,8 @@ public enum RecordKind {
     TOKEN,
     SETTING,
     AUDIT,
-    IDENTITY;
+    IDENTITY,
+    LOCK;
 
     private static final RecordKind[] ALL = values();
 

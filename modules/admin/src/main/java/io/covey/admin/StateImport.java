@@ -15,7 +15,7 @@ import java.util.Set;
  * invalid input.
  */
 public final class StateImport {
-    private final AdminStore store;
+
     private final Users users;
     private final ApiTokens tokens;
     private final List<Change> changes = new ArrayList<>();
@@ -27,10 +27,11 @@ public final class StateImport {
      *
      * @param isDeleted whether the user of the password file is hidden
      */
-    public record User(String name, boolean isDeleted, List<String> rules, List<String> roles) {}
+    public record User(
+            String name, boolean isDeleted, boolean needsNoPassword, List<String> rules, List<String> roles) {}
 
-    StateImport(AdminStore store, Users users, ApiTokens tokens) {
-        this.store = store;
+    StateImport(Users users, ApiTokens tokens) {
+
         this.users = users;
         this.tokens = tokens;
     }
@@ -63,7 +64,8 @@ public final class StateImport {
         }
         for (String name : passwords.names()) {
             if (!topics.contains(RecordKind.USER.topicOf(name))) {
-                add(users.importChange(new User(name, false, List.of(), List.of()), passwords.hashOf(name), file));
+                add(users.importChange(
+                        new User(name, false, false, List.of(), List.of()), passwords.hashOf(name), file));
             }
         }
     }
@@ -87,13 +89,21 @@ public final class StateImport {
         add(change);
     }
 
+    /** Returns the names of the added users. */
+    public List<String> userNames() {
+        return changes.stream()
+                .filter(change -> change.kind() == RecordKind.USER)
+                .map(Change::key)
+                .toList();
+    }
+
     /** Returns the number of added entries of a kind. */
     public long count(RecordKind kind) {
         return changes.stream().filter(change -> change.kind() == kind).count();
     }
 
-    /** Stores all entries, in the order in which they were added. Idempotent. */
-    public void store() {
-        store.write(changes);
+    /** Stores all entries, in the order in which they were added. Idempotent. Returns warnings. */
+    public List<String> store() {
+        return users.write(changes);
     }
 }

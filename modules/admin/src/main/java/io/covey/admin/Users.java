@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The MQTT users that the cluster stores, and their roles. A role is a named list of ACL rules. Methods that change
- * anything must run in {@link Administration#run}, and throw a {@link ConfigurationException} for invalid input.
+ * anything must run in {@link Administration#run}, and throw a {@link ConfigurationException} for invalid input. They
+ * return warnings about the access that clients may gain.
  */
 public final class Users {
     private static final String HASH = "hash";
@@ -31,7 +34,11 @@ public final class Users {
     /** Each connection parses its user's rules, so there may be only so many per user and per role. */
     static final int RULES_MAX = 1_000;
 
+    /** From this format version on, all nodes apply a user's record with every provider and on every listener. */
+    private static final int FORMAT_ALL_PROVIDERS = 9;
+
     private final AdminStore store;
+    private final IntSupplier formatVersion;
     private volatile boolean hasScram;
 
     /**
@@ -48,9 +55,14 @@ public final class Users {
             boolean isStored,
             boolean isDeleted,
             List<String> rules,
-            List<String> roles) {}
+            List<String> roles) {
+        public boolean exists() {
+            return !isDeleted && (isStored || isInFile);
+        }
+    }
 
-    Users(AdminStore store) {
+    Users(AdminStore store, IntSupplier formatVersion) {
+        this.formatVersion = formatVersion;
         this.store = store;
     }
 
@@ -123,20 +135,46 @@ public final class Users {
     }
 
     /** Creates or changes a user. A null argument keeps the current value. */
-    public void put(
+    public List<String> put(
             String name,
             @Nullable String hash,
             @Nullable List<String> rules,
             @Nullable List<String> roles,
             PasswordFile file) {
         Entry before = describe(name, file);
-        if (hash == null && (before.isDeleted() || !before.hasPassword() && !before.isInFile())) {
-            throw new ConfigurationException("there is no user '" + name + "'; a new user needs a password");
+        if (hash == null && !before.exists()) {
+            throw new ConfigurationException("there is no user '" + name + "'; a new user needs a password, or"
+                    + " --no-password (noPassword in the REST API)");
         }
         JsonObject user = existing(name);
         if (hash != null) {
             user.put(HASH, hash);
         }
+        return write(List.of(change(name, user, rules, roles)));
+    }
+
+    /** Like {@link #put}, for a user who authenticates otherwise, such as by certificate. Removes a stored password. */
+    public List<String> putWithoutPassword(
+            String name, @Nullable List<String> rules, @Nullable List<String> roles, PasswordFile file) {
+        requireName(name);
+        if (file.has(name) || describe(name, file).isDeleted()) {
+            throw new ConfigurationException(
+                    "the user '" + name + "' would have the password of a password file; remove it"
+                            + " from the file, and reset the user if it is deleted");
+        }
+        JsonObject user = existing(name);
+        user.remove(HASH);
+        return write(List.of(change(name, user, rules, roles)));
+    }
+
+    /** Validates the name of a user without a password. It may have colons, as the subject of a JWT often does. */
+    static void requireName(String name) {
+        if (name.isBlank() || name.chars().anyMatch(Character::isISOControl)) {
+            throw new ConfigurationException("a user has no name, or one with control characters");
+        }
+    }
+
+    private Change change(String name, JsonObject user, @Nullable List<String> rules, @Nullable List<String> roles) {
         if (rules != null) {
             user.put(RULES, checked(rules, "the user"));
         }
@@ -144,7 +182,51 @@ public final class Users {
             roles.forEach(this::requireRole);
             user.put(ROLES, new JsonArray(roles.stream().distinct().toList()));
         }
-        store.write(List.of(Change.put(RecordKind.USER, name, user)));
+        return Change.put(RecordKind.USER, name, user);
+    }
+
+    /** Stores changes, and returns warnings about the users and roles that have lost restrictions. */
+    List<String> write(List<Change> changes) {
+        List<@Nullable String> before = new ArrayList<>();
+        changes.forEach(change -> before.add(activeRules(change)));
+        store.write(changes);
+        List<String> warnings = new ArrayList<>();
+        for (int i = 0; i < changes.size(); i++) {
+            String previous = before.get(i);
+            if (previous != null) {
+                warnings.addAll(widening(changes.get(i), previous));
+            }
+        }
+        return warnings;
+    }
+
+    private List<String> widening(Change change, String before) {
+        String owner = (change.kind() == RecordKind.USER ? "the user '" : "the role '") + change.key() + "'";
+        String after = activeRules(change);
+        return after == null
+                ? List.of(owner + " no longer has rules or roles, so it may do whatever the other ACL rules allow,"
+                        + " or everything if there are none")
+                : AccessWidening.ofRules(
+                        owner, before.lines().toList(), after.lines().toList());
+    }
+
+    /** Returns the rules of the user or role that a change affects, one per line, or null if it is unrestricted. */
+    private @Nullable String activeRules(Change change) {
+        if (change.kind() == RecordKind.ROLE) {
+            return String.join("\n", texts(store.get(RecordKind.ROLE, change.key()), RULES));
+        }
+        ClusterAccounts.User user = change.kind() == RecordKind.USER ? find(change.key()) : null;
+        String rules = user == null ? null : user.rules();
+        return rules == null
+                ? null
+                : rules.lines()
+                        .map(line -> line.substring(line.indexOf('\t') + 1))
+                        .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns whether nodes of Covey 0.1 can still be in the cluster. */
+    public boolean mayHaveOldNodes() {
+        return formatVersion.getAsInt() < FORMAT_ALL_PROVIDERS;
     }
 
     private JsonObject existing(String name) {
@@ -202,17 +284,15 @@ public final class Users {
     /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
     Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
         String name = user.name();
-        if (name.isEmpty()) {
-            throw new ConfigurationException("a user has no name");
-        }
+        requireName(name);
         if (user.isDeleted()) {
             if (hash != null) {
                 throw new ConfigurationException("the user '" + name + "' is deleted, but has a password");
             }
             return Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true));
         }
-        String stored = hash == null ? existing(name).getString(HASH) : hash;
-        if (stored == null && !file.has(name)) {
+        String stored = hash == null && !user.needsNoPassword() ? existing(name).getString(HASH) : hash;
+        if (stored == null && !file.has(name) && !user.needsNoPassword()) {
             throw new ConfigurationException(
                     "the user '" + name + "' has no password, neither in the import nor in auth.password-file");
         }
@@ -239,8 +319,8 @@ public final class Users {
     }
 
     /** @param isInFile whether a password file has the user, who must then be hidden by a record */
-    public void delete(String name, boolean isInFile) {
-        store.write(List.of(
+    public List<String> delete(String name, boolean isInFile) {
+        return write(List.of(
                 isInFile
                         ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))
                         : Change.delete(RecordKind.USER, name)));
@@ -255,8 +335,8 @@ public final class Users {
     }
 
     /** Creates a role or replaces its rules. */
-    public void putRole(String name, List<String> rules) {
-        store.write(List.of(roleChange(name, rules)));
+    public List<String> putRole(String name, List<String> rules) {
+        return write(List.of(roleChange(name, rules)));
     }
 
     static Change roleChange(String name, List<String> rules) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class AclApi {
     public static final Endpoint<Void, Acl> SHOW = Endpoint.get("/api/v1/acl")
             .id("getAcl")
-            .summary("List the rules in `access.rules`")
+            .summary("List the rules in `access.rules` and in the ACL files")
             .build(Void.class, Acl.class);
 
     public static final Endpoint<AclQuery, AclDecision> TEST = Endpoint.get("/api/v1/acl/test")
@@ -28,7 +28,19 @@ public final class AclApi {
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
             String source,
             boolean overridden,
-            @Doc("the ACL file whose rules follow, or the empty string") String file) {}
+            @Doc("the ACL file whose rules follow, or the empty string") String file,
+            @Doc("the active content of access.file and of the listeners' ACL files") List<AclFile> files,
+            @Doc("the ETag without its quotes, for If-Match") String version) {}
+
+    /** An element of {@link Acl#files}. */
+    public record AclFile(
+            String path,
+            @Doc("the listener whose clients have only these rules; null for access.file") @Nullable String listener,
+            @Doc("the first 1,000 lines, without comments and empty lines") List<AclLine> lines,
+            @Doc("the number of all such lines") int total) {}
+
+    /** An element of {@link AclFile#lines}. */
+    public record AclLine(int number, String text) {}
 
     /** The request of {@link #TEST}. */
     public record AclQuery(
@@ -46,5 +58,6 @@ public final class AclApi {
     public record AclDecision(
             boolean allowed,
             @Doc("the deciding rule and its location, or the empty string") String rule,
-            @Doc("the ban that would refuse the client") @Nullable String ban) {}
+            @Doc("the ban that would refuse the client") @Nullable String ban,
+            @Doc("the listeners whose own access-file decides the opposite") List<String> oppositeOn) {}
 }

@@ -13,7 +13,8 @@ public record ChangeStatus(
                 @Nullable
                 Boolean stored,
         Missing missing,
-        @Doc("the nodes that rejected the change, with their errors") List<NodeError> failed) {
+        @Doc("the nodes that rejected the change, with their errors") List<NodeError> failed,
+        @Doc("where the change has no effect, and what access clients may gain") List<String> warnings) {
     /** Returns whether the cluster has stored the change. */
     public boolean survivesRestart() {
         return Boolean.TRUE.equals(stored);

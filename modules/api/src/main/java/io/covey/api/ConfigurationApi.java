@@ -25,12 +25,14 @@ public final class ConfigurationApi {
             .description("Only settings marked as changeable can be overridden. The override is stored until it is"
                     + " reset.")
             .error(409, "A node cannot apply the change, so it was reverted")
+            .error(412, "If-Match does not have the current version")
             .build(SettingsPatch.class, SettingsChanged.class);
 
     public static final Endpoint<ResetRequest, SettingsChanged> RESET = Endpoint.delete("/api/v1/configuration")
             .id("deleteConfiguration")
             .summary("Reset overrides, so that the configured values apply again")
             .error(404, "There is no such override")
+            .error(412, "If-Match does not have the current version")
             .build(ResetRequest.class, SettingsChanged.class);
 
     public static final Endpoint<ReloadRequest, ReloadResult> RELOAD = Endpoint.post("/api/v1/reload")

@@ -45,6 +45,10 @@ public final class ExportApi {
     public record ExportedUser(
             String name,
             boolean deleted,
+            @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean noPassword,
             List<String> roles,
             @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
 
@@ -67,6 +71,9 @@ public final class ExportApi {
     public record ImportedUser(
             String name,
             @Default("false") boolean deleted,
+            @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
+                    @Default("false")
+                    boolean noPassword,
             @Default("[]") List<String> roles,
             @Doc("ACL rules in the syntax of access.rules") @Default("[]") List<String> rules) {}
 

@@ -17,22 +17,31 @@ public final class UsersApi {
             .summary("List the MQTT users of the cluster and of the password file")
             .build(UserQuery.class, UserList.class);
 
+    public static final Endpoint<UserPath, User> SHOW = Endpoint.get("/api/v1/users/{user}")
+            .id("getUsersUser")
+            .summary("Get a user and its ETag")
+            .error(404, "There is no such user")
+            .build(UserPath.class, User.class);
+
     public static final Endpoint<UserUpdate, UserSaved> SAVE = Endpoint.put("/api/v1/users/{user}")
             .id("putUsersUser")
             .summary("Create a user, or change its password, rules or roles")
             .description("Omitted fields keep their values. Connected clients of the user are disconnected.")
+            .error(412, "If-Match does not have the current version")
             .build(UserUpdate.class, UserSaved.class);
 
     public static final Endpoint<UserPath, ChangeStatus> DELETE = Endpoint.delete("/api/v1/users/{user}")
             .id("deleteUsersUser")
             .summary("Delete a user, or hide one of the password file")
             .error(409, "There is no such user")
+            .error(412, "If-Match does not have the current version")
             .build(UserPath.class, ChangeStatus.class);
 
     public static final Endpoint<UserPath, ChangeStatus> RESET = Endpoint.delete("/api/v1/users/{user}/override")
             .id("deleteUsersUserOverride")
             .summary("Discard what the cluster stores about a user, so that the password file applies")
             .error(404, "The cluster stores nothing about the user")
+            .error(412, "If-Match does not have the current version")
             .build(UserPath.class, ChangeStatus.class);
 
     public static final Endpoint<UserImport, UsersImported> IMPORT = Endpoint.post("/api/v1/users/import")
@@ -46,15 +55,23 @@ public final class UsersApi {
             .summary("List the roles")
             .build(Void.class, RoleList.class);
 
+    public static final Endpoint<RolePath, Role> SHOW_ROLE = Endpoint.get("/api/v1/roles/{role}")
+            .id("getRolesRole")
+            .summary("Get a role and its ETag")
+            .error(404, "There is no such role")
+            .build(RolePath.class, Role.class);
+
     public static final Endpoint<RoleUpdate, ChangeStatus> SAVE_ROLE = Endpoint.put("/api/v1/roles/{role}")
             .id("putRolesRole")
             .summary("Create a role or replace its rules")
+            .error(412, "If-Match does not have the current version")
             .build(RoleUpdate.class, ChangeStatus.class);
 
     public static final Endpoint<RolePath, ChangeStatus> DELETE_ROLE = Endpoint.delete("/api/v1/roles/{role}")
             .id("deleteRolesRole")
             .summary("Delete a role that no user has")
             .error(404, "There is no such role")
+            .error(412, "If-Match does not have the current version")
             .build(RolePath.class, ChangeStatus.class);
 
     private UsersApi() {}
@@ -79,10 +96,13 @@ public final class UsersApi {
             String name,
             @Doc("cluster if a stored record takes precedence over the password file") @OneOf({"cluster", "file"})
                     String source,
-            @Doc("whether this node's password file has the user") boolean inFile,
+            @Doc("whether a password file of this node has the user") boolean inFile,
             @Doc("whether the user of the password file is hidden") boolean deleted,
             List<String> roles,
-            @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
+            @Doc("ACL rules in the syntax of access.rules") List<String> rules,
+            @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
+                    boolean noPassword,
+            @Doc("the ETag without its quotes, for If-Match") String version) {}
 
     /** The request of {@link #DELETE}. */
     public record UserPath(String user) {}
@@ -92,9 +112,13 @@ public final class UsersApi {
 
     /** The fields of a user to change. An absent field keeps its value. */
     public record UserFields(
-            @Doc("required for a new user") @OmitIfNull @Nullable String password,
+            @Doc("required for a new user, unless noPassword is true") @OmitIfNull @Nullable String password,
             @Doc("ACL rules in the syntax of access.rules") @OmitIfNull @Nullable List<String> rules,
-            @OmitIfNull @Nullable List<String> roles) {}
+            @OmitIfNull @Nullable List<String> roles,
+            @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean noPassword) {}
 
     /** The response of {@link #SAVE}. */
     public record UserSaved(
@@ -112,7 +136,10 @@ public final class UsersApi {
     public record RoleList(List<Role> roles) {}
 
     /** An element of {@link RoleList#roles}. */
-    public record Role(String name, @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
+    public record Role(
+            String name,
+            @Doc("ACL rules in the syntax of access.rules") List<String> rules,
+            @Doc("the ETag without its quotes, for If-Match") String version) {}
 
     /** The request of {@link #DELETE_ROLE}. */
     public record RolePath(String role) {}

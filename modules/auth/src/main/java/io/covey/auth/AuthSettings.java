@@ -284,7 +284,7 @@ public final class AuthSettings {
         try {
             for (ListenerAuthSettings listener : listeners) {
                 if (listener.hasPasswordFile()) {
-                    ownMethods.put(listener.name(), ownMethods(listener, threads, verified));
+                    ownMethods.put(listener.name(), ownMethods(listener, accounts.deletionsOnly(), threads, verified));
                 }
             }
             for (Method method : chain) {
@@ -334,14 +334,15 @@ public final class AuthSettings {
 
     /** Opens the providers that replace the node-wide ones on a listener with its own password file. */
     private List<AuthProvider> ownMethods(
-            ListenerAuthSettings listener, AuthThreadPool threads, VerifiedPasswordCache verified) {
+            ListenerAuthSettings listener,
+            ClusterAccounts accounts,
+            AuthThreadPool threads,
+            VerifiedPasswordCache verified) {
         Key<String> key = listener.passwordFile();
         // The cache can be shared, because an entry holds only for the hash that the password has matched.
         return List.of(
                 new CertificateAuthProvider(listenersThatNameUsers()),
-                opened(
-                        key,
-                        () -> PasswordFileAuthProvider.open(path(key), ClusterAccounts.NONE, threads, verified, true)));
+                opened(key, () -> PasswordFileAuthProvider.open(path(key), accounts, threads, verified, true)));
     }
 
     private int passwordThreads() {

@@ -246,7 +246,21 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns the users of the node-wide password file, which are none if no file is configured. */
     public PasswordFile passwordFile() {
-        for (AuthProvider method : nodeWide.methods()) {
+        return passwordFile(nodeWide);
+    }
+
+    /** Returns the users of the password file that a listener uses. */
+    public PasswordFile passwordFile(String listener) {
+        return passwordFile(listeners.getOrDefault(listener, nodeWide));
+    }
+
+    /** Returns whether a user can authenticate without a stored password or a password file, such as by certificate. */
+    public boolean hasExternalUsers() {
+        return nodeWide.methods().stream().anyMatch(method -> !(method instanceof PasswordFileAuthProvider));
+    }
+
+    private static PasswordFile passwordFile(Policy policy) {
+        for (AuthProvider method : policy.methods()) {
             if (method instanceof PasswordFileAuthProvider passwords) {
                 return passwords.file();
             }

@@ -11,6 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -174,6 +178,30 @@ class ClusterAdministrationTest {
             assertThat(cluster.node(node).get("/api/v1/acl")).contains("\"file\" : \"\"");
             assertThat(cluster.node(node).conditions().get("administration").detail())
                     .isEqualTo("applied");
+        }
+    }
+
+    @Test
+    void concurrentCommandsOnDifferentNodesLoseNoRule() throws Exception {
+        List<Callable<String>> commands = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            List<String> command = List.of(
+                    "acl",
+                    "add",
+                    "allow rule/" + i,
+                    "--management",
+                    "http://127.0.0.1:" + cluster.node(i % 3).managementPort());
+            commands.add(() -> CoveyCommand.run(0, "", command));
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<String> output : threads.invokeAll(commands)) {
+                assertThat(output.get()).contains("saved access.rules");
+            }
+            assertThat(cluster.node(1).get("/api/v1/acl")).contains("rule/0", "rule/1", "rule/2", "rule/3");
+        } finally {
+            threads.shutdown();
+            covey(0, "acl", "reset");
         }
     }
 }

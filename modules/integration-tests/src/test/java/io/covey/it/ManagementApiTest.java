@@ -112,9 +112,12 @@ class ManagementApiTest {
                 "topic=" + encoded(topic),
                 "/api/v1/explain",
                 "client=" + encoded(probe.id("documented")));
+        ask(1, "PUT", "/roles/documented", "{\"rules\": []}");
+        ask(1, "PUT", "/users/documented", "{\"noPassword\": true}");
         assertThat(document.jsonQueries()).hasSizeGreaterThan(12).allSatisfy(path -> {
             String real = path.replace("{clientId}", encoded(probe.id("documented")))
                     .replace("{name}", "copy")
+                    .replaceAll("\\{(user|role)}", "documented")
                     .substring("/api/v1".length());
             get(1, real + "?" + samples.getOrDefault(path, ""));
         });

@@ -42,6 +42,28 @@ public interface ClusterAccounts {
         return stored == null ? null : stored.rules();
     }
 
+    /** Returns the view of a listener with its own password file: stored users can only hide those of the file. */
+    default ClusterAccounts deletionsOnly() {
+        ClusterAccounts all = this;
+        return new ClusterAccounts() {
+            @Override
+            public @Nullable User user(String name) {
+                User stored = all.user(name);
+                return stored != null && stored.isDeleted() ? stored : null;
+            }
+
+            @Override
+            public boolean hasScram() {
+                return false;
+            }
+
+            @Override
+            public @Nullable String ban(String clientId, @Nullable String user, String address) {
+                return all.ban(clientId, user, address);
+            }
+        };
+    }
+
     /** Returns whether any stored user can authenticate with SCRAM. */
     boolean hasScram();
 

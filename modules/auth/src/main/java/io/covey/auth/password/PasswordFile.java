@@ -165,6 +165,13 @@ public final class PasswordFile {
 
     private PasswordFile with(String user, byte[] password, Function<byte[], String> hash)
             throws PasswordFileException {
+        requireUserName(user);
+        requirePassword(password);
+        return withHash(user, hash.apply(password));
+    }
+
+    /** Rejects a user name that a password file cannot store. */
+    public static void requireUserName(String user) throws PasswordFileException {
         boolean storable = !user.isEmpty()
                 && user.equals(TextFile.strip(user))
                 && !user.startsWith("#")
@@ -180,11 +187,14 @@ public final class PasswordFile {
                     + "' is not allowed; expected a name without colons, control characters, surrounding"
                     + " spaces or a leading #");
         }
+    }
+
+    /** Rejects a password that is empty, or too long for bcrypt. */
+    public static void requirePassword(byte[] password) throws PasswordFileException {
         if (password.length == 0 || password.length > PasswordHash.PASSWORD_BYTES_MAX) {
             throw new PasswordFileException("a password of " + password.length + " bytes is not allowed; expected 1 to "
                     + PasswordHash.PASSWORD_BYTES_MAX + " bytes");
         }
-        return withHash(user, hash.apply(password));
     }
 
     /** Returns a copy in which the user has an existing hash. */

@@ -3,6 +3,8 @@ package io.covey.cli.operator;
 import io.covey.api.AclApi;
 import io.covey.api.AclApi.Acl;
 import io.covey.api.AclApi.AclDecision;
+import io.covey.api.AclApi.AclFile;
+import io.covey.api.AclApi.AclLine;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.SettingsChanged;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Parameters;
 public final class AclCommand extends AdminCommand {
     private static final String KEY = "access.rules";
     private static final int DENIED = 1;
+    private static final int ATTEMPTS_MAX = 100;
 
     /** What to do with the rules. */
     enum Action {
@@ -69,11 +73,15 @@ public final class AclCommand extends AdminCommand {
     @Nullable
     String address;
 
+    @Option(names = "--listener", paramLabel = "NAME", description = "the listener to test, if it has an access-file")
+    @Nullable
+    String listener;
+
     @Override
     public Integer call() throws InterruptedException {
         boolean tests = action == Action.PUBLISH || action == Action.SUBSCRIBE;
-        if (!tests && (client != null || user != null || address != null)) {
-            throw new ConfigurationException("--client, --user and --address require the action publish or"
+        if (!tests && (client != null || user != null || address != null || listener != null)) {
+            throw new ConfigurationException("--listener, --client, --user and --address require the action publish or"
                     + " subscribe; to restrict a rule, write 'allow user NAME ...'");
         }
         return switch (action) {
@@ -91,37 +99,70 @@ public final class AclCommand extends AdminCommand {
             return 0;
         }
         List<String> rules = response.value().rules();
-        new Table<>(IntStream.range(0, rules.size()).boxed().toList())
-                .column("NUMBER", index -> index + 1)
-                .column("RULE", rules::get)
-                .print();
+        if (!rules.isEmpty() || response.value().files().isEmpty()) {
+            new Table<>(IntStream.range(0, rules.size()).boxed().toList())
+                    .column("NUMBER", index -> index + 1)
+                    .column("RULE", rules::get)
+                    .print();
+        }
         String file = response.value().file();
         System.out.println(
                 "source: " + response.value().source() + (file.isEmpty() ? "" : "; followed by the rules in " + file));
+        response.value().files().forEach(AclCommand::printFile);
         return 0;
     }
 
+    private static void printFile(AclFile file) {
+        System.out.println();
+        System.out.println(file.path()
+                + (file.listener() == null ? "" : ", the only rules of the listener '" + file.listener() + "'") + ":");
+        new Table<>(file.lines())
+                .column("LINE", AclLine::number)
+                .column("RULE", AclLine::text)
+                .print();
+        if (file.total() > file.lines().size()) {
+            System.out.println((file.total() - file.lines().size()) + " more lines are not shown");
+        }
+    }
+
+    /** Edits the list of rules, and starts again if another operator has changed it meanwhile. */
     private int change() throws InterruptedException {
         String given = required(argument, action == Action.ADD ? "a rule" : "the number of a rule");
-        Acl before = client().send(AclApi.SHOW).value();
-        List<String> rules = new ArrayList<>(before.rules());
+        Acl first = client().send(AclApi.SHOW).value();
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            Acl before = attempt == 0 ? first : client().send(AclApi.SHOW).value();
+            List<String> rules = new ArrayList<>(before.rules());
+            if (action == Action.ADD) {
+                rules.add(given);
+            } else {
+                rules.remove(indexToRemove(given, first.rules(), rules));
+            }
+            Optional<ApiResponse<SettingsChanged>> saved = client().sendIfMatch(
+                            ConfigurationApi.OVERRIDE,
+                            new SettingsPatch(Map.of(KEY, String.join("; ", rules))),
+                            before.version());
+            if (saved.isPresent()) {
+                if (before.file().isEmpty() && before.rules().isEmpty()) {
+                    System.err.println(
+                            "covey: this is the first rule, so everything that no rule allows is now denied");
+                }
+                return report(saved.get(), saved.get().value().status(), "saved " + KEY + "; rules: " + rules.size());
+            }
+        }
+        throw new ConfigurationException("the configuration keeps changing, so nothing was saved; retry");
+    }
+
+    /** Finds a rule by its number in the list as it was first read. */
+    private static int indexToRemove(String given, List<String> first, List<String> current) {
         int number = given.matches("[0-9]{1,9}") ? Integer.parseInt(given) : 0;
-        if (action == Action.ADD) {
-            rules.add(given);
-        } else if (number < 1 || number > rules.size()) {
+        if (number < 1 || number > first.size()) {
             throw new ConfigurationException("there is no rule '" + given + "'; `covey acl` lists the numbers");
-        } else {
-            rules.remove(number - 1);
         }
-        ApiResponse<SettingsChanged> response =
-                client().send(ConfigurationApi.OVERRIDE, new SettingsPatch(Map.of(KEY, String.join("; ", rules))));
-        if (before.file().isEmpty() && rules.size() == (action == Action.ADD ? 1 : 0)) {
-            System.err.println(
-                    action == Action.ADD
-                            ? "covey: this is the first rule, so everything that no rule allows is now denied"
-                            : "covey: no rule is left, so everything is now allowed");
+        int index = current.equals(first) ? number - 1 : current.indexOf(first.get(number - 1));
+        if (index < 0) {
+            throw new ConfigurationException("another operator has just removed or changed rule " + number);
         }
-        return report(response, response.value().status(), "saved " + KEY + "; rules: " + rules.size());
+        return index;
     }
 
     private int test() throws InterruptedException {
@@ -131,7 +172,7 @@ public final class AclCommand extends AdminCommand {
                 client,
                 user,
                 address,
-                null,
+                listener,
                 0,
                 false);
         ApiResponse<AclDecision> response = client().send(AclApi.TEST, query);
@@ -141,6 +182,10 @@ public final class AclCommand extends AdminCommand {
         String reason = rule.isEmpty() ? (allowed ? ": there are no rules" : ": no rule matches") : " by " + rule;
         String verdict = ban == null ? (allowed ? "allowed" : "denied") + reason : "denied: " + ban;
         print(response, verdict);
+        response.value()
+                .oppositeOn()
+                .forEach(name -> System.err.println("covey: " + (allowed ? "denied" : "allowed") + " on the listener '"
+                        + name + "', which has its own access-file"));
         return allowed && ban == null ? 0 : DENIED;
     }
 }

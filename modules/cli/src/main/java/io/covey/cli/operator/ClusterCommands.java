@@ -283,7 +283,7 @@ public final class ClusterCommands {
             } else {
                 result.reloaded().forEach(ReloadCommand::show);
             }
-            return reportSkippedNodes(new ChangeStatus(false, result.missing(), result.failed()));
+            return reportSkippedNodes(new ChangeStatus(false, result.missing(), result.failed(), List.of()));
         }
 
         private static void show(ReloadedNode reloaded) {

@@ -76,6 +76,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
 
     /** Prints the nodes that have not applied a change. Returns the exit status. */
     static int reportSkippedNodes(ChangeStatus status) {
+        status.warnings().forEach(warning -> System.err.println("covey: warning: " + printable(warning)));
         status.failed().forEach(each -> System.err.println("covey: " + each.node() + ": " + each.error()));
         List<String> missing = status.missing().nodes();
         for (String node : missing) {

@@ -72,6 +72,11 @@ public final class UsersCommand extends AdminCommand {
     @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     boolean fromStandardInput;
 
+    @Option(
+            names = "--no-password",
+            description = "add a user that authenticates otherwise, such as by certificate or JWT")
+    boolean noPassword;
+
     @Override
     Duration timeout() {
         return action == Action.IMPORT ? IMPORT_TIMEOUT : super.timeout();
@@ -84,6 +89,9 @@ public final class UsersCommand extends AdminCommand {
         }
         if (fromStandardInput && action != Action.ADD) {
             throw new ConfigurationException("--password-stdin requires the action add");
+        }
+        if (noPassword && (action != Action.ADD || fromStandardInput)) {
+            throw new ConfigurationException("--no-password requires the action add, without --password-stdin");
         }
         return switch (action) {
             case LIST -> list();
@@ -104,7 +112,11 @@ public final class UsersCommand extends AdminCommand {
                 response,
                 new Table<>(response.value().entries())
                         .column("NAME", User::name)
-                        .column("SOURCE", user -> user.deleted() ? "deleted" : user.source())
+                        .column(
+                                "SOURCE",
+                                user -> user.deleted()
+                                        ? "deleted"
+                                        : user.source() + (user.noPassword() ? ", no password" : ""))
                         .column("ROLES", User::roles)
                         .column("RULES", User::rules));
         return 0;
@@ -114,12 +126,16 @@ public final class UsersCommand extends AdminCommand {
         String user = user();
         String password = null;
         if (action == Action.ADD) {
-            password = new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
+            password =
+                    noPassword ? null : new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
         } else if (rules == null && roles == null) {
             throw new ConfigurationException("the action change requires --rule or --role");
         }
         UserFields fields = new UserFields(
-                password, rules == null ? null : nonEmpty(rules), roles == null ? null : nonEmpty(roles));
+                password,
+                rules == null ? null : nonEmpty(rules),
+                roles == null ? null : nonEmpty(roles),
+                noPassword ? true : null);
         ApiResponse<UserSaved> response = client().send(UsersApi.SAVE, new UserUpdate(user, fields));
         if (response.value().anonymousAllowed()) {
             System.err.println("covey: clients can still connect without a password; see auth.allow-anonymous");

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ public final class ManagementClient {
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final int ACCEPTED = 202;
+    private static final int PRECONDITION_FAILED = 412;
 
     private final String address;
     private final @Nullable String authorization;
@@ -64,6 +66,16 @@ public final class ManagementClient {
         return exchange(endpoint, endpoint.uri(request), endpoint.body(request));
     }
 
+    /**
+     * Sends a conditional request. Returns nothing if its subject no longer has this version.
+     *
+     * @param version empty for a node of Covey 0.1, which has no versions
+     */
+    public <Q, R> Optional<ApiResponse<R>> sendIfMatch(Endpoint<Q, R> endpoint, Q request, String version)
+            throws InterruptedException {
+        return exchange(endpoint, endpoint.uri(request), endpoint.body(request), version);
+    }
+
     /** Sends a body from a user's file unchanged, so that the node rejects misspelled fields. */
     public <R> ApiResponse<R> sendDocument(Endpoint<?, R> endpoint, JsonObject body) throws InterruptedException {
         return exchange(endpoint, endpoint.path(), body);
@@ -71,9 +83,18 @@ public final class ManagementClient {
 
     private <R> ApiResponse<R> exchange(Endpoint<?, R> endpoint, String path, @Nullable JsonObject body)
             throws InterruptedException {
+        return exchange(endpoint, path, body, "").orElseThrow();
+    }
+
+    private <R> Optional<ApiResponse<R>> exchange(
+            Endpoint<?, R> endpoint, String path, @Nullable JsonObject body, String version)
+            throws InterruptedException {
         try {
-            HttpRequest request = request(path)
-                    .method(
+            HttpRequest.Builder builder = request(path);
+            if (!version.isEmpty()) {
+                builder.header("If-Match", '"' + version + '"');
+            }
+            HttpRequest request = builder.method(
                             endpoint.method(),
                             body == null
                                     ? HttpRequest.BodyPublishers.noBody()
@@ -81,8 +102,11 @@ public final class ManagementClient {
                     .timeout(timeout)
                     .build();
             HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() == PRECONDITION_FAILED && !version.isEmpty()) {
+                return Optional.empty();
+            }
             JsonObject json = read(response.statusCode(), path, response.body());
-            return new ApiResponse<>(ApiJson.read(json, endpoint.responseType()), json);
+            return Optional.of(new ApiResponse<>(ApiJson.read(json, endpoint.responseType()), json));
         } catch (IOException | IllegalArgumentException | DecodeException failure) {
             throw errors.failed(failure);
         }

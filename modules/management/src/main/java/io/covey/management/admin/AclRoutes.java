@@ -1,11 +1,14 @@
 package io.covey.management.admin;
 
 import io.covey.access.AccessRules;
+import io.covey.access.AclFileListing;
 import io.covey.access.ClientIdentity;
 import io.covey.admin.Administration;
 import io.covey.api.AclApi;
 import io.covey.api.AclApi.Acl;
 import io.covey.api.AclApi.AclDecision;
+import io.covey.api.AclApi.AclFile;
+import io.covey.api.AclApi.AclLine;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
@@ -17,9 +20,12 @@ import io.covey.management.http.Routes;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that show and test this node's active ACL. It is changed as the key {@code access.rules}. */
@@ -44,11 +50,35 @@ public final class AclRoutes implements Routes {
     private void list(Reply<Acl> reply) {
         Configuration configuration = settings.effective();
         String source = configuration.source(AccessKeys.RULES);
+        List<AclFile> files = new ArrayList<>();
+        addFile(files, null, chain.access().listing());
+        listenersWithFile()
+                .forEach(name ->
+                        addFile(files, name, chain.access().ofListener(name).listing()));
+        String version = EntityTags.ofSettings(state, configuration);
+        EntityTags.send(reply.context(), version);
         reply.send(new Acl(
                 configuration.get(AccessKeys.RULES),
                 source,
                 Configuration.RUNTIME_OVERRIDE.equals(source),
-                configuration.get(AccessKeys.FILE)));
+                configuration.get(AccessKeys.FILE),
+                files,
+                version));
+    }
+
+    private Stream<String> listenersWithFile() {
+        return settings.effective().listeners().stream()
+                .map(Configuration.Listener::name)
+                .filter(name -> chain.access().ofListener(name) != chain.access());
+    }
+
+    private static void addFile(List<AclFile> files, @Nullable String listener, @Nullable AclFileListing file) {
+        if (file != null) {
+            List<AclLine> lines = file.lines().stream()
+                    .map(line -> new AclLine(line.number(), line.text()))
+                    .toList();
+            files.add(new AclFile(file.path(), listener, lines, file.total()));
+        }
     }
 
     /** Returns the listener whose ACL is tested, or the empty string for the node-wide ACL. */
@@ -79,10 +109,13 @@ public final class AclRoutes implements Routes {
                 user,
                 Objects.requireNonNullElse(query.address(), ""),
                 Map.of()));
-        AccessRules.CheckResult result = chain.access()
-                .ofListener(listener(query.listener()))
-                .test(client, publishes, topic, QoS.of(query.qos()), query.retain());
-        reply.send(
-                new AclDecision(result.allowed(), result.rule(), state.ban(client.clientId(), user, client.address())));
+        Function<String, AccessRules.CheckResult> on = listener ->
+                chain.access().ofListener(listener).test(client, publishes, topic, QoS.of(query.qos()), query.retain());
+        AccessRules.CheckResult result = on.apply(listener(query.listener()));
+        List<String> opposite = listenersWithFile()
+                .filter(name -> on.apply(name).allowed() != result.allowed())
+                .toList();
+        reply.send(new AclDecision(
+                result.allowed(), result.rule(), state.ban(client.clientId(), user, client.address()), opposite));
     }
 }

@@ -4,7 +4,10 @@ import io.covey.admin.Administration;
 import io.covey.admin.StoreFullException;
 import io.covey.admin.StoreUnavailableException;
 import io.covey.api.ChangeStatus;
+import io.covey.config.ClusterKeys;
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.StorageKeys;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
@@ -17,6 +20,9 @@ import io.covey.rpc.ExpectedNodes;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,11 +39,18 @@ public final class AdminRequests {
     private static final String SYNC = "admin-sync";
 
     final Administration state;
+    final Configuration started;
     private final ClusterRpc clusterRpc;
     private final ExpectedNodes roster;
     private final BrokerMetrics metrics;
 
-    public AdminRequests(Administration state, ClusterRpc clusterRpc, ExpectedNodes roster, BrokerMetrics metrics) {
+    public AdminRequests(
+            Administration state,
+            ClusterRpc clusterRpc,
+            ExpectedNodes roster,
+            BrokerMetrics metrics,
+            Configuration started) {
+        this.started = started;
         this.metrics = metrics;
         this.state = state;
         this.clusterRpc = clusterRpc;
@@ -52,7 +65,17 @@ public final class AdminRequests {
 
     /** Runs a task on the current state, off the event loop. A failure becomes the error response. */
     <T> void run(RoutingContext context, Supplier<T> task, Consumer<T> then) {
-        Future.fromCompletionStage(state.run(task), context.vertx().getOrCreateContext())
+        await(context, state.run(task), then);
+    }
+
+    /** Like {@link #run}, while no other node changes the state. */
+    <T> void runExclusively(RoutingContext context, Supplier<T> task, Consumer<T> then) {
+        await(context, state.change(task), then);
+    }
+
+    /** Continues on the event loop with the result of a task. A failure becomes the error response. */
+    <T> void await(RoutingContext context, CompletableFuture<T> task, Consumer<T> then) {
+        Future.fromCompletionStage(task, context.vertx().getOrCreateContext())
                 .onComplete(then::accept, failure -> fail(context, failure));
     }
 
@@ -64,9 +87,9 @@ public final class AdminRequests {
     /** Stores a change, and responds with its result once the running nodes have applied it. */
     <T, R> void change(Reply<R> reply, Function<AuditNotes, T> change, BiFunction<T, ChangeStatus, R> response) {
         AuditNotes notes = new AuditNotes();
-        run(reply.context(), () -> change.apply(notes), outcome -> {
+        runExclusively(reply.context(), () -> change.apply(notes), outcome -> {
             notes.applyTo(reply.context());
-            applyEverywhere(result -> reply.send(response.apply(outcome, result.stored())));
+            applyEverywhere(result -> reply.send(response.apply(outcome, status(result, notes))));
         });
     }
 
@@ -79,6 +102,17 @@ public final class AdminRequests {
                     return notes;
                 },
                 (notes, status) -> status);
+    }
+
+    /** Describes where a stored change has taken effect. */
+    ChangeStatus status(ChangeResult result, AuditNotes notes) {
+        List<String> warnings = new ArrayList<>(notes.warnings());
+        if (started.get(StorageKeys.DURABILITY).equals("memory")) {
+            warnings.add("storage.durability is memory, so this change is lost when "
+                    + (started.get(ClusterKeys.ENABLED) ? "the whole cluster" : "the node")
+                    + " restarts; also change the files, or set storage.durability=os");
+        }
+        return result.stored(warnings);
     }
 
     /** Makes all running nodes apply what is stored. */

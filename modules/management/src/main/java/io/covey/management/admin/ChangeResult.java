@@ -44,8 +44,9 @@ record ChangeResult(List<JsonObject> applied, List<NodeError> failed, List<Strin
     }
 
     /** Describes a stored change. Missing nodes apply it by themselves, so it needs no retry. */
-    ChangeStatus stored() {
-        return new ChangeStatus(true, Missing.ofNodes(missing), failed);
+    ChangeStatus stored(List<String> warnings) {
+        warnings.forEach(warning -> LOG.warn("stored a change with a warning: {}", warning));
+        return new ChangeStatus(true, Missing.ofNodes(missing), failed, warnings);
     }
 
     /** Responds to a change that is not stored. The status is an error if no node has applied it. */

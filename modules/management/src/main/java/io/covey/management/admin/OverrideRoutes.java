@@ -1,5 +1,6 @@
 package io.covey.management.admin;
 
+import io.covey.admin.AccessWidening;
 import io.covey.admin.Overrides;
 import io.covey.admin.RecordKind;
 import io.covey.admin.StateImport;
@@ -16,6 +17,7 @@ import io.covey.api.ExportApi.StateImported;
 import io.covey.api.NodeError;
 import io.covey.api.binding.ApiJson;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.NodeKeys;
 import io.covey.management.access.AccessGuard;
@@ -50,11 +52,13 @@ public final class OverrideRoutes implements Routes {
     private final RunningSettings settings;
     private final SettingsRoutes unreplicated;
     private final AuthenticatorChain chain;
+    private final AccessScope scope;
 
     /** @param unreplicated changes the log level while the stored state is unreachable */
     public OverrideRoutes(
             AdminRequests requests, RunningSettings settings, SettingsRoutes unreplicated, AuthenticatorChain chain) {
         this.chain = chain;
+        this.scope = new AccessScope(chain, requests.state.users(), requests.started);
         this.requests = requests;
         this.overrides = requests.state.overrides();
         this.settings = settings;
@@ -63,6 +67,10 @@ public final class OverrideRoutes implements Routes {
 
     @Override
     public void mount(Router router) {
+        router.get(ConfigurationApi.SHOW.path()).handler(context -> {
+            EntityTags.send(context, version());
+            context.next();
+        });
         new ApiRouter(router)
                 .on(ConfigurationApi.OVERRIDE, this::override)
                 .on(ConfigurationApi.RESET, this::reset)
@@ -70,9 +78,13 @@ public final class OverrideRoutes implements Routes {
                 .on(ExportApi.IMPORT, this::importAll);
     }
 
+    private String version() {
+        return EntityTags.ofSettings(requests.state, settings.effective());
+    }
+
     private void export(Reply<ExportedState> reply) {
         AccessGuard.requireOperator(reply.context(), "an export contains password hashes and secrets");
-        requests.read(reply, () -> StateDocument.export(requests.state));
+        requests.read(reply, () -> StateDocument.export(requests.state, chain.passwordFile()));
     }
 
     private void override(SettingsPatch patch, Reply<SettingsChanged> reply) {
@@ -113,16 +125,26 @@ public final class OverrideRoutes implements Routes {
     private record Stored(Overrides.Edit edit, Overrides.Edit undo) {}
 
     private void store(Reply<SettingsChanged> reply, Supplier<Overrides.Edit> wanted) {
-        store(reply.context(), wanted, (edit, result) -> reply.send(new SettingsChanged(edit.keys(), result.stored())));
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
+        Supplier<Overrides.Edit> checked = () -> {
+            condition.require(version(), "the configuration");
+            return wanted.get();
+        };
+        AuditNotes notes = new AuditNotes();
+        store(
+                reply.context(),
+                checked,
+                notes,
+                (edit, result) -> reply.send(new SettingsChanged(edit.keys(), requests.status(result, notes))));
     }
 
     /** Stores an edit and applies it everywhere. If a node rejects it, reverts it and responds with an error. */
     private void store(
             RoutingContext context,
             Supplier<Overrides.Edit> wanted,
+            AuditNotes notes,
             BiConsumer<Overrides.Edit, ChangeResult> accepted) {
-        AuditNotes notes = new AuditNotes();
-        requests.run(context, () -> store(wanted.get(), notes), stored -> {
+        requests.runExclusively(context, () -> store(wanted.get(), notes), stored -> {
             notes.applyTo(context);
             requests.applyEverywhere(result -> {
                 List<NodeError> rejections = result.failed().stream()
@@ -142,13 +164,17 @@ public final class OverrideRoutes implements Routes {
         Overrides.Edit undo = overrides.change(edit);
         Configuration after = settings.effective();
         edit.keys().forEach(key -> notes.addValue(key, before.shown(key), after.shown(key)));
+        notes.warn(AccessWidening.ofSettings(before, after));
+        if (edit.keys().contains(AccessKeys.RULES.name()) || edit.keys().contains(AccessKeys.FILE.name())) {
+            notes.warn(scope.ofRules());
+        }
         return new Stored(edit, undo);
     }
 
     /** Reverts a change that a node has rejected, since that node could not start with it. */
     private void undo(RoutingContext context, Overrides.Edit undo, List<NodeError> failed) {
         String why = failed.get(0).node() + ": " + failed.get(0).error() + "; the change was reverted on all nodes";
-        requests.run(
+        requests.runExclusively(
                 context,
                 () -> overrides.change(undo),
                 reverted -> requests.applyEverywhere(result -> {
@@ -166,20 +192,22 @@ public final class OverrideRoutes implements Routes {
             throw new ApiException("the body must be a response of GET /api/v1/export, or some of its fields");
         }
         String caller = AuditLog.who(context);
+        AuditNotes notes = new AuditNotes();
         requests.run(
                 context, () -> StateDocument.parse(document, requests.state, chain.passwordFile(), caller), parsed -> {
                     if (parsed.settings().isEmpty()) {
-                        storeRecords(reply, parsed);
+                        storeRecords(reply, parsed, notes.warnings());
                     } else {
                         store(
                                 context,
                                 () -> new Overrides.Edit(parsed.settings(), Set.of()),
-                                (edit, result) -> storeRecords(reply, parsed));
+                                notes,
+                                (edit, result) -> storeRecords(reply, parsed, notes.warnings()));
                     }
                 });
     }
 
-    private void storeRecords(Reply<StateImported> reply, StateDocument.Parsed parsed) {
+    private void storeRecords(Reply<StateImported> reply, StateDocument.Parsed parsed, List<String> warnings) {
         StateImport records = parsed.records();
         ImportCounts counts = new ImportCounts(
                 parsed.settings().size(),
@@ -195,7 +223,10 @@ public final class OverrideRoutes implements Routes {
         requests.change(
                 reply,
                 notes -> {
-                    records.store();
+                    List<String> widening = records.store();
+                    notes.warn(warnings);
+                    notes.warn(scope.ofImport(records.userNames()));
+                    notes.warn(widening);
                     return counts;
                 },
                 StateImported::new);

@@ -189,7 +189,11 @@ public final class SettingsRoutes implements Routes {
                                 reply,
                                 new SettingsChanged(
                                         List.copyOf(changes.keySet()),
-                                        new ChangeStatus(null, Missing.ofNodes(result.missing()), result.failed())))));
+                                        new ChangeStatus(
+                                                null,
+                                                Missing.ofNodes(result.missing()),
+                                                result.failed(),
+                                                List.of())))));
     }
 
     private JsonObject reloadHere() {

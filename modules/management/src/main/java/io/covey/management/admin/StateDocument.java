@@ -33,14 +33,19 @@ final class StateDocument {
 
     private StateDocument() {}
 
-    static ExportedState export(Administration state) {
+    static ExportedState export(Administration state, PasswordFile file) {
         Users users = state.users();
         List<ExportedUser> withRules = new ArrayList<>();
         PasswordFile none = PasswordFile.empty();
         for (String name : users.names(none)) {
-            Users.Entry user = users.describe(name, none);
-            if (user.isDeleted() || !user.rules().isEmpty() || !user.roles().isEmpty()) {
-                withRules.add(new ExportedUser(name, user.isDeleted(), user.roles(), user.rules()));
+            Users.Entry user = users.describe(name, file);
+            boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
+            if (user.isDeleted()
+                    || noPassword
+                    || !user.rules().isEmpty()
+                    || !user.roles().isEmpty()) {
+                withRules.add(
+                        new ExportedUser(name, user.isDeleted(), noPassword ? true : null, user.roles(), user.rules()));
             }
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
@@ -66,7 +71,8 @@ final class StateDocument {
         StateImport records = state.newImport();
         document.roles().forEach(records::addRole);
         List<StateImport.User> users = document.users().stream()
-                .map(user -> new StateImport.User(user.name(), user.deleted(), user.rules(), user.roles()))
+                .map(user -> new StateImport.User(
+                        user.name(), user.deleted(), user.noPassword(), user.rules(), user.roles()))
                 .toList();
         records.addUsers(document.passwordFile(), users, file);
         document.bans().forEach(ban -> addBan(records, ban, caller));

@@ -8,6 +8,7 @@ import io.covey.api.UsersApi.RoleList;
 import io.covey.api.UsersApi.RolePath;
 import io.covey.api.UsersApi.RoleUpdate;
 import io.covey.api.UsersApi.User;
+import io.covey.api.UsersApi.UserFields;
 import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserList;
 import io.covey.api.UsersApi.UserPath;
@@ -16,7 +17,6 @@ import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
 import io.covey.auth.AuthenticatorChain;
-import io.covey.auth.password.PasswordFile;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -47,16 +47,18 @@ public final class UserRoutes implements Routes {
     private final ClusterRpc clusterRpc;
     private final AuthenticatorChain chain;
     private final Users users;
+    private final AccessScope scope;
 
     public UserRoutes(AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain) {
         this.requests = requests;
         this.clusterRpc = clusterRpc;
         this.chain = chain;
         this.users = requests.state.users();
+        this.scope = new AccessScope(chain, users, requests.started);
         clusterRpc.on(
                 HAS_USER,
-                (request, reply) -> reply.accept(
-                        new JsonObject().put(IN_FILE, chain.passwordFile().has(request.getString(USER)))));
+                (request, reply) -> reply.accept(new JsonObject()
+                        .put(IN_FILE, scope.files().anyMatch(file -> file.has(request.getString(USER))))));
     }
 
     @Override
@@ -64,10 +66,12 @@ public final class UserRoutes implements Routes {
         new ApiRouter(router)
                 .on(UsersApi.LIST, this::list)
                 .on(UsersApi.IMPORT, this::importAll)
+                .on(UsersApi.SHOW, this::show)
                 .on(UsersApi.SAVE, this::put)
                 .on(UsersApi.DELETE, this::delete)
                 .on(UsersApi.RESET, this::reset)
                 .on(UsersApi.LIST_ROLES, reply -> requests.read(reply, this::roles))
+                .on(UsersApi.SHOW_ROLE, this::showRole)
                 .on(UsersApi.SAVE_ROLE, this::putRole)
                 .on(UsersApi.DELETE_ROLE, this::deleteRole);
     }
@@ -77,68 +81,107 @@ public final class UserRoutes implements Routes {
         String after = Objects.requireNonNullElse(query.after(), "");
         int max = Objects.requireNonNullElse(query.limit(), LISTED_MAX);
         requests.read(reply, () -> {
-            PasswordFile file = chain.passwordFile();
-            List<String> matching = users.names(file).stream()
+            List<String> matching = scope.files()
+                    .flatMap(file -> users.names(file).stream())
+                    .sorted()
+                    .distinct()
                     .filter(name -> name.contains(contains))
                     .toList();
             List<String> rest =
                     matching.stream().filter(name -> name.compareTo(after) > 0).toList();
-            List<Users.Entry> page = rest.stream()
-                    .limit(max)
-                    .map(name -> users.describe(name, file))
-                    .toList();
+            List<Users.Entry> page =
+                    rest.stream().limit(max).map(this::describe).toList();
             return new UserList(
                     page.stream()
                             .filter(user -> !user.isDeleted())
                             .map(Users.Entry::name)
                             .toList(),
-                    page.stream().map(UserRoutes::view).toList(),
+                    page.stream().map(this::view).toList(),
                     matching.size(),
                     rest.size() > max ? rest.get(max - 1) : null,
                     chain.allowsAnonymous());
         });
     }
 
-    private static User view(Users.Entry user) {
+    private User view(Users.Entry user) {
         return new User(
                 user.name(),
                 user.isStored() ? "cluster" : "file",
                 user.isInFile(),
                 user.isDeleted(),
                 user.roles(),
-                user.rules());
+                user.rules(),
+                user.exists() && !user.hasPassword() && !user.isInFile(),
+                EntityTags.ofUser(requests.state, user));
+    }
+
+    private Users.Entry describe(String name) {
+        return users.describe(name, scope.fileOf(name));
+    }
+
+    /** Describes a user that a request is about to change. */
+    private Users.Entry describe(String name, EntityTags.IfMatch condition) {
+        Users.Entry user = describe(name);
+        condition.require(
+                user.isStored() || user.isInFile() ? EntityTags.ofUser(requests.state, user) : null,
+                "the user '" + name + "'");
+        return user;
+    }
+
+    private void show(UserPath path, Reply<User> reply) {
+        requests.run(
+                reply.context(),
+                () -> {
+                    Users.Entry user = describe(path.user());
+                    if (!user.isStored() && !user.isInFile()) {
+                        throw new ApiException(AdminRequests.NOT_FOUND, "there is no user '" + path.user() + "'");
+                    }
+                    return view(user);
+                },
+                user -> {
+                    EntityTags.send(reply.context(), user.version());
+                    reply.send(user);
+                });
     }
 
     private void put(UserUpdate request, Reply<UserSaved> reply) {
-        String name = request.user();
-        List<String> rules = request.fields().rules();
-        List<String> roles = request.fields().roles();
-        String password = request.fields().password();
-        if (password == null ? rules == null && roles == null : password.isEmpty()) {
+        UserFields fields = request.fields();
+        String password = fields.password();
+        if (Boolean.TRUE.equals(fields.noPassword())) {
+            if (password != null) {
+                throw new ApiException("password and noPassword cannot be combined");
+            }
+        } else if (password == null ? fields.rules() == null && fields.roles() == null : password.isEmpty()) {
             throw new ApiException("the body must be a JSON object with the password, such as {\"password\": \"...\"}");
         }
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         requests.change(
                 reply,
                 notes -> {
-                    Users.Entry before = users.describe(name, chain.passwordFile());
-                    users.put(
-                            name,
-                            password == null ? null : Users.hash(name, password),
-                            rules,
-                            roles,
-                            chain.passwordFile());
-                    if (password != null) {
-                        notes.addValue(PASSWORD, exists(before) ? "****" : null, "****");
-                    }
-                    audit(notes, RULES, before.rules(), rules);
-                    audit(notes, ROLES, before.roles(), roles);
+                    save(describe(request.user(), condition), fields, notes);
                     return chain.allowsAnonymous();
                 },
                 UserSaved::new);
     }
 
-    private static boolean exists(Users.Entry user) {
-        return !user.isDeleted() && (user.isStored() || user.isInFile());
+    private void save(Users.Entry before, UserFields fields, AuditNotes notes) {
+        String name = before.name();
+        String hash = fields.password() == null ? null : Users.hash(name, fields.password());
+        notes.warn(
+                Boolean.TRUE.equals(fields.noPassword())
+                        ? users.putWithoutPassword(name, fields.rules(), fields.roles(), scope.fileOf(name))
+                        : users.put(name, hash, fields.rules(), fields.roles(), scope.fileOf(name)));
+        Users.Entry after = describe(name);
+        if (hash != null || before.hasPassword() != after.hasPassword()) {
+            boolean hadPassword = before.exists() && (before.hasPassword() || before.isInFile());
+            notes.addValue(PASSWORD, hadPassword ? "****" : null, hash == null ? null : "****");
+            notes.warn(scope.ofPasswords());
+        }
+        if (!after.rules().equals(before.rules()) || !after.roles().equals(before.roles())) {
+            notes.warn(scope.ofUserRules());
+        }
+        audit(notes, RULES, before.rules(), after.rules());
+        audit(notes, ROLES, before.roles(), after.roles());
     }
 
     private static void audit(
@@ -150,14 +193,15 @@ public final class UserRoutes implements Routes {
 
     private void delete(UserPath path, Reply<ChangeStatus> reply) {
         String name = path.user();
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         clusterRpc.ask(HAS_USER, new JsonObject().put(USER, name), answers -> {
             boolean isInAFile = answers.all().stream().anyMatch(node -> node.getBoolean(IN_FILE));
             requests.change(reply, notes -> {
-                Users.Entry before = users.describe(name, chain.passwordFile());
+                Users.Entry before = describe(name, condition);
                 if (!isInAFile && !before.isInFile() && !before.isStored()) {
                     throw new ApiException(AdminRequests.CONFLICT, "there is no user '" + name + "'");
                 }
-                users.delete(name, isInAFile || before.isInFile());
+                notes.warn(scope.ofDeletion(name, users.delete(name, isInAFile || before.isInFile())));
                 audit(notes, RULES, before.rules(), List.of());
                 audit(notes, ROLES, before.roles(), List.of());
             });
@@ -166,13 +210,20 @@ public final class UserRoutes implements Routes {
 
     private void reset(UserPath path, Reply<ChangeStatus> reply) {
         String name = path.user();
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         requests.change(reply, notes -> {
-            Users.Entry before = users.describe(name, chain.passwordFile());
+            Users.Entry before = describe(name, condition);
             if (!before.isStored()) {
                 throw new ApiException(
                         AdminRequests.NOT_FOUND, "the cluster stores nothing about the user '" + name + "'");
             }
-            users.delete(name, false);
+            List<String> widening = users.delete(name, false);
+            notes.warn(before.isInFile() ? widening : scope.ofDeletion(name, widening));
+            if (before.isInFile() && (before.isDeleted() || before.hasPassword())) {
+                notes.warn(List.of("'" + name + "' can connect with the password in the password file again"));
+            }
+            audit(notes, RULES, before.rules(), List.of());
+            audit(notes, ROLES, before.roles(), List.of());
             notes.addValue("source", "cluster", before.isInFile() ? "file" : null);
         });
     }
@@ -194,24 +245,48 @@ public final class UserRoutes implements Routes {
 
     private RoleList roles() {
         return new RoleList(users.roles().entrySet().stream()
-                .map(role -> new Role(role.getKey(), role.getValue()))
+                .map(role -> new Role(role.getKey(), role.getValue(), EntityTags.ofRole(role.getValue())))
                 .toList());
+    }
+
+    private void showRole(RolePath path, Reply<Role> reply) {
+        requests.run(
+                reply.context(),
+                () -> roles().roles().stream()
+                        .filter(role -> role.name().equals(path.role()))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new ApiException(AdminRequests.NOT_FOUND, "there is no role '" + path.role() + "'")),
+                role -> {
+                    EntityTags.send(reply.context(), role.version());
+                    reply.send(role);
+                });
+    }
+
+    /** Returns the rules of a role that a request is about to change, or null if there is no such role. */
+    private @Nullable List<String> rulesOfRole(String name, EntityTags.IfMatch condition) {
+        List<String> rules = users.roles().get(name);
+        condition.require(rules == null ? null : EntityTags.ofRole(rules), "the role '" + name + "'");
+        return rules;
     }
 
     private void putRole(RoleUpdate request, Reply<ChangeStatus> reply) {
         String name = request.role();
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         List<String> rules = request.fields().rules();
         requests.change(reply, notes -> {
-            List<String> before = users.roles().get(name);
-            users.putRole(name, rules);
+            List<String> before = rulesOfRole(name, condition);
+            notes.warn(users.putRole(name, rules));
+            notes.warn(scope.ofUserRules());
             audit(notes, RULES, before, rules);
         });
     }
 
     private void deleteRole(RolePath path, Reply<ChangeStatus> reply) {
         String name = path.role();
+        EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         requests.change(reply, notes -> {
-            List<String> before = users.roles().get(name);
+            List<String> before = rulesOfRole(name, condition);
             if (before == null) {
                 throw new ApiException(AdminRequests.NOT_FOUND, "there is no role '" + name + "'");
             }

@@ -6,6 +6,7 @@ import io.covey.admin.Administration;
 import io.covey.admin.RecordTransport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.config.ConfigurationLoader;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
 import io.covey.observability.BrokerMetrics;
@@ -51,7 +52,10 @@ class AdminRequestsTest implements RecordTransport, Administration.Node {
     @BeforeEach
     void open() throws Exception {
         ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
-        port.open(new NamedOperators(), new BanRoutes(new AdminRequests(state, port.clusterRpc, nodes, metrics)));
+        port.open(
+                new NamedOperators(),
+                new BanRoutes(new AdminRequests(
+                        state, port.clusterRpc, nodes, metrics, ConfigurationLoader.load(Map.of(), "the test"))));
     }
 
     @AfterEach

@@ -239,7 +239,8 @@ public final class ManagementPort {
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         ExpectedNodes roster = roster(rpc, node);
-        AdminRequests requests = new AdminRequests(administration.state(), rpc, roster, metrics);
+        AdminRequests requests =
+                new AdminRequests(administration.state(), rpc, roster, metrics, settings.configuration());
         all.add(new UserRoutes(requests, rpc, administration.chain()));
         all.add(new BanRoutes(requests));
         all.add(new TokenRoutes(requests));

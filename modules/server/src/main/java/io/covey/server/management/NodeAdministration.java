@@ -5,6 +5,7 @@ import io.covey.admin.RecordTransport;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.reload.Reload;
@@ -84,5 +85,13 @@ public final class NodeAdministration implements RecordTransport, Administration
         if (current != null) {
             current.disconnectRevoked();
         }
+    }
+
+    @Override
+    public int formatVersion() {
+        Node current = running.serving();
+        return current == null
+                ? FormatVersion.OLDEST
+                : current.state().members().formatVersion();
     }
 }

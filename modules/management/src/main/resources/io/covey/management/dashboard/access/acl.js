@@ -6,29 +6,42 @@ import {Answered, Card, Failure, Field, Notice, Said, Title, useWork} from '../c
 import {Change, linesOf, write} from '../common/change.js';
 import {Reset} from '../configuration/configuration.js';
 
-/** @typedef {{rules: string[], source: string, overridden: boolean, file: string}} Acl */
+/** @typedef {{path: string, listener: string | null, lines: {number: number, text: string}[], total: number}} AclFile */
+/** @typedef {{rules: string[], source: string, overridden: boolean, file: string, files?: AclFile[], version?: string}} Acl */
 
 const KEY = 'access.rules';
 
 /** @param {{acl: Acl, done: () => void}} properties */
 function Edit({acl, done}) {
   /** @param {Record<string, string>} fields */
-  const send = (fields) => write('PATCH', 'configuration', {[KEY]: linesOf(fields.rules).join('; ')});
+  const send = (fields) => write('PATCH', 'configuration', {[KEY]: linesOf(fields.rules).join('; ')}, {version: acl.version});
   return html`<div class="actions"><${Change} text=${t('acl.edit')} send=${send} done=${done}>
       <${Field} label=${t('acl.rules')} hint=${t('acl.firstMatch')}>
         <textarea name="rules" rows="8" defaultValue=${acl.rules.join('\n')} placeholder="allow publish meters/%c/#" spellcheck=${false} /><//><//>
     ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
 }
 
-/** @param {{result: {allowed: boolean, rule: string, ban: string | null}}} properties */
+/** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[]}}} properties */
 function Verdict({result}) {
   const allowed = result.allowed && !result.ban;
   const rule = result.rule ? html`<${Said} text=${result.rule} whole />` : result.allowed ? t('acl.none') : t('acl.noMatch');
   return html`<${Notice} live kind=${allowed ? 'good' : 'warning'} title=${allowed ? t('acl.allowed') : t('acl.denied')}>
-    ${result.ban ? html`<${Said} text=${result.ban} />` : rule}<//>`;
+    ${result.ban ? html`<${Said} text=${result.ban} />` : rule}
+    ${!result.ban && result.oppositeOn?.map((listener) => html`<div>${t('acl.oppositeOn', {listener})}</div>`)}<//>`;
 }
 
-function Tester() {
+/** @param {{file: AclFile}} properties */
+function FileRules({file}) {
+  const width = String(file.lines.at(-1)?.number).length;
+  return html`<${Card} title=${file.listener ? t('acl.ofListener', {listener: file.listener}) : t('acl.ofFile')}>
+    <p class="faint">${t('acl.source', {source: file.path})}</p>
+    ${file.total === 0 ? html`<p>${t('acl.emptyFile')}</p>` : html`<pre tabindex="0">${file.lines.map((line) => html`
+      <div><span class="faint">${`${String(line.number).padStart(width)}  `}</span><${Said} text=${line.text} whole /></div>`)}</pre>`}
+    ${file.total > file.lines.length && html`<p class="faint">${t('acl.firstLines', {n: file.lines.length, all: file.total})}</p>`}<//>`;
+}
+
+/** @param {{listeners: string[]}} properties the listeners that have their own ACL file */
+function Tester({listeners}) {
   const work = useWork((/** @type {object} */ fields) => ask(withQuery('acl/test', fields)));
   /** @param {SubmitEvent} event */
   function submit(event) {
@@ -45,6 +58,8 @@ function Tester() {
       <${Field} label=${t('common.user')}><input name="user" spellcheck=${false} /><//>
       <${Field} label=${t('common.clientId')}><input name="clientId" spellcheck=${false} /><//>
       <${Field} label=${t('common.address')}><input name="address" spellcheck=${false} /><//>
+      ${listeners.length > 0 && html`<${Field} label=${t('acl.listener')}><select name="listener">
+        <option value="">${t('acl.otherListeners')}</option>${listeners.map((name) => html`<option>${name}</option>`)}</select><//>`}
     </div>
     <div class="actions"><button class="main" disabled=${work.busy}>${t('acl.test')}</button></div>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
@@ -55,6 +70,7 @@ function Tester() {
 /** @param {{mayChange: boolean}} properties */
 export function AclRules({mayChange}) {
   const found = useAnswer('acl');
+  const files = /** @type {Acl | null} */ (found.answer)?.files ?? [];
   return html`<${Title} text=${t('acl.title')} />
     <${Card} title=${t('acl.forAllClients')}><${Answered} from=${found}>${(/** @type {Acl} */ acl) => html`
       ${acl.rules.length > 0 && html`<pre>${acl.rules.map((rule) => html`<div><${Said} text=${rule} whole /></div>`)}</pre>`}
@@ -62,5 +78,6 @@ export function AclRules({mayChange}) {
       ${acl.file && html`<p>${t('acl.thenFile', {file: acl.file})}</p>`}
       ${acl.source !== 'default' && html`<p class="faint">${t('acl.source', {source: acl.overridden ? t('configuration.runtimeOverride') : acl.source})}</p>`}
       ${mayChange && html`<${Edit} acl=${acl} done=${found.reload} />`}`}<//><//>
-    <${Tester} />`;
+    ${files.map((file) => html`<${FileRules} file=${file} />`)}
+    <${Tester} listeners=${files.flatMap((file) => file.listener ?? [])} />`;
 }

@@ -19,14 +19,16 @@ function RulesField({rules = []}) {
 
 /** Adds a user, or edits the rules and roles of `user`. */
 function EditUser({user, roles, done}) {
+  const [noPassword, setNoPassword] = useState(false);
   function send(fields, form) {
-    const body = {password: fields.password, rules: linesOf(fields.rules), roles: form.getAll('role')};
-    return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body});
+    const body = {password: fields.password, noPassword: noPassword || undefined, rules: linesOf(fields.rules), roles: form.getAll('role')};
+    return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version});
   }
   return html`<${Change} text=${user ? t('acl.edit') : t('common.addUser')} kind=${user ? 'small' : 'main'} send=${send} done=${done}>
     ${user ? html`<p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsReconnect')}</p>` : html`
       <${Field} label=${t('common.user')} hint=${t('users.replacesUser')}><input name="name" required autocomplete="off" spellcheck=${false} /><//>
-      <${Field} label=${t('password.newPassword')}><input name="password" type="password" required autocomplete="new-password" /><//>`}
+      <${Field} label=${t('password.newPassword')}><input name="password" type="password" required disabled=${noPassword} autocomplete="new-password" /><//>
+      <label class="check"><input type="checkbox" checked=${noPassword} onChange=${(event) => setNoPassword(event.target.checked)} />${t('users.withoutPassword')}</label>`}
     <${RulesField} rules=${user?.rules} />
     ${roles.map(({name}) => html`<label class="check">
       <input type="checkbox" name="role" value=${name} defaultChecked=${user?.roles.includes(name)} />${t('users.roleNamed', {name})}</label>`)}
@@ -44,7 +46,7 @@ function UserActions({user, roles, done}) {
 }
 
 function EditRole({role, done}) {
-  const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`, {method: 'PUT', body: {rules: linesOf(fields.rules)}});
+  const send = (fields) => ask(`roles/${encodeURIComponent(role?.name ?? fields.name)}`, {method: 'PUT', body: {rules: linesOf(fields.rules)}, version: role?.version});
   return html`<${Change} text=${role ? t('acl.edit') : t('users.addRole')} send=${send} done=${done}>
     ${role ? html`<p><b>${role.name}</b></p><p>${t('users.clientsReconnect')}</p>`
       : html`<${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>`}
@@ -85,7 +87,7 @@ export function Users({mayChange}) {
       <${Answered} from=${found}>${(answer) => html`
         <${Table} label=${t('common.users')} rows=${answer.entries} keyOf=${(user) => user.name} empty=${t('users.noUsers')} columns=${[
           [t('common.user'), (user) => html`<${Said} text=${user.name} />`],
-          [t('configuration.source'), (user) => html`<${Source} user=${user} />`],
+          [t('configuration.source'), (user) => html`<${Source} user=${user} /> ${user.noPassword && html`<${Badge}>${t('users.noPassword')}<//>`}`],
           [t('users.roles'), (user) => user.roles.join(', ') || '–'],
           [t('acl.rules'), rulesOf],
           ['', (user) => mayChange && foundRoles.answer && html`<${UserActions} user=${user} roles=${roles} done=${found.reload} />`],

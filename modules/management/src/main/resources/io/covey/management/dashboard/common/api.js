@@ -23,15 +23,15 @@ export function withQuery(path, parameters) {
   return given.length === 0 ? path : `${path}?${new URLSearchParams(given)}`;
 }
 
-export async function ask(path, {method = 'GET', body, signal} = {}) {
+export async function ask(path, {method = 'GET', body, signal, version, timeoutMillis = PATIENCE_MILLIS} = {}) {
   const limit = new AbortController();
-  const timeout = setTimeout(() => limit.abort(), PATIENCE_MILLIS);
+  const timeout = setTimeout(() => limit.abort(), timeoutMillis);
   let response;
   try {
     response = await fetch(`api/v1/${path}`, {
       method,
       // The header passes the CSRF check behind a proxy that rewrites Host.
-      headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'})},
+      headers: {'x-covey-dashboard': '1', ...(body && {'content-type': 'application/json'}), ...(version && {'if-match': `"${version}"`})},
       body: body && JSON.stringify(body),
       signal: signal ? AbortSignal.any([signal, limit.signal]) : limit.signal,
     });

@@ -38,7 +38,7 @@ function ChangeDialog({text, title = text, confirm = t('common.save'), kind = ''
         ${work.failure && html`<${Failure} failure=${work.failure} />`}
         <div class="actions">
           <button class=${kind.includes('danger') ? 'main danger' : 'main'} disabled=${work.busy}>${confirm}</button>
-          <button type="button" onClick=${close}>${t('common.cancel')}</button>
+          <button type="button" onClick=${work.failure ? finish : close}>${t('common.cancel')}</button>
         </div>
       </form>`}
   <//>`;
@@ -57,9 +57,10 @@ export function Change(properties) {
  * @param {string} method
  * @param {string} path
  * @param {object} body
+ * @param {{version?: string, timeoutMillis?: number}} [more] with a version, the request fails if its subject has changed
  */
-export function write(method, path, body) {
-  const options = {method, body};
+export function write(method, path, body, more = {}) {
+  const options = {method, body, ...more};
   return ask(path, options);
 }
 

@@ -58,7 +58,12 @@ export function Missing({missing}) {
 }
 
 /** The result of a cluster-wide change: `title` if every node applied it, else the nodes that did not. */
-export function Applied({result, title, children}) {
+export function Applied(properties) {
+  return html`<${AppliedOnNodes} ...${properties} />
+    ${properties.result.warnings?.map((warning) => html`<${Notice} kind="warning" live><${Said} text=${warning} whole /><//>`)}`;
+}
+
+function AppliedOnNodes({result, title, children}) {
   const missing = result.missing.nodes;
   if (result.failed.length === 0 && missing.length === 0) {
     return html`<${Notice} kind="good" live title=${title}>${children}<//>`;

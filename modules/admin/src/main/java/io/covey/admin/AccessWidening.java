@@ -1,0 +1,51 @@
+package io.covey.admin;
+
+import io.covey.config.AccessKeys;
+import io.covey.config.Configuration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Detects the removals of ACL rules after which clients may do more than before. */
+public final class AccessWidening {
+    private AccessWidening() {}
+
+    /**
+     * Returns a warning if deny rules were removed.
+     *
+     * @param owner names the list of rules, such as "the role 'meter'"
+     */
+    public static List<String> ofRules(String owner, List<String> before, List<String> after) {
+        Set<String> kept = Set.copyOf(after);
+        List<String> removed = before.stream()
+                .filter(rule -> rule.toLowerCase(Locale.ROOT).startsWith("deny") && !kept.contains(rule))
+                .toList();
+        if (removed.isEmpty()) {
+            return List.of();
+        }
+        return List.of(owner + " no longer has the rule '" + removed.get(0) + "'"
+                + (removed.size() > 1 ? " and " + (removed.size() - 1) + " more deny rules" : "")
+                + ", so clients may gain access");
+    }
+
+    /** Returns the warnings for a change of the node-wide ACL. */
+    public static List<String> ofSettings(Configuration before, Configuration after) {
+        if (hasAcl(before) && !hasAcl(after)) {
+            return List.of("no rule is left, so everything is now allowed, except for clients with rules of their own");
+        }
+        List<String> warnings = new ArrayList<>(
+                ofRules(AccessKeys.RULES.name(), before.get(AccessKeys.RULES), after.get(AccessKeys.RULES)));
+        String file = before.get(AccessKeys.FILE);
+        if (!file.isEmpty() && !file.equals(after.get(AccessKeys.FILE))) {
+            warnings.add("the rules in " + file + " no longer apply, so clients may gain access");
+        }
+        return warnings;
+    }
+
+    private static boolean hasAcl(Configuration configuration) {
+        return !configuration.get(AccessKeys.RULES).isEmpty()
+                || !configuration.get(AccessKeys.FILE).isEmpty()
+                || !configuration.get(AccessKeys.HTTP_URL).isEmpty();
+    }
+}

@@ -1,0 +1,102 @@
+package io.covey.management.admin;
+
+import io.covey.admin.Users;
+import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.password.PasswordFile;
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Knows the listeners that have their own password or ACL file, and warns where a change has no effect. */
+final class AccessScope {
+    private final AuthenticatorChain chain;
+    private final Users users;
+    private final Configuration started;
+    private final List<String> withPasswordFile;
+    private final List<String> withAclFile;
+
+    /** @param started the configuration at startup, since the keys of listeners are not reloadable */
+    AccessScope(AuthenticatorChain chain, Users users, Configuration started) {
+        this.chain = chain;
+        this.users = users;
+        this.started = started;
+        this.withPasswordFile = listenersWith(started, ListenerKeys.PASSWORD_FILE);
+        this.withAclFile = listenersWith(started, ListenerKeys.ACCESS_FILE);
+    }
+
+    private static List<String> listenersWith(Configuration configuration, Key<String> key) {
+        return configuration.listeners().stream()
+                .map(Configuration.Listener::name)
+                .filter(name -> !configuration.get(key.named(name)).isEmpty())
+                .toList();
+    }
+
+    /** Returns the node-wide password file, followed by those of the listeners. */
+    Stream<PasswordFile> files() {
+        return Stream.concat(
+                Stream.of(chain.passwordFile()), withPasswordFile.stream().map(chain::passwordFile));
+    }
+
+    /** Returns the first password file that has the user, or else the node-wide one. */
+    PasswordFile fileOf(String user) {
+        return files().filter(file -> file.has(user)).findFirst().orElseGet(chain::passwordFile);
+    }
+
+    List<String> ofPasswords() {
+        return withPasswordFile.stream()
+                .map(name -> "the listener '" + name + "' ignores stored passwords, and still accepts those in "
+                        + started.get(ListenerKeys.PASSWORD_FILE.named(name))
+                        + "; change that file with `covey passwd`")
+                .toList();
+    }
+
+    List<String> ofRules() {
+        return withAclFile.stream()
+                .map(name -> "the listener '" + name + "' ignores these rules, and uses only those in "
+                        + started.get(ListenerKeys.ACCESS_FILE.named(name)))
+                .toList();
+    }
+
+    List<String> ofUserRules() {
+        return Stream.concat(ofRules().stream(), ofOldNodes().stream()).toList();
+    }
+
+    List<String> ofImport(List<String> names) {
+        List<Users.Entry> entries = names.stream()
+                .map(name -> users.describe(name, chain.passwordFile()))
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        if (entries.stream().anyMatch(Users.Entry::hasPassword)) {
+            warnings.addAll(ofPasswords());
+        }
+        if (entries.stream()
+                .anyMatch(user -> !user.rules().isEmpty() || !user.roles().isEmpty())) {
+            warnings.addAll(ofUserRules());
+        }
+        return warnings;
+    }
+
+    /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
+    List<String> ofDeletion(String user, List<String> widening) {
+        List<String> warnings = new ArrayList<>(ofOldNodes());
+        if (chain.hasExternalUsers()) {
+            warnings.add("'" + user + "' can still connect if another authentication method knows it, such as a"
+                    + " certificate or a JWT; `covey ban user` prevents that");
+            warnings.addAll(widening);
+        }
+        if (chain.allowsAnonymous()) {
+            warnings.add("the clients of '" + user + "' can still connect anonymously; see auth.allow-anonymous");
+        }
+        return warnings;
+    }
+
+    private List<String> ofOldNodes() {
+        return users.mayHaveOldNodes() && (chain.hasExternalUsers() || !withPasswordFile.isEmpty())
+                ? List.of("the cluster's upgrade is not complete: nodes of Covey 0.1 apply this only to clients that"
+                        + " authenticate with a stored password or auth.password-file")
+                : List.of();
+    }
+}

@@ -1,0 +1,137 @@
+package io.covey.management.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.auth.hash.PasswordHash;
+import io.covey.bucket.model.FormatVersion;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A change of users or rules takes effect, or its response says where it does not. */
+class AccessChangesTest {
+    @TempDir
+    Path directory;
+
+    private final TestAdministration node = new TestAdministration();
+
+    @AfterEach
+    void close() throws Exception {
+        node.close();
+    }
+
+    private Path passwords() throws IOException {
+        return Files.writeString(
+                directory.resolve("passwords"), "ann:" + PasswordHash.of("old".getBytes(StandardCharsets.UTF_8), 4));
+    }
+
+    @Test
+    void aListenerWithItsOwnFileReportsAnIgnoredPasswordAndAppliesADeletion() throws Exception {
+        node.start("listeners.tcp.password-file=" + passwords());
+        assertThat(node.send(200, "GET /users").getJsonArray("users")).containsExactly("ann");
+
+        assertThat(node.warnings("PUT /users/ann {'password':'new'}")).contains("'tcp' ignores stored passwords");
+        assertThat(node.accepts("tcp", "ann", "old")).isTrue();
+        assertThat(node.warnings("DELETE /users/ann")).isEmpty();
+        assertThat(node.accepts("tcp", "ann", "old")).isFalse();
+        node.send(400, "PUT /users/ann {'noPassword':true}");
+        assertThat(node.warnings("DELETE /users/ann/override")).contains("password file again");
+        assertThat(node.accepts("tcp", "ann", "old")).isTrue();
+    }
+
+    @Test
+    void aclFilesAreListedAndAListenerReportsTheRulesThatItIgnores() throws Exception {
+        node.start(
+                "access.file=" + Files.writeString(directory.resolve("all"), "allow a\n".repeat(1_001)),
+                "listeners.tcp.access-file="
+                        + Files.writeString(directory.resolve("own"), "# comment\nuser ann\ntopic door"));
+
+        JsonArray files = node.send(200, "GET /acl").getJsonArray("files");
+        assertThat(files.getJsonObject(0).getJsonArray("lines")).hasSize(1_000);
+        assertThat(files.getJsonObject(0).getInteger("total")).isEqualTo(1_001);
+        assertThat(files.getJsonObject(1).getJsonArray("lines"))
+                .startsWith(JsonObject.of("number", 2, "text", "user ann"));
+        assertThat(node.warnings("PATCH /configuration {'access.rules':'deny door'}"))
+                .contains("'tcp' ignores these");
+        assertThat(node.warnings("PUT /users/ann {'noPassword':true,'rules':['deny door']}"))
+                .contains("'tcp' ignores these");
+        assertThat(node.send(200, "GET /acl/test?topic=door&user=ann").getJsonArray("oppositeOn"))
+                .containsExactly("tcp");
+    }
+
+    @Test
+    void aUserWithoutAPasswordSurvivesAnExport() throws Exception {
+        node.start("listeners.tcp.certificate-identity=user-name");
+        node.send(400, "PUT /users/urn:lock {'rules':['deny door']}");
+        assertThat(node.warnings("PUT /users/urn:lock {'noPassword':true,'rules':['deny door']}"))
+                .isEmpty();
+        assertThat(node.accepts("tcp", "urn:lock", "")).isFalse();
+        JsonObject export = node.send(200, "GET /export");
+
+        assertThat(node.warnings("DELETE /users/urn:lock")).contains("can still connect", "no longer has rules");
+        node.send(404, "GET /users/urn:lock");
+        node.format = FormatVersion.OLDEST;
+        assertThat(node.warnings("POST /import " + export)).contains("nodes of Covey 0.1");
+        assertThat(node.send(200, "GET /acl/test?topic=door&user=urn:lock").getString("rule"))
+                .endsWith("deny door");
+    }
+
+    @Test
+    void removalsThatWidenAccessWarn() throws Exception {
+        node.start("auth.password-file=" + passwords(), "access.rules=deny a; allow b; allow c");
+
+        assertThat(node.warnings("PATCH /configuration {'access.rules':'deny a; allow b'}"))
+                .isEmpty();
+        assertThat(node.warnings("PATCH /configuration {'access.rules':'allow b'}"))
+                .contains("'deny a'");
+        assertThat(node.warnings("PATCH /configuration {'access.rules':''}")).contains("everything is now allowed");
+        assertThat(node.warnings("PUT /roles/r {'rules':['deny a','deny b']}")).isEmpty();
+        assertThat(node.warnings("PUT /users/ann {'roles':['r'],'rules':['allow c']}"))
+                .isEmpty();
+        assertThat(node.warnings("PUT /roles/r {'rules':['deny b']}")).contains("'deny a'");
+        assertThat(node.warnings("PUT /users/ann {'roles':[]}")).contains("'deny b'");
+        assertThat(node.warnings("PUT /users/ann {'rules':[]}")).contains("no longer has rules or roles");
+    }
+
+    @Test
+    void aNodeWithoutADiskWarnsThatARestartRevertsTheChange() throws Exception {
+        node.start("auth.password-file=" + passwords(), "storage.durability=memory");
+
+        assertThat(node.warnings("DELETE /users/ann")).contains("lost when the node restarts");
+        assertThat(node.warnings("PATCH /configuration {'log.level':'info'}")).contains("lost when the node restarts");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "/acl|PATCH /configuration {'access.rules':'allow X'}|/configuration?key=access.rules",
+                "/configuration|PATCH /configuration {'access.rules':'allow X'}|/configuration?key=access.rules",
+                "/users/u|PUT /users/u {'noPassword':true,'rules':['allow X']}|/users/u",
+                "/roles/r|PUT /roles/r {'rules':['allow X']}|/roles/r"
+            })
+    void aStaleVersionChangesNothing(String read, String change, String delete) throws Exception {
+        node.start();
+        node.send(200, change);
+        String tag = node.port
+                .send("GET", "/api/v1" + read, "")
+                .headers()
+                .firstValue("ETag")
+                .orElseThrow();
+
+        node.send(200, change.replace("X", "first"), "If-Match", tag);
+        node.send(412, change.replace("X", "second"), "If-Match", tag);
+        node.send(412, "DELETE " + delete, "If-Match", tag);
+
+        assertThat(node.send(200, "GET " + read).encode()).contains("allow first");
+        node.send(200, "DELETE " + delete, "If-Match", "*");
+    }
+}
