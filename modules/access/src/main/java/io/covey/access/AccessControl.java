@@ -59,4 +59,9 @@ public interface AccessControl {
     default void close() {
         // Without a service there is nothing to close.
     }
+
+    /** Returns whether {@link #permit} asks an external service about this client. If not, it responds before it returns. */
+    default boolean asksService(ClientIdentity client) {
+        return false;
+    }
 }

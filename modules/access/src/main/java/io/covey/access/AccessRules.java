@@ -238,8 +238,13 @@ public final class AccessRules implements AccessControl {
     }
 
     @Override
+    public boolean asksService(ClientIdentity client) {
+        return service != null && !client.attributes().containsKey(ClientIdentity.ACL);
+    }
+
+    @Override
     public void permit(ClientIdentity client, Consumer<@Nullable Permissions> answer) {
-        if (service == null || client.attributes().containsKey(ClientIdentity.ACL)) {
+        if (service == null || !asksService(client)) {
             answer.accept(permissions(client, suppliedRules(client), denials));
         } else {
             service.find(

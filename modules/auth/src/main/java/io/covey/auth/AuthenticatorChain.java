@@ -196,7 +196,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
                 return;
             }
-            Credential credential = untilRevoked(accepted.credential(), identity, user);
+            Credential revocable = untilRevoked(accepted.credential(), identity, user);
+            Credential credential = client.connect().will() == null
+                    ? revocable
+                    : new WillAcl.Identified(revocable, client.peer().listener(), identity);
             access.ofListener(client.peer().listener()).permit(identity, permissions -> {
                 if (permissions == null) {
                     answer.accept(AuthenticationStep.refused(

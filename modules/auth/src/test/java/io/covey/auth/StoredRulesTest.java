@@ -14,8 +14,12 @@ import io.covey.broker.spi.Peer;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Connect;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -186,6 +190,51 @@ class StoredRulesTest implements ClusterAccounts {
                     .containsExactly("a/b");
             assertThat(requests).singleElement().asString().doesNotContain("door");
         }
+    }
+
+    @Test
+    void aWillIsCheckedAgainstTheRulesThatApplyWhenItIsDue() throws Exception {
+        for (String setting : List.of("access.rules=allow publish door", "access.http.url=" + url("/acl"))) {
+            try (AuthenticatorChain chain = open(configuration(setting))) {
+                for (Login login : List.of(
+                        new Login("certificate", "ann", ""),
+                        new Login("tcp", "ann", token(",'acl':{'pub':['door']}")))) {
+                    users.clear();
+                    String subject = subjectOfWill(chain, login);
+                    Message will = new Message(
+                            "door", new byte[0], QoS.AT_MOST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
+                    requests.clear();
+                    assertThat(new WillAcl(chain).mayPublish("c", subject, will))
+                            .isTrue();
+
+                    store("ann", List.of("deny publish door"));
+                    assertThat(new WillAcl(chain).mayPublish("c", subject, will))
+                            .isFalse();
+                    assertThat(requests).isEmpty();
+                }
+            }
+        }
+    }
+
+    private static String subjectOfWill(AuthenticatorChain chain, Login login) throws Exception {
+        Connect.Will will = new Connect.Will("door", new byte[0], QoS.AT_MOST_ONCE, false, Properties.EMPTY);
+        CompletableFuture<AuthenticationStep> step = new CompletableFuture<>();
+        chain.authenticate(
+                new Connect(
+                        ProtocolVersion.V5,
+                        false,
+                        true,
+                        0,
+                        Properties.EMPTY,
+                        "c",
+                        will,
+                        login.user,
+                        TestLogIn.bytes(login.password)),
+                new Peer("127.0.0.1:1", login.listener, null, login.user),
+                step::complete);
+        return step.get(TestLogIn.PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .credential()
+                .subject();
     }
 
     private static String pick(Random random, List<String> choices) {

@@ -39,7 +39,7 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
     public final Map<Drop, Integer> dropped = new EnumMap<>(Drop.class);
     public ProtocolVersion version = ProtocolVersion.V5;
     public BridgeSettings.Retained retained = new BridgeSettings.Retained(true, true, true);
-    public BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30);
+    public BridgeSettings.Limits limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30);
     public QueueLimits queue = QueueLimits.BUCKET_DEFAULTS;
     long deadLetterBytesMax = Long.MAX_VALUE;
     int receiveMaximum = 1_024;

@@ -87,7 +87,7 @@ class BridgeTest {
                 topics,
                 new BridgeSettings.Retained(compared, true, true),
                 QueueLimits.BUCKET_DEFAULTS,
-                new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30),
+                new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30),
                 notifications);
     }
 
@@ -393,18 +393,19 @@ class BridgeTest {
 
     @Test
     void aMessageThatHasPassedThisClusterDoesNotComeBack() {
-        start(OUT, IN);
+        start(OUT, new TopicRule("#", TopicRule.Direction.IN, QoS.EXACTLY_ONCE, "here/", "their/"));
         remote.accepts(true, Properties.EMPTY);
         cluster.wire().sendPublish(delivery("here/a", QoS.AT_LEAST_ONCE, false), 1, false, 0);
         Properties passed = remote.published.get(0).delivery().message().properties();
         assertThat(passed.userProperties()).extracting(UserProperty::name).containsExactly("bridged-by");
 
-        remote.sends(publish("their/a", QoS.AT_LEAST_ONCE, 5, passed));
+        byte[] payload = remote.published.get(0).delivery().message().payload();
+        remote.sends(new Publish(false, QoS.AT_LEAST_ONCE, false, "their/a", 5, passed, payload));
         assertThat(cluster.received(Publish.class)).isEmpty();
         assertThat(remote.received(PubAck.class)).hasSize(1);
         assertThat(events).contains("in LOOP");
         assertThat(LoopDetector.hasLeftThrough(List.of(settings(List.of(OUT, IN))))
-                        .test(passed))
+                        .test(new Message("here/a", payload, QoS.AT_LEAST_ONCE, false, passed, 0, Message.NEVER)))
                 .as("a client that is another broker's bridge may not bring it back either")
                 .isTrue();
     }

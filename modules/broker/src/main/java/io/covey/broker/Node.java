@@ -8,6 +8,7 @@ import io.covey.broker.operator.QueueMove;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.rpc.RpcHandler;
@@ -23,6 +24,7 @@ import io.covey.broker.spi.NodeEvents;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardHost;
 import io.covey.broker.spi.Tracer;
+import io.covey.broker.spi.WillAuthorizer;
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -42,8 +44,8 @@ import io.covey.control.NodeMessage;
 import io.covey.control.NodeState;
 import io.covey.control.RouteAnnouncer;
 import io.covey.protocol.Message;
-import io.covey.protocol.Properties;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Publish;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
@@ -171,6 +173,24 @@ public final class Node {
         shards.forEach(shard -> shard.eventInterest.setNodeName(name));
     }
 
+    /** Sets the ACL for wills that are due. Call it before {@link #start}. */
+    public void authorizeWills(WillAuthorizer authorizer) {
+        shards.forEach(shard -> shard.admission.authorizeWills(authorizer));
+    }
+
+    /** Returns why a publish through the REST API would be rejected, or null. Call it on the operator's event loop. */
+    public @Nullable Violation previewPublish(Publish packet) {
+        return shards.get(operatorShard()).admission.preview(packet);
+    }
+
+    /** Describes the lanes that were stuck at the latest {@link #test}, at most one per shard. Thread-safe. */
+    public List<String> stuckLanes() {
+        return shards.stream()
+                .map(shard -> shard.lanes.stuck())
+                .filter(lane -> !lane.isEmpty())
+                .toList();
+    }
+
     /** Applies a membership change. Views must arrive in ascending order. Thread-safe. */
     public void members(MembershipView view) {
         loops.get(0).submit(() -> {
@@ -219,7 +239,7 @@ public final class Node {
      * Sets the test that recognizes messages that have left the cluster through a bridge. If one returns, it is
      * acknowledged and dropped, since a ring of bridges would forward it forever. Thread-safe.
      */
-    public void dropBridgeLoops(Predicate<Properties> returned) {
+    public void dropBridgeLoops(Predicate<Message> returned) {
         state.setBridgeLoopDetector(returned);
     }
 
@@ -308,6 +328,7 @@ public final class Node {
         SelfTest test =
                 new SelfTest(shard.loop, index, session, (session + partitions / 2) % partitions, partitions, number);
         shard.loop.submit(() -> test.begin(incarnation, shard::connect));
+        eachShard(each -> each.lanes.findStuck());
         return test;
     }
 

@@ -15,6 +15,7 @@ import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.control.EventLoop;
+import io.covey.control.NodeState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.Map;
  */
 final class OutboxDelivery {
     private final EventLoop loop;
+    private final NodeState state;
     private final Lanes lanes;
     private final HintRouter hints;
     private final SharedOffers loans;
@@ -51,6 +53,7 @@ final class OutboxDelivery {
 
     OutboxDelivery(
             EventLoop loop,
+            NodeState state,
             Lanes lanes,
             HintRouter hints,
             SharedOffers loans,
@@ -58,6 +61,7 @@ final class OutboxDelivery {
             DelayedPublisher delayed,
             EventPublisher.Factory eventPages) {
         this.loop = loop;
+        this.state = state;
         this.lanes = lanes;
         this.hints = hints;
         this.loans = loans;
@@ -68,7 +72,7 @@ final class OutboxDelivery {
 
     void created(int partition, OutboxEntry entry) {
         InFlightEntry work = inFlight.get(new EntryKey(partition, entry.number()));
-        if (work == null || !work.delivered) {
+        if (state.isConfigured() && (work == null || !work.delivered)) {
             wills.created(partition, entry);
         }
     }
@@ -77,8 +81,12 @@ final class OutboxDelivery {
         publish(partition, entry, () -> {});
     }
 
-    /** Executes an entry. {@code done} runs when the bucket has removed it from the outbox. */
+    /** Executes an entry. {@code done} runs when the bucket has removed it, or if it must be listed again. */
     void publish(int partition, OutboxEntry entry, Runnable done) {
+        if (!state.isConfigured() && isPublish(entry.effect())) {
+            done.run(); // stored sinks and ACL rules would miss it; the bucket's owner redelivers it
+            return;
+        }
         EntryKey key = new EntryKey(partition, entry.number());
         InFlightEntry present = inFlight.get(key);
         if (present != null) {
@@ -89,6 +97,12 @@ final class OutboxDelivery {
         work.done.add(done);
         inFlight.put(key, work);
         start(partition, entry, key, work);
+    }
+
+    private static boolean isPublish(OutboxEffect effect) {
+        return effect instanceof OutboxEffect.PublishWill
+                || effect instanceof OutboxEffect.PublishDelayed
+                || effect instanceof OutboxEffect.PublishEvents;
     }
 
     private void start(int partition, OutboxEntry entry, EntryKey key, InFlightEntry work) {

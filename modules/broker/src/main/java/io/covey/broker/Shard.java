@@ -26,6 +26,7 @@ import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionLookup;
 import io.covey.broker.operator.SessionSearch;
 import io.covey.broker.operator.TopicSearch;
+import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.DispatchedWills;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.IncomingPublishes;
@@ -112,6 +113,8 @@ final class Shard implements ShardLifecycle {
     final ShardInbox inbox;
     final ControlCommands buckets;
     final ShardShutdown shutdown;
+    final Admission admission;
+    final Lanes lanes;
     final ActiveTracer tracing = new ActiveTracer();
 
     private final LocalSubscriptions<Receiver> subscriptions = new LocalSubscriptions<>();
@@ -120,7 +123,6 @@ final class Shard implements ShardLifecycle {
     private final NodeState state;
     private final BrokerEvents events;
     private final TimerWheel wheel;
-    private final Lanes lanes;
     private final Channels channels;
     private final ConnectionRegistry<ShardConnection> registry;
     private final LocalDelivery local;
@@ -210,7 +212,8 @@ final class Shard implements ShardLifecycle {
                 hints,
                 sinkAppends,
                 new DispatchedWills(loop, channels, recent));
-        this.certificates = new SparkplugCertificates(clock, limits, events, tracing, lanes, fanOut);
+        this.admission = new Admission(state, limits, events, tracing);
+        this.certificates = new SparkplugCertificates(clock, limits, events, tracing, lanes, admission, fanOut);
 
         this.eventReports = new EventReports(loop, status, events, eventInterest, lanes, registry, local);
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
@@ -218,11 +221,12 @@ final class Shard implements ShardLifecycle {
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
         this.outbox = new OutboxDelivery(
                 loop,
+                state,
                 lanes,
                 hints,
                 loans,
-                new WillDelivery(loop, events, tracing, fanOut, wills, willQueues),
-                new DelayedPublisher(loop, clock, limits, events, tracing, fanOut, certificates),
+                new WillDelivery(loop, events, tracing, admission, fanOut, wills, willQueues),
+                new DelayedPublisher(loop, clock, limits, events, tracing, admission, fanOut, certificates),
                 this::eventPublisher);
 
         this.localClients = new LocalClients(loop, status, registry, subscriptions, routes);
@@ -288,7 +292,8 @@ final class Shard implements ShardLifecycle {
                 hints,
                 sinkAppends,
                 eventReports,
-                (items, callback) -> new RepublishBatch(loop, clock, status, state, fanOut, items, callback));
+                (items, callback) -> new RepublishBatch(
+                        loop, clock, status, state, admission, fanOut, certificates, items, callback));
     }
 
     RetainedMessages retained() {
@@ -330,7 +335,8 @@ final class Shard implements ShardLifecycle {
     // Callbacks of components.
 
     private EventPublisher eventPublisher(int partition, long number, OutboxEffect.PublishEvents page, Runnable done) {
-        return new EventPublisher(loop, clock, status, events, eventInterest, fanOut, partition, number, page, done);
+        return new EventPublisher(
+                loop, clock, status, events, eventInterest, admission, fanOut, partition, number, page, done);
     }
 
     private boolean hasEarlierConnection(String clientId) {
@@ -384,9 +390,9 @@ final class Shard implements ShardLifecycle {
         }
 
         @Override
-        public PublishPipeline pipeline(Publisher client) {
+        public PublishPipeline pipeline(Publisher client, ClientConnection wire) {
             return new PublishPipeline(
-                    client, clock, wheel, status, state, limits, lanes, fanOut, certificates, willQueues);
+                    client, clock, wheel, status, wire, admission, limits, lanes, fanOut, certificates, willQueues);
         }
 
         @Override

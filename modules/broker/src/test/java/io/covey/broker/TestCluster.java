@@ -2,6 +2,7 @@ package io.covey.broker;
 
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.batch.RouteDelta;
@@ -24,6 +25,7 @@ import io.covey.control.NodeControl;
 import io.covey.control.NodeLifecycle;
 import io.covey.control.NodeMessage;
 import io.covey.control.NodeState;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.RouteTableWriter;
@@ -151,6 +153,12 @@ public final class TestCluster {
         public int reconciled;
         public int kicked;
         public int stuck;
+        public final List<String> admitted = new ArrayList<>();
+
+        @Override
+        public void admitted(MessageSource source, String publisher, Message message) {
+            admitted.add(source + " " + message.topic());
+        }
 
         @Override
         public void connection(String listener, String clientId, ConnectionEvent event, ReasonCode reason) {

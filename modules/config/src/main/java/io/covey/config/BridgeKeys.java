@@ -195,6 +195,11 @@ public final class BridgeKeys {
             .reloadable()
             .integer(0, 0, 1_000_000);
 
+    public static final Key<Integer> BYTE_RATE = KEYS.define("bridges.*.byte-rate")
+            .describe("rate limit: bytes of PUBLISH packets per second that are sent to the remote broker; 0: no limit")
+            .reloadable()
+            .integer(Unit.BYTES_PER_SECOND, 0, 0, 2_000_000_000);
+
     public static final Key<Duration> ACK_TIMEOUT = KEYS.define("bridges.*.ack-timeout")
             .describe("the bridge reconnects and resends if the remote broker has not acknowledged a packet"
                     + " within this time")

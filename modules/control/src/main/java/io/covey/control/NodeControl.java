@@ -71,6 +71,12 @@ public final class NodeControl implements ControlPlane {
     /** The maximum number of routes per message when a shard's full route set is sent. */
     static final int ROUTES_PER_PART_MAX = 10_000;
 
+    /**
+     * How long a cluster member postpones bucket maintenance for its stored configuration. The clients of other members
+     * depend on that maintenance.
+     */
+    static final int CONFIGURATION_WAIT_MILLIS = 10_000;
+
     private enum Phase {
         JOINING,
         CATCHING_UP,
@@ -98,6 +104,7 @@ public final class NodeControl implements ControlPlane {
 
     private long requestedMillis = Long.MIN_VALUE / 2;
     private long comparedMillis;
+    private long servingSinceMillis;
     private int timerGeneration;
     private boolean flushing;
     private boolean proposalScheduled;
@@ -178,7 +185,18 @@ public final class NodeControl implements ControlPlane {
     }
 
     private boolean isIdle() {
-        return phase == Phase.SERVING && !stopping && isGranted() && lease.isAgreed() && broadcast.isSettled();
+        return phase == Phase.SERVING
+                && !stopping
+                && isGranted()
+                && lease.isAgreed()
+                && broadcast.isSettled()
+                && !awaitsConfiguration(loop.monotonicMillis());
+    }
+
+    /** Returns whether maintenance must wait, because it records client events only for the sinks that are known. */
+    private boolean awaitsConfiguration(long now) {
+        return !ports.state().isConfigured()
+                && (view.nodes().size() == 1 || now - servingSinceMillis < CONFIGURATION_WAIT_MILLIS);
     }
 
     /** Returns whether the latest lease request was granted. */
@@ -208,7 +226,7 @@ public final class NodeControl implements ControlPlane {
         }
         serveWhenCaughtUp();
         if (phase == Phase.SERVING) {
-            if (!stopping) {
+            if (!stopping && !awaitsConfiguration(now)) {
                 maintenance.tick(now, loop.clusterMillis());
                 evictor.tick(now);
             }
@@ -278,6 +296,7 @@ public final class NodeControl implements ControlPlane {
             phase = Phase.SERVING;
             publishRoutes();
             comparedMillis = loop.monotonicMillis();
+            servingSinceMillis = comparedMillis;
             peerClock.at(comparedMillis).ifPresent(ports.lifecycle()::peerTime);
             ports.state().setServing(true);
             ports.lifecycle().serving();

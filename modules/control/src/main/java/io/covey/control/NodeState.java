@@ -1,14 +1,14 @@
 package io.covey.control;
 
 import io.covey.bucket.ApplyContext;
-import io.covey.protocol.Properties;
+import io.covey.protocol.Message;
 import io.covey.routing.RouteTable;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
  * The routes, lease and membership that a node's control publishes to its shards. Written only by the control, except
- * for {@link #setStorageFull} and {@link #setBridgeLoopDetector}.
+ * for {@link #setStorageFull}, {@link #setConfigured} and {@link #setBridgeLoopDetector}.
  */
 public final class NodeState {
     /** Returned by {@link #bucketTerm} while the node must not modify buckets. */
@@ -27,7 +27,8 @@ public final class NodeState {
     private volatile MembershipView members;
     private volatile Set<Long> departedLeaseHolders = Set.of();
     private volatile boolean storageFull;
-    private volatile Predicate<Properties> bridgeLoopDetector = properties -> false;
+    private volatile Predicate<Message> bridgeLoopDetector = message -> false;
+    private volatile boolean configured = true;
     private volatile Runnable eventInterestListener = () -> {};
     private volatile int membersNeeded;
     private volatile int membersExpected;
@@ -99,15 +100,15 @@ public final class NodeState {
     }
 
     /**
-     * Detects bridge loops: returns whether a message with these properties left this cluster over a bridge and came
+     * Detects bridge loops: returns whether a message left this cluster over a bridge and came
      * back over another broker's bridge.
      */
-    public boolean isBridgeLoop(Properties properties) {
-        return !properties.isEmpty() && bridgeLoopDetector.test(properties);
+    public boolean isBridgeLoop(Message message) {
+        return !message.properties().isEmpty() && bridgeLoopDetector.test(message);
     }
 
     /** Sets the predicate that {@link #isBridgeLoop} uses to detect bridge loops. */
-    public void setBridgeLoopDetector(Predicate<Properties> now) {
+    public void setBridgeLoopDetector(Predicate<Message> now) {
         bridgeLoopDetector = now;
     }
 
@@ -166,5 +167,14 @@ public final class NodeState {
     /** Publishes a membership view to all shards. */
     public void setMembers(MembershipView newest) {
         members = newest;
+    }
+
+    /** Returns whether the node has applied the configuration that the cluster stores, such as sinks and ACL rules. */
+    public boolean isConfigured() {
+        return configured;
+    }
+
+    public void setConfigured(boolean now) {
+        configured = now;
     }
 }

@@ -211,6 +211,13 @@ public enum Metric {
             Kind.COUNTER, "mqtt_wire_sent_bytes_total", "MQTT bytes sent, excluding TLS and WebSocket overhead", ""),
 
     MESSAGES_RECEIVED(Kind.COUNTER, "mqtt_messages_received_total", "PUBLISH packets accepted from clients", "", "qos"),
+    MESSAGES_ADMITTED(
+            Kind.COUNTER,
+            "covey_messages_admitted_total",
+            "messages that entered the broker, by source: client, bridge, rest, will, delayed, republish, event or"
+                    + " certificate",
+            "",
+            "source"),
     MESSAGES_SENT(
             Kind.COUNTER,
             "mqtt_messages_sent_total",

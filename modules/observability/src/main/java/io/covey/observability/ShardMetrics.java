@@ -3,12 +3,14 @@ package io.covey.observability;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,8 @@ final class ShardMetrics implements BrokerEvents {
     private static final int KICKED = 15;
     private static final int LOST = 16;
     private static final int SHARED = 17;
-    private static final int CELLS_COUNT = 18;
+    private static final int ADMITTED = 18;
+    private static final int CELLS_COUNT = ADMITTED + MessageSource.values().length;
 
     /** Padding at both ends of the array, which prevents false sharing between event loops. */
     private static final int MARGIN = 8;
@@ -75,6 +78,13 @@ final class ShardMetrics implements BrokerEvents {
             show(meters, Metric.PAYLOAD_RECEIVED_BYTES, RECEIVED_BYTES + qos.value(), level);
             show(meters, Metric.MESSAGES_SENT, SENT + qos.value(), level);
             show(meters, Metric.PAYLOAD_SENT_BYTES, SENT_BYTES + qos.value(), level);
+        }
+        for (MessageSource source : MessageSource.values()) {
+            show(
+                    meters,
+                    Metric.MESSAGES_ADMITTED,
+                    ADMITTED + source.ordinal(),
+                    source.name().toLowerCase(Locale.ROOT));
         }
         show(meters, Metric.HINTS_LOST, LOST);
         show(meters, Metric.HINTS_RECONCILED, RECONCILED);
@@ -106,7 +116,12 @@ final class ShardMetrics implements BrokerEvents {
     public void publishReceived(String clientId, Message message) {
         add(RECEIVED + message.qos().value(), 1);
         add(RECEIVED_BYTES + message.qos().value(), message.payload().length);
-        traffic.record(clientId, message);
+    }
+
+    @Override
+    public void admitted(MessageSource source, String publisher, Message message) {
+        add(ADMITTED + source.ordinal(), 1);
+        traffic.record(publisher, message);
     }
 
     @Override

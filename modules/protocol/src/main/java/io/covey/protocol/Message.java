@@ -129,6 +129,13 @@ public final class Message {
         return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis);
     }
 
+    /** Returns this message, or a copy that expires at the given time if that is earlier. */
+    public Message expiringBy(long millis) {
+        return expiresAtMillis <= millis
+                ? this
+                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis);
+    }
+
     /** Returns the estimated heap size of the message in bytes, for quotas. */
     public int sizeBytes() {
         return 96 + 2 * topic.length() + payload.length + properties.sizeBytes();

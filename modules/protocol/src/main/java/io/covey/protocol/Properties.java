@@ -23,8 +23,30 @@ public final class Properties {
         this.entries = entries;
     }
 
+    /**
+     * Creates a property list that can be encoded. An oversized field therefore fails in the request that supplies it, and
+     * not in a batch that other clients share.
+     *
+     * @throws IllegalArgumentException if a string or binary value exceeds 65,535 bytes
+     */
     public static Properties of(List<Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
+            if (!fits(entry.value())) {
+                throw new IllegalArgumentException(entry.property() + " exceeds 65535 bytes");
+            }
+        }
         return entries.isEmpty() ? EMPTY : new Properties(List.copyOf(entries));
+    }
+
+    private static boolean fits(Object value) {
+        if (value instanceof UserProperty pair) {
+            return Utf8.fits(pair.name()) && Utf8.fits(pair.value());
+        }
+        if (value instanceof String text) {
+            return Utf8.fits(text);
+        }
+        return !(value instanceof byte[] bytes) || bytes.length <= Utf8.BYTES_MAX;
     }
 
     public List<Entry> entries() {

@@ -49,6 +49,11 @@ public final class Utf8 {
                 i++;
             }
         }
+        return fits(value);
+    }
+
+    /** Returns whether a string has at most 65,535 bytes. */
+    static boolean fits(String value) {
         // A char needs at most three bytes, so most strings are short enough to skip the exact count.
         return value.length() <= BYTES_MAX / 3 || length(value) <= BYTES_MAX;
     }

@@ -2,6 +2,7 @@ package io.covey.server;
 
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.WillAcl;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.broker.Node;
 import io.covey.broker.spi.Authenticator;
@@ -401,6 +402,8 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         Node current = node(incarnation, authenticator, loops.loops());
         current.setHosts(loops.hosts());
         current.setName(settings.nodeName());
+        current.state().setConfigured(false);
+        current.authorizeWills(new WillAcl(Objects.requireNonNull(authenticatorChain)));
         running.use(current, loops.loops());
         sinks.sinks().attach(current);
         health.markJoining();
@@ -415,12 +418,12 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                     readinessProbe.probe(current);
                     administration.state().load();
                 }
+                boolean configured = administration.state().pending().isEmpty();
+                current.state().setConfigured(configured);
                 health.replicasBehind(backend.replicasBehind());
                 readinessProbe.poll();
-                boolean complete = health.hasReplicas()
-                        && readinessProbe.hasSucceeded()
-                        && administration.state().pending().isEmpty();
-                mayOpen = !complete && gracefulLeave.acceptsClients() && !running.isStopping();
+                boolean complete = health.hasReplicas() && readinessProbe.hasSucceeded() && configured;
+                mayOpen = !complete && (!configured || gracefulLeave.acceptsClients()) && !running.isStopping();
                 if (complete && gracefulLeave.acceptsClients() && !running.isStopping()) {
                     bridges().serve(current);
                     sinks.serve();

@@ -106,6 +106,11 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         }
 
         @Override
+        public void invalid(int published, String reason) {
+            result.complete(new WriteResult.Rejected(published, true, reason));
+        }
+
+        @Override
         public void rejected(int published, QuotaReason reason) {
             result.complete(new WriteResult.Retry(
                     published,

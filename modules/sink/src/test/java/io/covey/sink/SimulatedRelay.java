@@ -76,6 +76,11 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
         }
 
         @Override
+        public void invalid(int published, String reason) {
+            result.complete(new WriteResult.Rejected(published, true, reason));
+        }
+
+        @Override
         public void rejected(int published, QuotaReason reason) {
             result.complete(new WriteResult.Retry(published, reason.name()));
         }

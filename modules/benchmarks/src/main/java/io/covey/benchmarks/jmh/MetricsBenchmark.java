@@ -1,6 +1,7 @@
 package io.covey.benchmarks.jmh;
 
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.MessageSource;
 import io.covey.observability.BrokerMetrics;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -38,6 +39,7 @@ public class MetricsBenchmark {
     public void message() {
         latencyMicros = latencyMicros * 5 % 4_093; // from 1 us to 4 ms
         events.publishReceived("sensor", message);
+        events.admitted(MessageSource.CLIENT, "sensor", message);
         events.publishAcknowledged(latencyMicros);
         events.publishSent(QoS.AT_LEAST_ONCE, 64);
         events.publishDelivered(latencyMicros >> 10);

@@ -127,7 +127,10 @@ final class IncomingRelay {
                 retained.received(topic, packet),
                 topic,
                 packet.packetId(),
-                loopDetector.markIncoming(context.names.renamed(RemoteLink.forwarded(packet.properties()), false)),
+                loopDetector.markIncoming(
+                        context.names.renamed(RemoteLink.forwarded(packet.properties()), false),
+                        topic,
+                        packet.payload()),
                 packet.payload());
         if (packet.qos() != QoS.AT_MOST_ONCE && (inFlight.size() >= local.receiveMaximum() || !held.isEmpty())) {
             held.add(copy);
@@ -153,8 +156,15 @@ final class IncomingRelay {
                     packet.topic(),
                     "its name in this cluster would be empty or too long: check the prefixes in "
                             + context.key("topics"));
-        } else if (loopDetector.isLoop(packet.properties())
-                || topic.equals(context.settings.notifications().topic()) // the Will of an earlier connection
+        } else if (loopDetector.isLoop(packet.properties(), topic, packet.payload())) {
+            context.events.dropped(false, BridgeEvents.Drop.LOOP);
+            context.log.warn(
+                    "bridge dropped an incoming message (loop)",
+                    1,
+                    () -> "topic=" + BridgeLog.printable(topic)
+                            + "; it has passed this cluster with the same topic and payload, or "
+                            + LoopDetector.PASSES_MAX + " times; check the topic rules of all bridges on its path");
+        } else if (topic.equals(context.settings.notifications().topic()) // the Will of an earlier connection
                 || (echoFilter != null
                         && echoFilter.isEcho(packet.topic(), packet.payload(), context.loop.monotonicMillis()))) {
             context.events.dropped(false, BridgeEvents.Drop.LOOP);

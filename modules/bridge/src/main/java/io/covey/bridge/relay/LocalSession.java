@@ -5,6 +5,7 @@ import io.covey.bridge.settings.Credentials;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
 import io.covey.broker.spi.InProcessClient;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.control.EventLoop;
@@ -206,5 +207,10 @@ public final class LocalSession extends InProcessClient {
     @Override
     public boolean isInternal() {
         return true;
+    }
+
+    @Override
+    public MessageSource source() {
+        return MessageSource.BRIDGE;
     }
 }

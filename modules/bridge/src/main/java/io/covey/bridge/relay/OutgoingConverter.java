@@ -32,7 +32,10 @@ final class OutgoingConverter {
     Delivery copy(Delivery delivery, String topic) {
         Message message = delivery.message();
         Properties properties = limits.isV5()
-                ? context.environment.loopDetector().markOutgoing(context.names.renamed(message.properties(), true))
+                ? context.environment
+                        .loopDetector()
+                        .markOutgoing(
+                                context.names.renamed(message.properties(), true), message.topic(), message.payload())
                 : Properties.EMPTY;
         boolean same = !limits.isV5() && topic.equals(message.topic());
         Message copy = same
@@ -74,7 +77,7 @@ final class OutgoingConverter {
         return null;
     }
 
-    private long packetBytes(Delivery copy) {
+    long packetBytes(Delivery copy) {
         Message message = copy.message();
         return (long) message.head(limits.version(), copy.qos() != QoS.AT_MOST_ONCE)
                         .bytes()

@@ -275,7 +275,7 @@ final class OutgoingRelay implements RepairSender {
         Delivery copy = transfer.copy();
         Message message = copy.message();
         if (throttle.isActive()) {
-            throttle.sent(loop.monotonicMicros());
+            throttle.sent(loop.monotonicMicros(), copies.packetBytes(copy));
         }
         if (echoFilter != null && context.names.toLocal(message.topic()) != null) {
             echoFilter.sent(message.topic(), message.payload(), loop.monotonicMillis());

@@ -18,7 +18,7 @@ public record RelayState(
     public static RelayState of(BridgeContext context, Credentials credentials) {
         BridgeSettings settings = context.settings;
         return new RelayState(
-                new SendThrottle(settings.limits().messagesPerSecond()),
+                new SendThrottle(settings.limits()),
                 new PoisonMessageDetector(),
                 new DeadLetters(settings, credentials, context.environment, context.log),
                 new SyncState(settings.name(), context.environment.retained(), context.loop, context.log),

@@ -1,5 +1,6 @@
 package io.covey.bridge.relay;
 
+import io.covey.bridge.settings.BridgeSettings;
 import io.covey.protocol.pacing.Backoff;
 
 /**
@@ -26,6 +27,7 @@ final class SendThrottle {
     private static final int ACCEPTED_PER_WINDOW_STEP = 16;
 
     private final long intervalMicros;
+    private final int bytesPerSecond;
     private long nextSendMicros = Long.MIN_VALUE;
     private int pausesInRow;
     private long pausedUntilMicros = Long.MIN_VALUE;
@@ -36,8 +38,9 @@ final class SendThrottle {
     private int burstMessages;
     private long burstBeganMicros;
 
-    /** @param messagesPerSecond 0 for no limit */
-    SendThrottle(int messagesPerSecond) {
+    SendThrottle(BridgeSettings.Limits limits) {
+        int messagesPerSecond = limits.messagesPerSecond();
+        bytesPerSecond = limits.bytesPerSecond();
         intervalMicros = messagesPerSecond == 0 ? 0 : (MICROS_PER_SECOND + messagesPerSecond - 1) / messagesPerSecond;
     }
 
@@ -49,7 +52,7 @@ final class SendThrottle {
 
     /** Returns false while messages can be sent at full speed; the caller then need not read the clock. */
     boolean isActive() {
-        return intervalMicros > 0 || throttled || firstBurst;
+        return intervalMicros > 0 || bytesPerSecond > 0 || throttled || firstBurst;
     }
 
     /** Returns how long the next message has to wait. */
@@ -58,9 +61,12 @@ final class SendThrottle {
         return until > nowMicros ? until - nowMicros : 0;
     }
 
-    void sent(long nowMicros) {
-        if (intervalMicros > 0) {
-            nextSendMicros = Math.max(nextSendMicros, nowMicros - CREDIT_MICROS) + intervalMicros;
+    void sent(long nowMicros, long packetBytes) {
+        long byteMicros =
+                bytesPerSecond == 0 ? 0 : (packetBytes * MICROS_PER_SECOND + bytesPerSecond - 1) / bytesPerSecond;
+        long costMicros = Math.max(intervalMicros, byteMicros);
+        if (costMicros > 0) {
+            nextSendMicros = Math.max(nextSendMicros, nowMicros - CREDIT_MICROS) + costMicros;
         }
     }
 

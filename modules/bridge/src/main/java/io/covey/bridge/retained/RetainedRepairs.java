@@ -68,7 +68,10 @@ public final class RetainedRepairs {
                 ? Properties.EMPTY
                 : context.environment
                         .loopDetector()
-                        .markRestored(context.names.renamed(RemoteLink.forwarded(theirs.properties()), false));
+                        .markRestored(
+                                context.names.renamed(RemoteLink.forwarded(theirs.properties()), false),
+                                mapping.topic(),
+                                payload);
         if (theirs == null) {
             deletedHere++;
             logDeletion("in this cluster", mapping.topic(), "it was deleted at the remote broker");

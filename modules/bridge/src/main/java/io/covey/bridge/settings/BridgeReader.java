@@ -81,6 +81,7 @@ final class BridgeReader {
                         get(BridgeKeys.MAX_PACKET_SIZE),
                         QoS.of(get(BridgeKeys.MAX_QOS)),
                         get(BridgeKeys.MESSAGE_RATE),
+                        get(BridgeKeys.BYTE_RATE),
                         seconds(BridgeKeys.ACK_TIMEOUT)),
                 notifications(session.clientId()));
     }

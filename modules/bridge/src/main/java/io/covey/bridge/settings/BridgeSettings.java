@@ -36,9 +36,11 @@ public record BridgeSettings(
      * @param packetBytesMax the largest packet that is sent; 0 for no limit
      * @param qosMax the highest QoS of publishes and subscriptions
      * @param messagesPerSecond the highest rate of publishes; 0 for no limit
+     * @param bytesPerSecond the highest rate of the bytes in PUBLISH packets; 0 for no limit
      * @param ackTimeoutSeconds how long an acknowledgement may take
      */
-    public record Limits(int packetBytesMax, QoS qosMax, int messagesPerSecond, int ackTimeoutSeconds) {}
+    public record Limits(
+            int packetBytesMax, QoS qosMax, int messagesPerSecond, int bytesPerSecond, int ackTimeoutSeconds) {}
 
     /**
      * The handling of retained messages.

@@ -108,7 +108,7 @@ class RejectedMessagesTest {
 
     @Test
     void theRateLimitAvoidsRejections() {
-        model.limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 100, 30);
+        model.limits = new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 100, 0, 30);
         throttle(100, ModelRemote.IGNORE);
         List<String> numbers = model.start("x/# out 1").publishNumbers("x/a", 1_000, 1);
         model.time.pass(5);
@@ -186,7 +186,7 @@ class RejectedMessagesTest {
     @Test // [MQTT-3.2.2-15]
     void configuredLimitsKeepPacketsAwayThatWouldCloseTheConnection() {
         model.version = ProtocolVersion.V3_1_1;
-        model.limits = new BridgeSettings.Limits(100, QoS.AT_LEAST_ONCE, 0, 30);
+        model.limits = new BridgeSettings.Limits(100, QoS.AT_LEAST_ONCE, 0, 0, 30);
         remote.packetBytesMax = 100;
         model.start("x/# out 2");
         model.device.publish("x/a", "b".repeat(92), 2, false);

@@ -159,7 +159,7 @@ class RetainedSyncTest {
     /** AWS IoT Core sends retained messages only for exact topics, and allows 50 subscriptions. */
     @Test
     void aRemoteBrokerWithoutRetainedMessagesForWildcardsLosesNone() {
-        model.limits = new BridgeSettings.Limits(0, QoS.AT_LEAST_ONCE, 100, 30);
+        model.limits = new BridgeSettings.Limits(0, QoS.AT_LEAST_ONCE, 100, 0, 30);
         remote.retainedForWildcards = false;
         remote.filtersPerPacketMax = 8;
         remote.subscriptionsMax = 50;
@@ -208,7 +208,7 @@ class RetainedSyncTest {
 
     @Test // [MQTT-3.3.4-7]
     void repairsKeepToTheLimitsOfTheBridge() {
-        model.limits = new BridgeSettings.Limits(100, QoS.AT_MOST_ONCE, 0, 30);
+        model.limits = new BridgeSettings.Limits(100, QoS.AT_MOST_ONCE, 0, 0, 30);
         remote.packetBytesMax = 100;
         model.start("x/# both 1").time.pass(10);
         model.whileOffline(() -> {

@@ -83,7 +83,7 @@ class BridgeSettingsTest {
         assertThat(bridge.session().expirySeconds()).isEqualTo(0xFFFFFFFFL);
         assertThat(bridge.session().receiveMaximum()).isEqualTo(1024);
         assertThat(bridge.session().unackedMax()).isEqualTo(20);
-        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 30));
+        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(0, QoS.EXACTLY_ONCE, 0, 0, 30));
         assertThat(bridge.topics())
                 .containsExactly(new TopicRule("sensors/#", Direction.BOTH, QoS.AT_LEAST_ONCE, "local/", "remote/"));
     }
@@ -122,7 +122,7 @@ class BridgeSettingsTest {
         assertThat(bridge.session().expirySeconds()).isEqualTo(7);
         assertThat(bridge.session().receiveMaximum()).isEqualTo(8);
         assertThat(bridge.session().unackedMax()).isEqualTo(9);
-        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(10, QoS.AT_LEAST_ONCE, 11, 12));
+        assertThat(bridge.limits()).isEqualTo(new BridgeSettings.Limits(10, QoS.AT_LEAST_ONCE, 11, 0, 12));
         assertThat(plant("protocol=5.0").remote().version()).isEqualTo(ProtocolVersion.V5);
         assertThat(plant("protocol=3.1").remote().version()).isEqualTo(ProtocolVersion.V3_1);
         assertThat(bridge.toString()).doesNotContain("hidden");

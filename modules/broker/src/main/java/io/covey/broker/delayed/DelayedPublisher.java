@@ -1,5 +1,6 @@
 package io.covey.broker.delayed;
 
+import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
@@ -9,6 +10,7 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
@@ -38,6 +40,7 @@ public final class DelayedPublisher {
     private final ShardLimits limits;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
+    private final Admission admission;
     private final FanOut fanOut;
     private final SparkplugCertificates certificates;
     private final Map<String, ClientQueue> queues = new HashMap<>();
@@ -56,6 +59,7 @@ public final class DelayedPublisher {
             ShardLimits limits,
             BrokerEvents events,
             ActiveTracer tracing,
+            Admission admission,
             FanOut fanOut,
             SparkplugCertificates certificates) {
         this.loop = loop;
@@ -63,6 +67,7 @@ public final class DelayedPublisher {
         this.limits = limits;
         this.events = events;
         this.tracing = tracing;
+        this.admission = admission;
         this.fanOut = fanOut;
         this.certificates = certificates;
     }
@@ -70,6 +75,10 @@ public final class DelayedPublisher {
     /** Publishes a message behind its client's earlier ones. {@code done} runs when no receiver needs a retry. */
     public void publish(DeduplicationId origin, OutboxEffect.PublishDelayed effect, Runnable done) {
         DueMessage due = new DueMessage(origin, effect, done);
+        if (due.publication.violation() != null) {
+            loop.atEndOfTurn(done);
+            return;
+        }
         enqueue(due);
         dispatch(effect.delayed().clientId());
     }
@@ -126,8 +135,8 @@ public final class DelayedPublisher {
             this.effect = effect;
             this.done = done;
             DelayedMessage delayed = effect.delayed();
-            this.publication =
-                    new Publication(this, delayed.message(), delayed.clientId(), origin.number(), 0, origin, 0);
+            this.publication = admission.admit(
+                    MessageSource.DELAYED, this, delayed.message(), delayed.clientId(), origin.number(), origin);
         }
 
         void fanOut() {

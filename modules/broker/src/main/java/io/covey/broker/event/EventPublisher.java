@@ -1,5 +1,6 @@
 package io.covey.broker.event;
 
+import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
@@ -7,6 +8,7 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
@@ -21,7 +23,6 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
-import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 
 /**
@@ -41,6 +42,7 @@ public final class EventPublisher implements Publication.Owner {
     private final ShardStatus status;
     private final BrokerEvents events;
     private final EventInterest eventInterest;
+    private final Admission admission;
     private final FanOut fanOut;
     private final int partition;
     private final long firstNumber;
@@ -67,6 +69,7 @@ public final class EventPublisher implements Publication.Owner {
             ShardStatus status,
             BrokerEvents events,
             EventInterest eventInterest,
+            Admission admission,
             FanOut fanOut,
             int partition,
             long entryNumber,
@@ -77,6 +80,7 @@ public final class EventPublisher implements Publication.Owner {
         this.status = status;
         this.events = events;
         this.eventInterest = eventInterest;
+        this.admission = admission;
         this.fanOut = fanOut;
         this.partition = partition;
         this.firstNumber = entryNumber * FORMS * OutboxEffect.PublishEvents.EVENTS_MAX;
@@ -110,10 +114,7 @@ public final class EventPublisher implements Publication.Owner {
         EventKind kind = event.detail().kind();
         String node = event.node().isEmpty() ? UNKNOWN_NODE : event.node();
         String topic = system ? EventTopics.systemTopic(kind, node, event.clientId()) : kind.topic();
-        if (system && !TopicFilters.isValidName(topic)) {
-            events.dropped(DropReason.TOO_LARGE, 1);
-            return true;
-        }
+
         byte[] json = EventJson.of(event, system);
         Message message =
                 new Message(topic, json, QoS.EXACTLY_ONCE, false, Properties.EMPTY, event.timeMillis(), Message.NEVER);
@@ -121,10 +122,14 @@ public final class EventPublisher implements Publication.Owner {
             return false;
         }
         DeduplicationId origin = DeduplicationId.ofEvent(partition, page.timeMillis(), firstNumber + next);
-        outstanding++;
+
         // The publisher is not the event's client, whose No Local must not hide its own events.
         String publisher = SharedStrategy.publisherOfEvents(event.clientId());
-        fanOut.start(new Publication(this, message, publisher, next, 0, origin, 0), clock.nowMillis());
+        Publication publication = admission.admit(MessageSource.EVENT, this, message, publisher, next, origin);
+        if (publication.violation() == null) {
+            outstanding++;
+            fanOut.start(publication, clock.nowMillis());
+        }
         return true;
     }
 

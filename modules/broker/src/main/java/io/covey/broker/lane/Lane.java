@@ -46,6 +46,9 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
      */
     private static final Backoff BACKOFF_MICROS = new Backoff(10_000, 500_000);
 
+    /** A gateway reports an outcome within seconds, even for a partition that is unavailable. */
+    static final int STUCK_SECONDS = 60;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final NodeSettings settings;
@@ -77,6 +80,10 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     private final ArrayList<Consumer<? super Result>> awaiting = new ArrayList<>();
     private long sentAtMicros;
     private int attempts;
+
+    /** When {@link #isStuck} first found the lane busy after its latest outcome. */
+    private long silentSinceMicros = NEVER;
+
     private long lastSequence;
     private boolean answering;
     private boolean closed;
@@ -277,6 +284,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
             return; // [lease required to serve]: the confirmation came too late
         }
         assert result.results().size() == batch.commands().size() : "expected one result per command";
+        silentSinceMicros = NEVER;
         inFlight = null;
         events.batchConfirmed(batch.commands().size(), loop.monotonicMicros() - sentAtMicros);
         answering = true;
@@ -296,7 +304,14 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         List<Runnable> live = null;
         for (int i = 0; i < results.size() && !closed; i++) {
             Consumer<? super Result> handler = awaiting.get(i);
-            handler.accept(results.get(i));
+            try {
+                handler.accept(results.get(i));
+            } catch (RuntimeException bug) {
+                // Rethrown in a task of its own, so that the other commands of this lane complete.
+                loop.submit(() -> {
+                    throw bug;
+                });
+            }
             if (handler instanceof RouteWaiter routed) {
                 live = live == null ? new ArrayList<>() : live;
                 live.add(routed.live());
@@ -326,6 +341,9 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         Batch batch = inFlight;
         if (closed || batch == null || !status.mayAct()) {
             return;
+        }
+        if (!cause.equals(BucketGateway.INTERNAL_ERROR)) {
+            silentSinceMicros = NEVER;
         }
         events.batchRetried(cause);
         loop.schedule(backOffMicros(), () -> {
@@ -371,6 +389,25 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         List<Paused> resumed = new ArrayList<>(paused);
         paused.clear();
         resumed.forEach(Paused::resume);
+    }
+
+    /**
+     * Returns whether a fault of this node blocks the lane: its batch gets no outcome, or only internal errors. A lane
+     * that retries for an unavailable partition is not stuck, because that affects all nodes alike. Call it periodically.
+     */
+    boolean isStuck() {
+        if (closed || (inFlight == null && !answering)) {
+            return false;
+        }
+        long now = loop.monotonicMicros();
+        silentSinceMicros = Math.min(silentSinceMicros, now);
+        return now - silentSinceMicros >= STUCK_SECONDS * 1_000_000L;
+    }
+
+    /** Describes a stuck lane for the operator. */
+    String describeStuck() {
+        return "event loop " + self.shard() + " has been unable to send to partition " + partition + " for over "
+                + STUCK_SECONDS + " s";
     }
 
     /** Returns whether nothing is queued or in flight. */

@@ -27,6 +27,7 @@ public final class Lanes {
 
     private final Lane[] lanes;
     private final LaneBudget budget;
+    private volatile String stuck = "";
 
     /** Receives the outbox entries and leases that this shard's confirmed batches have created. */
     public interface OutboxHandler {
@@ -107,6 +108,22 @@ public final class Lanes {
     /** Returns whether so much is queued that new clients must be refused. */
     public boolean isFull() {
         return budget.isFull();
+    }
+
+    /** Checks all lanes, and updates {@link #stuck}. */
+    public void findStuck() {
+        String found = "";
+        for (Lane lane : lanes) {
+            if (lane.isStuck()) {
+                found = lane.describeStuck();
+            }
+        }
+        stuck = found;
+    }
+
+    /** Describes a lane that the latest check found stuck, or returns the empty string. Thread-safe. */
+    public String stuck() {
+        return stuck;
     }
 
     public boolean isIdle() {

@@ -4,7 +4,6 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,11 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The Packet Identifier if the publisher's bucket numbers this publish, otherwise 0. */
     public final int packetId;
 
-    final long startedMicros;
+    long startedMicros;
+
+    /** Why admission has rejected the message, or null. */
+    @Nullable
+    Violation violation;
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
     DeduplicationId origin;
@@ -77,9 +80,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         void fenced(Publication publication);
 
         /** Describes the message and its publisher for the rules of sinks. */
-        default SinkInput sinkInput(Publication publication) {
-            return new SinkInput(publication.message, publication.publisher, "", "", List.of());
-        }
+        SinkInput sinkInput(Publication publication);
 
         /** Returns whether a full sink may reject the message. */
         default boolean isRejectable() {
@@ -98,26 +99,24 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         default void sentTo(Publication publication, int partition) {}
     }
 
-    public Publication(
+    Publication(
             Owner owner,
             Message message,
             String publisher,
             long token,
             int packetId,
-            @Nullable DeduplicationId origin,
-            long startedMicros) {
+            @Nullable DeduplicationId origin) {
         this.owner = owner;
         this.message = message;
         this.publisher = publisher;
         this.token = token;
         this.packetId = packetId;
         this.origin = origin;
-        this.startedMicros = startedMicros;
     }
 
     /** Whether the topic's bucket must store the message before anyone receives it. */
     public boolean awaitsRetaining() {
-        return message.retain() && !retained && !returned && !isDelayed();
+        return message.retain() && !retained && !returned && violation == null && !isDelayed();
     }
 
     boolean isDelayed() {
@@ -127,6 +126,11 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** Returns the number by which buckets detect a duplicate, or null. */
     public @Nullable DeduplicationId origin() {
         return origin;
+    }
+
+    /** Returns why admission has rejected the message, or null. */
+    public @Nullable Violation violation() {
+        return violation;
     }
 
     /** Returns the limit for which the message was rejected, or null. */

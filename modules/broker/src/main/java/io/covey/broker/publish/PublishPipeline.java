@@ -6,18 +6,18 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
+import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
-import io.covey.control.NodeState;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -44,7 +44,8 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private final ShardClock clock;
     private final TimerWheel wheel;
     private final ShardStatus status;
-    private final NodeState state;
+    private final ClientConnection wire;
+    private final Admission admission;
     private final ShardLimits limits;
     private final Lanes lanes;
     private final FanOut fanOut;
@@ -78,7 +79,8 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             ShardClock clock,
             TimerWheel wheel,
             ShardStatus status,
-            NodeState state,
+            ClientConnection wire,
+            Admission admission,
             ShardLimits limits,
             Lanes lanes,
             FanOut fanOut,
@@ -88,7 +90,8 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         this.clock = clock;
         this.wheel = wheel;
         this.status = status;
-        this.state = state;
+        this.wire = wire;
+        this.admission = admission;
         this.limits = limits;
         this.lanes = lanes;
         this.fanOut = fanOut;
@@ -164,36 +167,13 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
-        boolean answered = message.qos() != QoS.AT_MOST_ONCE;
-        long nowMicros = answered ? clock.monotonicMicros() : 0;
         Publication publication =
-                new Publication(this, message, connection.clientId(), token, packetId, null, nowMicros);
-        publication.delaySeconds = delaySeconds;
-        connection.events().publishReceived(connection.clientId(), message);
-        Tracer tracer = connection.tracer();
-        if (tracer != null) {
-            tracer.received(connection.name(), message);
-        }
+                admission.admit(wire.source(), connection, this, message, token, packetId, delaySeconds);
+        publication.startedMicros = message.qos() == QoS.AT_MOST_ONCE ? 0 : clock.monotonicMicros();
         connection.countInFlight(message, true);
         inFlight++;
         add(publication);
-        if (state.isBridgeLoop(message.properties())) {
-            publication.returned = true;
-            connection.events().dropped(DropReason.BRIDGE_LOOP, 1);
-            if (answered) {
-                connection
-                        .events()
-                        .lost(DropReport.of(connection.clientId(), DropReport.Cause.BRIDGE_LOOP, 0, message));
-            }
-            if (tracer != null) {
-                tracer.dropped(connection.clientId(), message, DropReason.BRIDGE_LOOP);
-            }
-        }
-        if (answered && state.storageFull()) {
-            publication.refused = QuotaReason.STORAGE;
-            return;
-        }
-        if (packetId != 0) {
+        if (packetId != 0 && publication.refused == null && publication.violation == null) {
             publication.numbering = true;
             connection
                     .lane()
@@ -274,7 +254,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             fanOut.retain(publication);
             return false;
         }
-        boolean noSubscribers = publication.refused != null || publication.returned;
+        boolean noSubscribers = publication.refused != null || publication.returned || publication.violation != null;
         if (publication.isDelayed() && !noSubscribers) {
             remove(publication);
             storeDelayed(publication);
@@ -404,7 +384,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                             released -> answer(publication, ReasonCode.QUOTA_EXCEEDED));
             return;
         }
-        if (publication.refused != null) {
+        if (publication.violation != null) {
+            answer(publication, publication.violation.reason());
+        } else if (publication.refused != null) {
             answer(publication, ReasonCode.QUOTA_EXCEEDED);
         } else {
             // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
@@ -421,6 +403,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (publication.message.qos() == QoS.AT_MOST_ONCE) {
             if (refused != null) {
                 connection.events().dropped(DropReason.of(refused), 1);
+            } else if (publication.violation != null) {
+                connection.events().dropped(DropReason.INVALID, 1);
+            }
+            if (wire.source() == MessageSource.REST) {
+                wire.completedAtQos0(reason);
             }
         } else {
             long nowMicros = clock.monotonicMicros();

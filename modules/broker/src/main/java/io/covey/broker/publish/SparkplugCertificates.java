@@ -6,6 +6,7 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Publishes each Sparkplug NBIRTH and DBIRTH again as a retained certificate [tck-id-conformance-mqtt-aware-store].
  * Confined to the shard's event loop.
  */
-public final class SparkplugCertificates implements Publication.Owner {
+public final class SparkplugCertificates {
     private final ShardClock clock;
     private final ShardLimits limits;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
     private final Lanes lanes;
+    private final Admission admission;
     private final FanOut fanOut;
 
     public SparkplugCertificates(
@@ -32,12 +34,14 @@ public final class SparkplugCertificates implements Publication.Owner {
             BrokerEvents events,
             ActiveTracer tracing,
             Lanes lanes,
+            Admission admission,
             FanOut fanOut) {
         this.clock = clock;
         this.limits = limits;
         this.events = events;
         this.tracing = tracing;
         this.lanes = lanes;
+        this.admission = admission;
         this.fanOut = fanOut;
     }
 
@@ -62,11 +66,21 @@ public final class SparkplugCertificates implements Publication.Owner {
                 original.properties(),
                 original.publishedAtMillis(),
                 original.expiresAtMillis());
+        Publication publication = admission.admit(
+                MessageSource.CERTIFICATE,
+                new Progress(birth.owner.sinkInput(birth)),
+                certificate,
+                birth.publisher,
+                0,
+                null);
+        if (publication.violation != null) {
+            return;
+        }
         birth.outstanding++;
         lanes.lane(lanes.partitionOfTopic(certificate.topic()))
-                .submit(new Command.StoreRetained(certificate, null), true, result -> {
+                .submit(new Command.StoreRetained(publication.message, null), true, result -> {
                     countRejected(((Result.RetainedStored) result).refused(), certificate);
-                    fanOut.start(new Publication(this, certificate, birth.publisher, 0, 0, null, 0), clock.nowMillis());
+                    fanOut.start(publication, clock.nowMillis());
                     birth.confirmed(null); // its subscribers have it, so it must not be rejected now
                 });
     }
@@ -81,33 +95,47 @@ public final class SparkplugCertificates implements Publication.Owner {
         }
     }
 
-    @Override
-    public void appended(Publication publication, Result.Appended appended) {
-        fanOut.sendHints(publication, appended);
-    }
+    /** Receives the results for one certificate. */
+    private final class Progress implements Publication.Owner {
+        private final SinkInput birth;
 
-    @Override
-    public void finished(Publication publication) {
-        countRejected(publication.refused, publication.message);
-    }
+        Progress(SinkInput birth) {
+            this.birth = birth;
+        }
 
-    @Override
-    public boolean isRejectable() {
-        return false; // no client could retry the certificate
-    }
+        @Override
+        public SinkInput sinkInput(Publication publication) {
+            return birth.with(publication.message);
+        }
 
-    @Override
-    public void retained(Publication publication) {
-        throw new IllegalStateException("a certificate is stored before its publication starts");
-    }
+        @Override
+        public void appended(Publication publication, Result.Appended appended) {
+            fanOut.sendHints(publication, appended);
+        }
 
-    @Override
-    public void numbered(Publication publication, Result.Qos2Received number) {
-        throw new IllegalStateException("a certificate must not request a QoS 2 number");
-    }
+        @Override
+        public void finished(Publication publication) {
+            countRejected(publication.refused, publication.message);
+        }
 
-    @Override
-    public void fenced(Publication publication) {
-        throw new IllegalStateException("a certificate has no epoch and cannot be fenced");
+        @Override
+        public boolean isRejectable() {
+            return false; // no client could retry the certificate
+        }
+
+        @Override
+        public void retained(Publication publication) {
+            throw new IllegalStateException("a certificate is stored before its publication starts");
+        }
+
+        @Override
+        public void numbered(Publication publication, Result.Qos2Received number) {
+            throw new IllegalStateException("a certificate must not request a QoS 2 number");
+        }
+
+        @Override
+        public void fenced(Publication publication) {
+            throw new IllegalStateException("a certificate has no epoch and cannot be fenced");
+        }
     }
 }

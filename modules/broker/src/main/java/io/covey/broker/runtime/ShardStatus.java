@@ -60,6 +60,11 @@ public final class ShardStatus {
         return state.serving();
     }
 
+    /** Returns whether the cluster has reached a format version. */
+    public boolean hasFormat(int version) {
+        return state.members().formatVersion() >= version;
+    }
+
     public boolean isStopping() {
         return stopping;
     }

@@ -15,7 +15,7 @@ import io.covey.connection.Connection;
 public interface ConnectionParts {
     DeliveryProgress progress();
 
-    PublishPipeline pipeline(Publisher client);
+    PublishPipeline pipeline(Publisher client, ClientConnection wire);
 
     SharedMemberships memberships(GroupMember client);
 

@@ -8,7 +8,9 @@ import io.covey.broker.spi.Authenticator;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.model.Will;
 import io.covey.connection.Connection;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
@@ -193,11 +195,18 @@ public final class SessionOpener<C extends OpeningClient> {
                 request.cleanStart(),
                 request.expirySeconds(),
                 request.receiveMaximum(),
-                request.will(),
+                withSender(request.will()),
                 Command.OpenSession.NO_TICKET,
                 output.queueLimits(),
                 sessionUser,
                 client.takeDetails()));
+    }
+
+    private @Nullable Will withSender(@Nullable Will will) {
+        return will == null || !status.hasFormat(FormatVersion.WILL_SENDERS)
+                ? will
+                : will.withSender(
+                        new Will.Sender(client.name().userName(), output.remoteAddress(), credential.subject()));
     }
 
     private void ask(Command.OpenSession command) {

@@ -144,7 +144,7 @@ public final class ShardConnection
         this.events = wire.isOwn() ? new NoOpEvents() : shardEvents;
         this.progress = parts.progress();
         this.output = new WireOutput(this, wire, events, progress);
-        this.pipeline = parts.pipeline(this);
+        this.pipeline = parts.pipeline(this, wire);
         this.memberships = parts.memberships(this);
         this.subscriptions = parts.subscriptions(this, pipeline, memberships);
         this.effects = parts.effects(this, output, subscriptions);

@@ -1,10 +1,14 @@
 package io.covey.broker.sink;
 
+import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
+import io.covey.broker.publish.SparkplugCertificates;
+import io.covey.broker.publish.Violation;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
@@ -13,6 +17,7 @@ import io.covey.control.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the messages of one write of a republish sink, in order. Receivers deduplicate a retried write by the
@@ -25,13 +30,18 @@ public final class RepublishBatch implements Publication.Owner {
     private final ShardClock clock;
     private final ShardStatus status;
     private final NodeState state;
+    private final Admission admission;
     private final FanOut fanOut;
+    private final SparkplugCertificates certificates;
     private final List<SinkPort.Republished> items;
     private final SinkPort.RepublishCallback callback;
     private final List<Publication> publications = new ArrayList<>();
     private int retaining;
     private int started;
     private int finished;
+
+    /** Why the message after the last publication was not admitted, or null. */
+    private @Nullable Violation violation;
 
     /** Creates the batch of a write. */
     public interface Factory {
@@ -43,14 +53,18 @@ public final class RepublishBatch implements Publication.Owner {
             ShardClock clock,
             ShardStatus status,
             NodeState state,
+            Admission admission,
             FanOut fanOut,
+            SparkplugCertificates certificates,
             List<SinkPort.Republished> items,
             SinkPort.RepublishCallback callback) {
         this.loop = loop;
         this.clock = clock;
         this.status = status;
         this.state = state;
+        this.admission = admission;
         this.fanOut = fanOut;
+        this.certificates = certificates;
         this.items = items;
         this.callback = callback;
     }
@@ -64,15 +78,31 @@ public final class RepublishBatch implements Publication.Owner {
         for (SinkPort.Republished item : items) {
             DeduplicationId origin =
                     new DeduplicationId(DeduplicationId.REPUBLISH_PREFIX + source, 0, item.position(), floor);
-            Publication publication =
-                    new Publication(this, item.input().message(), source, publications.size(), 0, origin, 0);
+            Publication publication = admission.admit(
+                    MessageSource.REPUBLISH, this, item.input().message(), source, publications.size(), origin);
+            violation = publication.violation();
+            if (violation != null) {
+                break;
+            }
             publications.add(publication);
             if (publication.awaitsRetaining()) {
                 retaining++;
                 fanOut.retain(publication);
             }
         }
-        dispatch();
+        if (publications.isEmpty()) {
+            complete();
+        } else {
+            dispatch();
+        }
+    }
+
+    private void complete() {
+        if (violation == null) {
+            callback.published();
+        } else {
+            callback.invalid(publications.size(), violation.detail());
+        }
     }
 
     private void dispatch() {
@@ -84,6 +114,7 @@ public final class RepublishBatch implements Publication.Owner {
             }
             if (next.rejection() == null) {
                 started++;
+                certificates.store(next);
                 fanOut.start(next, clock.nowMillis());
             } else {
                 // The rest waits for the retry, so that it does not overtake this message.
@@ -117,12 +148,12 @@ public final class RepublishBatch implements Publication.Owner {
             }
         }
         // After a failover, the next write comes from another shard and must not overtake this one.
-        fanOut.whenReceived(callback::published);
+        fanOut.whenReceived(this::complete);
     }
 
     @Override
     public SinkInput sinkInput(Publication publication) {
-        return items.get((int) publication.token).input();
+        return items.get((int) publication.token).input().with(publication.message);
     }
 
     @Override

@@ -41,6 +41,9 @@ public final class SinkPort {
 
         /** Reports that a quota has rejected the message after the first {@code published} ones. */
         void rejected(int published, QuotaReason reason);
+
+        /** Reports that the message after the first {@code published} ones is invalid, so that a retry would fail too. */
+        void invalid(int published, String reason);
     }
 
     public SinkPort(

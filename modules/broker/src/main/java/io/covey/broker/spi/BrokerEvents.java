@@ -31,6 +31,9 @@ public interface BrokerEvents {
     /** A PUBLISH was accepted for routing. */
     void publishReceived(String clientId, Message message);
 
+    /** Reports a message from any source that has passed admission. A delayed message is reported when it is due. */
+    void admitted(MessageSource source, String publisher, Message message);
+
     /** A PUBLISH was sent. */
     void publishSent(QoS qos, int payloadBytes);
 

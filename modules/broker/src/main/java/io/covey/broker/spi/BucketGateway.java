@@ -6,6 +6,9 @@ import io.covey.bucket.batch.BatchResult;
 
 /** Sends batches to the owners of buckets. */
 public interface BucketGateway {
+    /** The cause of an unknown outcome that no change of the cluster explains, such as a failure to encode the batch. */
+    String INTERNAL_ERROR = "failed";
+
     /** Returns the partition count, which is the same on every node and never changes. */
     int partitionCount();
 

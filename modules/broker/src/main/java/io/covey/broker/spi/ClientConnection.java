@@ -3,6 +3,7 @@ package io.covey.broker.spi;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.connection.spi.PacketOutput;
+import io.covey.protocol.ReasonCode;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,14 @@ public interface ClientConnection extends PacketOutput {
     default boolean isInternal() {
         return isOwn();
     }
+
+    /** Returns the source of this connection's publishes. */
+    default MessageSource source() {
+        return MessageSource.CLIENT;
+    }
+
+    /** Reports the outcome of a QoS 0 publish, which no packet carries. Only called for {@link MessageSource#REST}. */
+    default void completedAtQos0(ReasonCode reason) {}
 
     /** Returns whether this client appears in traces. */
     default boolean isTraced() {

@@ -19,7 +19,7 @@ public enum DropReason {
     SLOW_READER,
     /** The message exceeds the client's Maximum Packet Size. */
     TOO_LARGE,
-    /** The ACL denies the message to the receiving client. */
+    /** The ACL denies the message to the receiving client, or a will to its client. */
     NOT_AUTHORIZED,
     /** A QoS 0 message for another shard or node that is not keeping up. */
     CHANNEL_FULL,
@@ -40,7 +40,9 @@ public enum DropReason {
     /** The message left the cluster through a bridge and returned through other brokers' bridges. */
     BRIDGE_LOOP,
     /** A delayed QoS 0 message that could not be stored, or a due one that a quota rejected until its retry timeout. */
-    DELAYED_REJECTED;
+    DELAYED_REJECTED,
+    /** A message failed validation, and has no publisher that could be notified. */
+    INVALID;
 
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     public static DropReason of(QuotaReason quotaReason) {

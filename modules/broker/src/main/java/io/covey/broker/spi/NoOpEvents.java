@@ -28,6 +28,9 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void publishReceived(String clientId, Message message) {}
 
     @Override
+    public void admitted(MessageSource source, String publisher, Message message) {}
+
+    @Override
     public void publishSent(QoS qos, int payloadBytes) {}
 
     @Override

@@ -36,8 +36,8 @@ public interface Tracer extends QueueObserver, SinkTracer {
      */
     void done(ClientName client, Message message, ReasonCode reason);
 
-    /** Reports that a client's Will is being published. */
-    void will(String clientId, Message message);
+    /** Reports a message that the broker publishes by itself, on behalf of a client. */
+    void published(MessageSource source, String clientId, Message message);
 
     /** Reports that the topic's bucket and its backups have stored or rejected the retained message. */
     void retained(String publisher, Message message, @Nullable QuotaReason refused);

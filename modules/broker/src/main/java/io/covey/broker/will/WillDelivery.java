@@ -1,7 +1,9 @@
 package io.covey.broker.will;
 
+import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
+import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
@@ -11,7 +13,10 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.Will;
 import io.covey.control.EventLoop;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the wills in outboxes through their steps: ordering, the retained store and the fan-out. Confined to the
@@ -22,6 +27,7 @@ public final class WillDelivery {
     private final EventLoop loop;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
+    private final Admission admission;
     private final FanOut fanOut;
     private final WillPublisher wills;
     private final WillQueues willQueues;
@@ -30,12 +36,14 @@ public final class WillDelivery {
             EventLoop loop,
             BrokerEvents events,
             ActiveTracer tracing,
+            Admission admission,
             FanOut fanOut,
             WillPublisher wills,
             WillQueues willQueues) {
         this.loop = loop;
         this.events = events;
         this.tracing = tracing;
+        this.admission = admission;
         this.fanOut = fanOut;
         this.wills = wills;
         this.willQueues = willQueues;
@@ -59,15 +67,20 @@ public final class WillDelivery {
             OutboxEffect.PublishWill will,
             Runnable delivered,
             Runnable left) {
-        Publication publication =
-                new Publication(new Progress(delivered), will.message(), will.clientId(), number, partition, origin, 0);
-        wills.publish(will.clientId(), partition, number, () -> start(publication, left));
+        wills.publish(
+                will.clientId(),
+                partition,
+                number,
+                () -> start(
+                        admission.admitWill(new Progress(will.sender(), delivered), will, partition, origin),
+                        delivered,
+                        left));
     }
 
-    private void start(Publication will, Runnable left) {
-        Tracer tracer = tracing.get();
-        if (tracer != null) {
-            tracer.will(will.publisher, will.message);
+    private void start(Publication will, Runnable delivered, Runnable left) {
+        if (will.violation() != null) {
+            loop.atEndOfTurn(() -> complete(will, delivered));
+            return;
         }
         if (will.message.retain()) {
             fanOut.retain(will);
@@ -93,10 +106,19 @@ public final class WillDelivery {
 
     /** Receives the results for one will. */
     private final class Progress implements Publication.Owner {
+        private final Will.@Nullable Sender sender;
         private final Runnable delivered;
 
-        Progress(Runnable delivered) {
+        Progress(Will.@Nullable Sender sender, Runnable delivered) {
+            this.sender = sender;
             this.delivered = delivered;
+        }
+
+        @Override
+        public SinkInput sinkInput(Publication will) {
+            return sender == null
+                    ? new SinkInput(will.message, will.publisher, "", "", List.of())
+                    : new SinkInput(will.message, will.publisher, sender.userName(), sender.peerAddress(), List.of());
         }
 
         @Override

@@ -60,8 +60,8 @@ public class TracerTest {
         }
 
         @Override
-        public void will(String clientId, Message message) {
-            all.add(clientId + " has Will " + message.topic());
+        public void published(MessageSource source, String clientId, Message message) {
+            all.add(clientId + " has " + (source == MessageSource.WILL ? "Will" : source) + " " + message.topic());
         }
 
         @Override

@@ -128,7 +128,7 @@ public sealed interface Command {
         @Override
         public long sizeBytes() {
             return BYTES
-                    + (will == null ? 0 : will.message().sizeBytes())
+                    + (will == null ? 0 : will.bytes())
                     + (user == null ? 0 : 2L * user.length())
                     + (client == null ? 0 : client.bytes());
         }

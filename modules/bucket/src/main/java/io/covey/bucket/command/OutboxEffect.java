@@ -3,12 +3,14 @@ package io.covey.bucket.command;
 import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.model.Will;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The action that a node must perform for an {@link OutboxEntry}. */
 public sealed interface OutboxEffect {
@@ -18,7 +20,12 @@ public sealed interface OutboxEffect {
      *
      * @param clientId the will's client, for No Local and logging
      */
-    record PublishWill(String clientId, Message message) implements OutboxEffect {}
+    record PublishWill(String clientId, Message message, Will.@Nullable Sender sender) implements OutboxEffect {
+        /** Creates the effect of a will without a sender. */
+        public PublishWill(String clientId, Message message) {
+            this(clientId, message, null);
+        }
+    }
 
     /** Transfers a Shared Subscription message to a member's persistent session with {@link SharedCommand.TransferToSession}. */
     record TransferToSession(String filter, String clientId, long incarnation, Message message, long orderedEpoch)
@@ -126,7 +133,9 @@ public sealed interface OutboxEffect {
     /** Returns the estimated size of this effect in bytes. */
     default long bytes() {
         if (this instanceof PublishWill publish) {
-            return 2L * publish.clientId.length() + publish.message.sizeBytes();
+            return 2L * publish.clientId.length()
+                    + publish.message.sizeBytes()
+                    + (publish.sender == null ? 0 : publish.sender.bytes());
         } else if (this instanceof TransferToSession over) {
             return 2L * over.clientId.length() + over.message.sizeBytes();
         } else if (this instanceof OfferToConnection offer) {
@@ -142,7 +151,10 @@ public sealed interface OutboxEffect {
 
     default void write(ByteWriter out) {
         if (this instanceof PublishWill publish) {
-            publish.message.write(out.u8(1).string(publish.clientId));
+            publish.message.write(out.u8(publish.sender == null ? 1 : 9).string(publish.clientId));
+            if (publish.sender != null) {
+                publish.sender.write(out);
+            }
         } else if (this instanceof TransferToSession over) {
             out.u8(over.isOrdered() ? 6 : 2)
                     .string(over.filter)
@@ -177,7 +189,8 @@ public sealed interface OutboxEffect {
             case 6 -> new TransferToSession(in.string(), in.string(), in.varLong(), Message.read(in), in.varLong());
             case 7 -> new PublishDelayed(in.i64(), DelayedMessage.read(in));
             case 8 -> new UpdateGroup(GroupUpdate.read(in));
-            default -> throw new UnknownFormatException("an outbox effect", tag, 8);
+            case 9 -> new PublishWill(in.string(), Message.read(in), Will.Sender.read(in));
+            default -> throw new UnknownFormatException("an outbox effect", tag, 9);
         };
     }
 }

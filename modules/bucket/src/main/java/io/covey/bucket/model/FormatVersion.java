@@ -21,6 +21,9 @@ public final class FormatVersion {
     /** Shared Subscription groups lease their messages to connections, and spread over the partitions. */
     public static final int GROUP_LEASES = 9;
 
+    /** Wills carry the user name and address of their client, and what is needed to authorize them again. */
+    public static final int WILL_SENDERS = 9;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 9;
 

@@ -78,7 +78,7 @@ public final class Outbox {
                 nowMillis,
                 expiresAt);
         relistWills(clientId); // the node that publishes this will must publish the client's earlier wills first
-        add(new OutboxEffect.PublishWill(clientId, message));
+        add(new OutboxEffect.PublishWill(clientId, message, will.sender()));
     }
 
     /** Returns whether Shared Subscriptions and delayed messages, which can wait, may add an entry. */

@@ -246,7 +246,7 @@ public final class SessionState implements EventSubject {
         return SESSION_BYTES
                 + 2L * clientId.length()
                 + (user == null ? 0 : 2L * user.length())
-                + (will == null ? 0 : WILL_BYTES + will.message().sizeBytes());
+                + (will == null ? 0 : WILL_BYTES + will.bytes());
     }
 
     public SessionKind kind() {

@@ -400,6 +400,6 @@ public final class HazelcastBucketGateway implements BucketGateway {
         if (failure instanceof HazelcastInstanceNotActiveException) {
             return "member stopped";
         }
-        return failure instanceof RetryableException ? "bucket moving" : "failed";
+        return failure instanceof RetryableException ? "bucket moving" : INTERNAL_ERROR;
     }
 }

@@ -16,18 +16,18 @@ public record DelayedTopic(int seconds, String target) {
     static final int SECONDS_MAX = 42_949_669;
 
     /** States the valid form, for logs and Reason Strings. */
-    static final String EXPECTED = "expected $delayed/SECONDS/TOPIC with 0 to " + SECONDS_MAX
+    public static final String EXPECTED = "expected $delayed/SECONDS/TOPIC with 0 to " + SECONDS_MAX
             + " seconds, and a topic that is not itself delayed";
 
     private static final String PREFIX = "$delayed/";
 
     /** Returns whether a publish to this topic requests a delay, validly or not. */
-    static boolean isDelayed(String topic, SessionSettings settings) {
+    public static boolean isDelayed(String topic, SessionSettings settings) {
         return topic.startsWith(PREFIX) && settings.extensions().delayed().enabled();
     }
 
     /** Parses a topic that starts with {@code $delayed/}. Returns null if it is invalid. */
-    static @Nullable DelayedTopic parse(String topic) {
+    public static @Nullable DelayedTopic parse(String topic) {
         int slash = topic.indexOf('/', PREFIX.length());
         if (slash <= PREFIX.length() || slash == topic.length() - 1 || topic.startsWith(PREFIX, slash + 1)) {
             return null;

@@ -1,8 +1,10 @@
 package io.covey.connection.publish;
 
+import io.covey.bucket.model.SelfTestClient;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.settings.TextLength;
 import io.covey.connection.spi.Permissions;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ReasonCode;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class PublishChecks {
     /** Longer Topic Names are not cached, to keep idle connections small. The decoder has the same limit. */
     private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
+
+    /** Bridges store their state in retained messages under this prefix. */
+    public static final String BRIDGE_DATA = "$bridge/";
 
     private final SessionSettings settings;
     private final String clientId;
@@ -74,6 +79,7 @@ public final class PublishChecks {
         return switch (reason) {
             case TOPIC_NAME_INVALID -> describeTopic(topic, settings.packets());
             case PAYLOAD_FORMAT_INVALID -> "payload is marked as UTF-8 but is not valid UTF-8";
+            case NOT_AUTHORIZED -> "the topic is reserved for the broker";
             default -> reason.name();
         };
     }
@@ -103,20 +109,30 @@ public final class PublishChecks {
         return rejection != null ? rejection : rejection(will.properties(), will.payload(), settings);
     }
 
+    /** Returns the reason for rejecting a message that no network client has sent, or null. No ACL applies. */
+    public static @Nullable ReasonCode rejection(Message message, SessionSettings settings) {
+        ReasonCode rejection = rejection(message.topic(), "", settings);
+        return rejection != null ? rejection : rejection(message.properties(), message.payload(), settings);
+    }
+
     private static @Nullable ReasonCode rejection(String topic, String clientId, SessionSettings settings) {
         if (TopicFilters.levels(topic) > settings.packets().topicLevelsMax()
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
         }
-        // Only $SYS, $events and $share are reserved; clients of other brokers use other topics that start with $
+        // Only these topics are reserved; clients of other brokers use other topics that start with $
         // [MQTT 5.0, 4.7.2].
         boolean reserved = topic.startsWith("$SYS/")
                 || topic.equals("$SYS")
                 || EventTopics.isUnderEvents(topic)
                 || TopicFilters.isShared(topic);
         reserved |= settings.extensions().sparkplugAware() && topic.startsWith(SparkplugTopics.CERTIFICATES);
+        // An operator may delete the state of a removed bridge.
+        reserved |= topic.startsWith(BRIDGE_DATA) && !SelfTestClient.matches(clientId);
         // A bridge reports its own state under $SYS.
-        return reserved && !topic.equals(BridgeStateTopics.of(clientId)) ? ReasonCode.NOT_AUTHORIZED : null;
+        return reserved && (clientId.isEmpty() || !topic.equals(BridgeStateTopics.of(clientId)))
+                ? ReasonCode.NOT_AUTHORIZED
+                : null;
     }
 
     private static @Nullable ReasonCode rejection(Properties properties, byte[] payload, SessionSettings settings) {

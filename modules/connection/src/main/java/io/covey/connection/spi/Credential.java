@@ -14,4 +14,9 @@ public interface Credential {
      */
     @Nullable
     String revocation();
+
+    /** Describes the client, so that any node can authorize its will later. Empty if no ACL applies to it. */
+    default String subject() {
+        return "";
+    }
 }

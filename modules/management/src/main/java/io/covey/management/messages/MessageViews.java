@@ -96,7 +96,11 @@ public final class MessageViews {
         byte[] payload = input.encoding().equals("base64")
                 ? decoded(input.payload(), "payload")
                 : input.payload().getBytes(StandardCharsets.UTF_8);
-        return new Publish(false, QoS.of(input.qos()), input.retain(), topic, 0, properties.build(), payload);
+        try {
+            return new Publish(false, QoS.of(input.qos()), input.retain(), topic, 0, properties.build(), payload);
+        } catch (IllegalArgumentException oversized) {
+            throw new ApiException("properties: " + oversized.getMessage());
+        }
     }
 
     private static void add(Properties.Builder properties, MessageProperties given) {

@@ -2,6 +2,7 @@ package io.covey.management.messages;
 
 import io.covey.broker.Node;
 import io.covey.broker.spi.InProcessClient;
+import io.covey.broker.spi.MessageSource;
 import io.covey.control.EventLoop;
 import io.covey.observability.TopicTraffic;
 import io.covey.protocol.Delivery;
@@ -12,6 +13,7 @@ import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Disconnect;
+import io.covey.protocol.packet.PubAck;
 import java.util.UUID;
 
 /**
@@ -35,7 +37,7 @@ public final class OperatorClient extends InProcessClient {
          */
         void connected(OperatorClient client, int receiveMaximum);
 
-        /** Delivers a packet other than PUBLISH. */
+        /** Delivers a packet other than PUBLISH. The outcome of a QoS 0 publish arrives as a PUBACK. */
         void answered(OperatorClient client, ControlPacket packet);
 
         /** Delivers a message. Must not send packets. */
@@ -110,6 +112,16 @@ public final class OperatorClient extends InProcessClient {
     @Override
     protected void closedByBroker() {
         owner.ended(why);
+    }
+
+    @Override
+    public MessageSource source() {
+        return MessageSource.REST;
+    }
+
+    @Override
+    public void completedAtQos0(ReasonCode reason) {
+        send(new PubAck(0, reason.isError() ? reason : ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
     @Override

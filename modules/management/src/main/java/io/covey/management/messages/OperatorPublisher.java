@@ -45,7 +45,8 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     /**
      * Publishes the messages in order. Thread-safe.
      *
-     * @param messages the messages; their Packet Identifiers are ignored
+     * @param messages the messages; their Packet Identifiers are ignored. One at QoS 0 must have passed
+     *     {@link Node#previewPublish}, because a connection drops a denied one without a response
      * @param done runs once, on the event loop
      */
     public static void begin(Node node, EventLoop loop, List<Publish> messages, Consumer<Outcome> done) {
@@ -61,11 +62,10 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private void proceed(OperatorClient client) {
         while (messages.hasNext() && inFlight < window) {
             Publish next = messages.next();
+            inFlight++;
             if (next.qos() == QoS.AT_MOST_ONCE) {
                 client.packet(next);
-                reasons.add(ReasonCode.SUCCESS);
             } else {
-                inFlight++;
                 lastPacketId = lastPacketId % 65_535 + 1;
                 client.packet(new Publish(
                         false,

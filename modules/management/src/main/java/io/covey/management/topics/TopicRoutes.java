@@ -17,6 +17,7 @@ import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
+import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.RankedQuery;
@@ -42,6 +43,7 @@ import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -65,6 +67,7 @@ public final class TopicRoutes implements Routes {
     private static final int DELETED_MAX = 10_000;
 
     private static final int UNAVAILABLE = 503;
+    private static final int BAD_REQUEST = 400;
     private static final int CONFLICT = 409;
     private static final String RECEIVERS = "receivers";
     private static final byte[] NOTHING = {};
@@ -294,6 +297,27 @@ public final class TopicRoutes implements Routes {
     private void publishOne(PublishRequest request, Reply<PublishResult> reply) {
         Publish message = MessageViews.read(request.message(), request.expirySeconds());
         AuditLog.setWhat(reply.context(), "publishes to " + message.topic());
+        Node node = broker.requireServing();
+        Context own = reply.context().vertx().getOrCreateContext();
+        Promise<@Nullable Violation> checked = Promise.promise();
+        checked.future()
+                .map(violation -> {
+                    if (violation != null) {
+                        throw new ApiException(
+                                violation.reason() == ReasonCode.NOT_AUTHORIZED ? CONFLICT : BAD_REQUEST,
+                                "the broker rejected the message: " + violation.detail());
+                    }
+                    publishValid(message, reply);
+                    return message;
+                })
+                .onFailure(reply::fail);
+        broker.operatorLoop().submit(() -> {
+            Violation violation = node.previewPublish(message);
+            own.runOnContext(back -> checked.complete(violation));
+        });
+    }
+
+    private void publishValid(Publish message, Reply<PublishResult> reply) {
         publish(reply, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
             if (reason.isError()) {

@@ -2,6 +2,7 @@ package io.covey.management.trace;
 
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.model.QuotaReason;
@@ -214,8 +215,17 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void will(String clientId, Message message) {
-        publishing(Kind.RECEIVED, clientId, "", message, "will", "published as the client's Will Message", "");
+    public void published(MessageSource source, String clientId, Message message) {
+        String words =
+                switch (source) {
+                    case WILL -> "published as the client's Will Message";
+                    case DELAYED -> "published after its delay";
+                    case REPUBLISH -> "republished by a sink";
+                    case EVENT -> "published as a client event";
+                    case CERTIFICATE -> "published as a Sparkplug certificate";
+                    case CLIENT, BRIDGE, REST -> "published";
+                };
+        publishing(Kind.RECEIVED, clientId, "", message, word(source), words, "");
     }
 
     @Override

@@ -45,6 +45,7 @@ final class TraceReasons {
         return switch (reason) {
             case CHANNEL_FULL -> "the channel to another event loop or node is full (QoS 0)";
             case SHARED_NO_ROOM -> "no member of the Shared Subscription has capacity";
+            case INVALID -> "the message is invalid";
             case BRIDGE_LOOP -> "the message returned through a bridge loop";
             default -> plain(reason);
         };

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
  * itself, rotating through the event loops and partitions.
  *
  * <p>The node stays ready as long as some probes succeed. An unresponsive partition affects its clients on every node;
- * if all nodes became unready for that reason, the other clients would lose service too.
+ * if all nodes became unready for that reason, the other clients would lose service too. A stuck lane is a
+ * fault of this node alone, and makes it unready.
  */
 public final class ReadinessProbe {
     /** The interval at which {@link #poll} must be called. */
@@ -46,6 +48,8 @@ public final class ReadinessProbe {
     private final LongSupplier nanos;
     private final List<SelfTest> open = new ArrayList<>();
     private @Nullable LongFunction<SelfTest> node;
+    private Supplier<List<String>> stuckLanes = List::of;
+    private String stuck = "";
     private long number;
     private long polledNanos;
     private long sinceProbeNanos;
@@ -58,7 +62,8 @@ public final class ReadinessProbe {
     }
 
     /** Starts probing this incarnation of the node, or stops probing if it is null. All methods are thread-safe. */
-    public void probe(@Nullable Node incarnation) {
+    public synchronized void probe(@Nullable Node incarnation) {
+        stuckLanes = incarnation == null ? List::of : incarnation::stuckLanes;
         probeWith(incarnation == null ? null : incarnation::test);
     }
 
@@ -76,6 +81,7 @@ public final class ReadinessProbe {
 
     /** Collects completed probes, and starts a new one when it is due. */
     public synchronized void poll() {
+        checkLanes();
         LongFunction<SelfTest> asked = node;
         if (asked == null) {
             return;
@@ -98,6 +104,14 @@ public final class ReadinessProbe {
             }
             open.add(asked.apply(number++));
         }
+    }
+
+    private void checkLanes() {
+        String now = String.join(", ", stuckLanes.get());
+        if (stuck.isEmpty() && !now.isEmpty()) {
+            LOG.error("a lane is stuck, marking the node not ready: {}; restart the node", now);
+        }
+        stuck = now;
     }
 
     private void recordSuccess() {
@@ -136,6 +150,9 @@ public final class ReadinessProbe {
 
     /** Returns the readiness condition, which lists the outstanding probes. */
     synchronized Health.Condition condition() {
+        if (!stuck.isEmpty()) {
+            return new Health.Condition("answers", false, stuck);
+        }
         boolean met = answered && silentSeconds() < TIMEOUT_SECONDS;
         String detail = node == null
                 ? "not probed while the node is not serving"

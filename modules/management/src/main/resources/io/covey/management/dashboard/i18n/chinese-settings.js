@@ -217,6 +217,7 @@ export default {
   'bridges.*.session-expiry': '桥接断开期间远程服务器保留会话的时长；最大值表示永久',
   'bridges.*.max-packet-size': '发往远程服务器的最大报文；更大的消息进入死信队列；0：仅使用 MQTT 5 服务器通告的限制',
   'bridges.*.max-qos': '在远程服务器上发布和订阅的最高 QoS；MQTT 5 服务器可能通告更低的值',
+  'bridges.*.byte-rate': '速率上限：每秒发往远程服务器的 PUBLISH 报文字节数；0：不限制',
   'bridges.*.message-rate': '速率上限：每秒发往远程服务器的消息数；同时把订阅请求限制为每秒四次；0：不限制',
   'bridges.*.queue-messages': '此集群中为远程服务器排队的消息数上限；0：使用 mqtt.queue.messages',
   'bridges.*.queue-bytes': '为远程服务器排队的消息总量上限，队列不能转移到磁盘时最多为 mqtt.bucket.bytes；0：使用 mqtt.queue.bytes',

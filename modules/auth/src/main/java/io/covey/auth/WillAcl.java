@@ -1,0 +1,71 @@
+package io.covey.auth;
+
+import io.covey.access.AccessControl;
+import io.covey.access.ClientIdentity;
+import io.covey.auth.provider.AclAttribute;
+import io.covey.broker.spi.WillAuthorizer;
+import io.covey.connection.spi.Credential;
+import io.covey.protocol.Message;
+import io.vertx.core.json.JsonArray;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes a will when it is due. That may be long after its connection has closed, and on another node, so the will
+ * stores its client's listener and identity. Thread-safe.
+ */
+public final class WillAcl implements WillAuthorizer {
+    private static final int FIRST_ATTRIBUTE = 3;
+
+    private final AuthenticatorChain chain;
+
+    /** A credential whose subject is a JSON array: listener, user, address, and the name and value of each attribute. */
+    record Identified(Credential credential, String listener, ClientIdentity client) implements Credential {
+        @Override
+        public @Nullable String revocation() {
+            return credential.revocation();
+        }
+
+        @Override
+        public String subject() {
+            JsonArray fields =
+                    new JsonArray().add(listener).add(client.userName()).add(client.address());
+            client.attributes().forEach((name, value) -> {
+                if (!name.equals(ClientIdentity.RULES)) {
+                    fields.add(name).add(value);
+                }
+            });
+            return fields.encode();
+        }
+    }
+
+    public WillAcl(AuthenticatorChain chain) {
+        this.chain = chain;
+    }
+
+    @Override
+    public boolean mayPublish(String clientId, String subject, Message will) {
+        JsonArray fields = new JsonArray(subject);
+        Map<String, String> attributes = new HashMap<>();
+        for (int i = FIRST_ATTRIBUTE; i < fields.size(); i += 2) {
+            attributes.put(fields.getString(i), fields.getString(i + 1));
+        }
+        AccessControl access = chain.access().ofListener(fields.getString(0));
+        ClientIdentity client = new ClientIdentity(clientId, fields.getString(1), fields.getString(2), attributes);
+        if (access.asksService(client)) {
+            // A will must not depend on the service being up, so its decision at CONNECT stands.
+            Object rule = Map.of("permission", "allow", "action", "publish", "topic", "eq " + will.topic());
+            attributes.put(ClientIdentity.ACL, AclAttribute.object(List.of(rule)));
+            client = new ClientIdentity(clientId, client.userName(), client.address(), attributes);
+        }
+        AtomicBoolean allowed = new AtomicBoolean();
+        access.permit(
+                chain.withStoredRules(client),
+                permissions -> allowed.set(
+                        permissions != null && permissions.mayPublish(will.topic(), will.qos(), will.retain())));
+        return allowed.get();
+    }
+}

@@ -1,0 +1,247 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.ShardLimits;
+import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.spi.Tracer;
+import io.covey.broker.spi.WillAuthorizer;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.Will;
+import io.covey.connection.publish.DelayedTopic;
+import io.covey.connection.publish.PublishChecks;
+import io.covey.connection.settings.SessionSettings;
+import io.covey.control.NodeState;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.UserProperty;
+import io.covey.protocol.Utf8;
+import io.covey.protocol.packet.Publish;
+import io.covey.protocol.topic.TopicFilters;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one step by which every message enters the broker, before it is numbered, retained or queued. Only this class
+ * creates a {@link Publication}. It validates the message, caps its expiry, and reports it to metrics and traces. A new
+ * rule belongs in {@link #validate}. Confined to the shard's event loop.
+ */
+public final class Admission {
+    private static final Violation WILL_DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the will");
+
+    /** The publisher of client events in the traffic statistics. */
+    private static final String EVENTS = "$events";
+
+    private final NodeState state;
+    private final ShardLimits limits;
+    private final BrokerEvents events;
+    private final ActiveTracer tracing;
+    private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
+
+    public Admission(NodeState state, ShardLimits limits, BrokerEvents events, ActiveTracer tracing) {
+        this.state = state;
+        this.limits = limits;
+        this.events = events;
+        this.tracing = tracing;
+    }
+
+    /** Sets the ACL for wills that are due. Thread-safe. */
+    public void authorizeWills(WillAuthorizer authorizer) {
+        wills = authorizer;
+    }
+
+    /**
+     * Admits a connection's publish, whose expiry the connection has capped.
+     *
+     * @param delaySeconds -1 unless the message is delayed
+     */
+    Publication admit(
+            MessageSource source,
+            Publisher connection,
+            Publication.Owner owner,
+            Message message,
+            long token,
+            int packetId,
+            int delaySeconds) {
+        Publication publication = new Publication(owner, message, connection.clientId(), token, packetId, null);
+        publication.delaySeconds = delaySeconds;
+        publication.violation = validate(source, message);
+        if (publication.violation != null) {
+            return publication;
+        }
+        connection.events().publishReceived(publication.publisher, message);
+        Tracer tracer = connection.tracer();
+        if (tracer != null) {
+            tracer.received(connection.name(), message);
+        }
+        if (source != MessageSource.REST && state.isBridgeLoop(message)) {
+            publication.returned = true;
+            events.lost(DropReport.of(publication.publisher, DropReport.Cause.BRIDGE_LOOP, 0, message));
+            drop(publication, DropReason.BRIDGE_LOOP);
+        } else if (message.qos() != QoS.AT_MOST_ONCE && state.storageFull()) {
+            publication.refused = QuotaReason.STORAGE;
+        } else if (!publication.isDelayed()) {
+            // The connections of the REST API and of the self-test report nothing themselves.
+            (source == MessageSource.REST ? events : connection.events())
+                    .admitted(source, publication.publisher, message);
+        }
+        return publication;
+    }
+
+    /** Admits a message that the broker publishes by itself. The caller must not start it if it has a violation. */
+    public Publication admit(
+            MessageSource source,
+            Publication.Owner owner,
+            Message message,
+            String publisher,
+            long token,
+            @Nullable DeduplicationId origin) {
+        return admit(source, new Publication(owner, capExpiry(message), publisher, token, 0, origin));
+    }
+
+    /** Admits the will of an outbox entry, if the current ACL allows it. The caller must not start it if it has a violation. */
+    public Publication admitWill(
+            Publication.Owner owner, OutboxEffect.PublishWill will, int partition, DeduplicationId origin) {
+        Publication publication =
+                new Publication(owner, capExpiry(will.message()), will.clientId(), origin.number(), partition, origin);
+        Will.Sender sender = will.sender();
+        if (sender == null
+                || sender.subject().isEmpty()
+                || wills.mayPublish(will.clientId(), sender.subject(), will.message())) {
+            return admit(MessageSource.WILL, publication);
+        }
+        publication.violation = WILL_DENIED;
+        drop(publication, DropReason.NOT_AUTHORIZED);
+        return publication;
+    }
+
+    private Publication admit(MessageSource source, Publication publication) {
+        publication.violation = validate(source, publication.message);
+        if (publication.violation == null) {
+            events.admitted(
+                    source, source == MessageSource.EVENT ? EVENTS : publication.publisher, publication.message);
+            Tracer tracer = tracing.get();
+            if (tracer != null) {
+                tracer.published(
+                        source, publication.owner.sinkInput(publication).clientId(), publication.message);
+            }
+        } else if (source != MessageSource.REPUBLISH) { // a sink keeps the row as a dead letter
+            // The broker derives topics from valid names, so they can only be too long.
+            boolean tooLong = publication.violation.reason() == ReasonCode.TOPIC_NAME_INVALID;
+            drop(publication, tooLong ? DropReason.TOO_LARGE : DropReason.INVALID);
+        }
+        return publication;
+    }
+
+    private void drop(Publication publication, DropReason reason) {
+        events.dropped(reason, 1);
+        Tracer tracer = tracing.get();
+        if (tracer != null) {
+            tracer.dropped(publication.publisher, publication.message, reason);
+        }
+    }
+
+    private Message capExpiry(Message message) {
+        long secondsMax = limits.sessionSettings().expiry().messageSecondsMax();
+        return secondsMax == SessionSettings.NEVER_EXPIRES_SECONDS
+                ? message
+                : message.expiringBy(message.publishedAtMillis() + 1_000 * secondsMax);
+    }
+
+    /** Returns why a publish through the REST API would be rejected, or null. Publishes nothing. */
+    public @Nullable Violation preview(Publish packet) {
+        String topic = packet.topic();
+        if (DelayedTopic.isDelayed(topic, limits.sessionSettings())) {
+            DelayedTopic delayed = DelayedTopic.parse(topic);
+            if (delayed == null) {
+                return new Violation(ReasonCode.TOPIC_NAME_INVALID, DelayedTopic.EXPECTED);
+            }
+            topic = delayed.target();
+        }
+        return validate(
+                MessageSource.REST,
+                new Message(
+                        topic, packet.payload(), packet.qos(), packet.retain(), packet.properties(), 0, Message.NEVER));
+    }
+
+    /** Applies the rules that the message has not passed yet, except those from which its source is exempt. */
+    private @Nullable Violation validate(MessageSource source, Message message) {
+        return switch (source) {
+            // The decoder and PublishChecks have applied the same rules to the packet, and cache the result per topic.
+            case CLIENT, WILL, DELAYED -> null;
+            // Limits are for clients. These messages have no publisher that could correct them.
+            case BRIDGE, EVENT, CERTIFICATE -> checkSyntax(message);
+            case REST -> isDeletion(message) ? checkDeletion(message) : checkAll(message);
+            case REPUBLISH -> checkAll(message);
+        };
+    }
+
+    private static boolean isDeletion(Message message) {
+        return message.retain() && message.payload().length == 0;
+    }
+
+    /** An operator may delete whatever a bridge, or a client under earlier limits, has retained. */
+    private @Nullable Violation checkDeletion(Message message) {
+        Violation syntax = checkSyntax(message);
+        return syntax != null || message.topic().startsWith(PublishChecks.BRIDGE_DATA)
+                ? syntax
+                : checkLimits(message, limits.sessionSettings().forInternalClient());
+    }
+
+    private @Nullable Violation checkAll(Message message) {
+        Violation syntax = checkSyntax(message);
+        return syntax != null ? syntax : checkLimits(message, limits.sessionSettings());
+    }
+
+    private static @Nullable Violation checkLimits(Message message, SessionSettings settings) {
+        ReasonCode reason = PublishChecks.rejection(message, settings);
+        if (reason != null) {
+            return new Violation(reason, PublishChecks.describe(reason, message.topic(), settings));
+        }
+        int bytesMax = settings.packets().bytesMax();
+        return message.packetBytesMax() <= bytesMax
+                ? null
+                : new Violation(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        "the message exceeds mqtt.max-packet-size, which is " + bytesMax + " bytes");
+    }
+
+    /** Rejects what would be a malformed packet for the subscribers. */
+    private static @Nullable Violation checkSyntax(Message message) {
+        if (!TopicFilters.isValidName(message.topic())) {
+            return invalidTopic("Topic Name");
+        }
+        List<Properties.Entry> entries = message.properties().entries();
+        for (int i = 0; i < entries.size(); i++) {
+            Properties.Entry entry = entries.get(i);
+            if (entry.property() == Property.RESPONSE_TOPIC && !TopicFilters.isValidName((String) entry.value())) {
+                return invalidTopic("Response Topic");
+            }
+            if (!isSendable(entry.value())) {
+                return new Violation(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        entry.property() + " contains U+0000 or an unpaired surrogate");
+            }
+        }
+        return null;
+    }
+
+    private static Violation invalidTopic(String field) {
+        return new Violation(
+                ReasonCode.TOPIC_NAME_INVALID, field + " must have 1 to 65535 bytes without +, # or U+0000");
+    }
+
+    private static boolean isSendable(Object value) {
+        if (value instanceof UserProperty pair) {
+            return Utf8.isSendable(pair.name()) && Utf8.isSendable(pair.value());
+        }
+        return !(value instanceof String text) || Utf8.isSendable(text);
+    }
+}
