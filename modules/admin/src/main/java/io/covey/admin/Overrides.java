@@ -68,8 +68,17 @@ public final class Overrides {
         }
     }
 
-    /** A change of overrides: the keys to set with their values, and the keys to reset. */
-    public record Edit(Map<String, String> set, Set<String> reset) {
+    /**
+     * A change of overrides: the keys to set with their values, and the keys to reset.
+     *
+     * @param restores whether the values were stored before, and so may belong to a bridge or sink that has been removed
+     */
+    public record Edit(Map<String, String> set, Set<String> reset, boolean restores) {
+        /** Creates a change that an operator has requested. */
+        public Edit(Map<String, String> set, Set<String> reset) {
+            this(set, reset, false);
+        }
+
         /** Returns all affected keys, sorted. */
         public List<String> keys() {
             return Stream.concat(set.keySet().stream(), reset.stream()).sorted().toList();
@@ -84,7 +93,7 @@ public final class Overrides {
      */
     public Edit change(Edit edit) {
         Map<String, String> values = stored();
-        Edit undo = new Edit(new TreeMap<>(), new TreeSet<>());
+        Edit undo = new Edit(new TreeMap<>(), new TreeSet<>(), true);
         List<Change> records = new ArrayList<>();
         for (String key : edit.keys()) {
             String value = edit.set.get(key);
@@ -103,7 +112,7 @@ public final class Overrides {
         boolean repairs = !problem.isEmpty() && edit.set.isEmpty();
         try {
             if (!repairs) {
-                apply(values, edit.set.keySet());
+                apply(values, edit.restores ? Set.of() : edit.set.keySet());
             }
             store.write(records);
         } finally {

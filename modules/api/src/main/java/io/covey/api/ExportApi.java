@@ -96,6 +96,10 @@ public final class ExportApi {
     /** The response of {@link #IMPORT}. */
     public record StateImported(
             @Doc("the number of imported entries of each kind") ImportCounts imported,
+            @Doc("the stored settings that have no effect, because their bridge or sink is not configured")
+                    @OmitIfNull
+                    @Nullable
+                    List<String> ignored,
             @JsonUnwrapped ChangeStatus status) {}
 
     /** The value of {@link StateImported#imported}. */

@@ -210,6 +210,12 @@ public final class ClusterCommands {
                 throw new ConfigurationException("--import cannot be combined with --reset or KEY arguments");
             }
             ApiResponse<StateImported> response = client().sendDocument(ExportApi.IMPORT, ExportFile.read(file));
+            List<String> ignored = response.value().ignored();
+            if (ignored != null) {
+                System.err.println(
+                        "covey: these settings have no effect, because their bridge or sink is not configured: "
+                                + printable(String.join(", ", ignored)));
+            }
             return report(
                     response,
                     response.value().status(),

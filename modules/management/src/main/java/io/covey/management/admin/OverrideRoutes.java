@@ -200,7 +200,7 @@ public final class OverrideRoutes implements Routes {
                     } else {
                         store(
                                 context,
-                                () -> new Overrides.Edit(parsed.settings(), Set.of()),
+                                () -> new Overrides.Edit(parsed.settings(), Set.of(), true),
                                 notes,
                                 (edit, result) -> storeRecords(reply, parsed, notes.warnings()));
                     }
@@ -209,6 +209,10 @@ public final class OverrideRoutes implements Routes {
 
     private void storeRecords(Reply<StateImported> reply, StateDocument.Parsed parsed, List<String> warnings) {
         StateImport records = parsed.records();
+        Set<String> effective = settings.effective().keys();
+        List<String> ignored = parsed.settings().keySet().stream()
+                .filter(key -> !effective.contains(key))
+                .toList();
         ImportCounts counts = new ImportCounts(
                 parsed.settings().size(),
                 records.count(RecordKind.ROLE),
@@ -229,6 +233,6 @@ public final class OverrideRoutes implements Routes {
                     notes.warn(widening);
                     return counts;
                 },
-                StateImported::new);
+                (imported, status) -> new StateImported(imported, ignored.isEmpty() ? null : ignored, status));
     }
 }

@@ -1,22 +1,19 @@
 package io.covey.server.reload;
 
 import io.covey.config.Configuration;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Finds the overrides of bridges and sinks that have been removed from the configuration file. Such an override, for
  * example that of a sink that was once paused, is incomplete by itself and would keep the node from starting.
  */
 final class OrphanedOverrides {
-    /** The keys that define an entry without any file: one from each inner list. */
-    private static final Map<String, List<List<String>>> DEFINING_KEYS = Map.of(
-            "bridges", List.of(List.of("address"), List.of("topics")),
-            "sinks", List.of(List.of("sql", "topics"), List.of("url", "servers", "topic")));
-
     private OrphanedOverrides() {}
 
     /**
@@ -26,14 +23,13 @@ final class OrphanedOverrides {
      *     name is an error
      * @param files loads the configuration without overrides
      */
-    static Set<String> find(Set<String> overridden, Set<String> requested, Supplier<Configuration> files) {
+    static Set<String> find(Map<String, String> overrides, Set<String> requested, Supplier<Configuration> files) {
         Set<String> orphans = new TreeSet<>();
-        for (String key : overridden) {
+        for (String key : overrides.keySet()) {
             String entry = key.substring(0, key.lastIndexOf('.') + 1);
-            List<List<String>> defining = DEFINING_KEYS.get(key.substring(0, Math.max(0, key.indexOf('.'))));
-            if (defining != null
-                    && !defining.stream()
-                            .allMatch(any -> any.stream().anyMatch(one -> overridden.contains(entry + one)))
+            if (!isComplete(
+                            entry,
+                            name -> overrides.getOrDefault(entry + name, "").strip())
                     && requested.stream().noneMatch(each -> each.startsWith(entry))) {
                 orphans.add(key);
             }
@@ -43,5 +39,26 @@ final class OrphanedOverrides {
             orphans.removeAll(configured);
         }
         return orphans;
+    }
+
+    /** Returns whether the overrides define an entry without any file. */
+    private static boolean isComplete(String entry, UnaryOperator<String> valueOf) {
+        Predicate<String> has = name -> !valueOf.apply(name).isEmpty();
+        if (entry.startsWith("bridges.")) {
+            return has.test("address") && has.test("topics");
+        }
+        if (!entry.startsWith("sinks.")) {
+            return true;
+        }
+        boolean hasTarget =
+                switch (valueOf.apply("type").toLowerCase(Locale.ROOT)) {
+                    case "" -> has.test("url") && !valueOf.apply("url").startsWith("jdbc:"); // the default type is http
+                    case "http" -> has.test("url");
+                    case "sql" -> has.test("url") && has.test("statement");
+                    case "kafka" -> has.test("servers") && has.test("topic");
+                    case "republish" -> has.test("topic");
+                    default -> true; // validation reports it
+                };
+        return hasTarget && (has.test("sql") || has.test("topics"));
     }
 }

@@ -204,7 +204,7 @@ public final class Reload implements Runnable, RunningSettings {
     private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode, Set<String> requested) {
         Map<String, String> all = new TreeMap<>(ofCluster);
         all.putAll(ofNode);
-        Set<String> orphans = OrphanedOverrides.find(all.keySet(), requested, () -> source.apply(Map.of()));
+        Set<String> orphans = OrphanedOverrides.find(all, requested, () -> source.apply(Map.of()));
         if (!orphans.isEmpty()) {
             LOG.warn(
                     "ignoring the overrides of bridges or sinks that are not configured; keys={}; remove them with"

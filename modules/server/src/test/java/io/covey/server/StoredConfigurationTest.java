@@ -1,0 +1,84 @@
+package io.covey.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@NullMarked
+@Timeout(120)
+class StoredConfigurationTest {
+    private static JsonObject sink(String name, String sql, String topic) {
+        String prefix = "sinks." + name;
+        return JsonObject.of(
+                prefix + ".type",
+                "republish",
+                prefix + ".sql",
+                sql,
+                prefix + ".topic",
+                topic,
+                prefix + ".retain",
+                true);
+    }
+
+    /** Copies the files of a running node, which leaves what a crash would. */
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    @Test
+    void storedSinksAndRulesApplyToWhatACrashLeaves(@TempDir Path data, @TempDir Path crashed) throws Exception {
+        try (ManagedNode node = new ManagedNode(data)) {
+            node.api(
+                    "PATCH",
+                    "configuration",
+                    sink("wills", "SELECT username FROM \"status/#\"", "seen/will/${username}")
+                            .mergeIn(sink("due", "SELECT topic FROM \"due\"", "seen/due"))
+                            .mergeIn(sink(
+                                    "events",
+                                    "SELECT clientid FROM \"$events/client_disconnected\"",
+                                    "seen/event/${clientid}")));
+            node.connectWithWill("ann");
+            node.connectWithWill("bob");
+            node.api("PATCH", "configuration", JsonObject.of("access.rules", "deny publish status/bob; allow all"));
+            node.api("POST", "publish", JsonObject.of("topic", "$delayed/1/due", "payload", "1"));
+            copy(data, crashed);
+        }
+
+        try (ManagedNode node = new ManagedNode(crashed)) {
+            assertThat(node.await("/api/v1/retained", "seen/will/ann", "seen/due", "seen/event/ann", "seen/event/bob"))
+                    .doesNotContain("status/bob", "seen/will/bob");
+            node.await("/api/v1/traffic", "status/ann", "seen/will/ann");
+        }
+    }
+
+    @Test
+    void theOverridesOfARemovedSinkBlockNeitherAStartNorAnImport(@TempDir Path data) throws Exception {
+        try (ManagedNode node =
+                new ManagedNode(data, "sinks.old.type=republish", "sinks.old.topics=a", "sinks.old.topic=b")) {
+            node.api("PATCH", "configuration", JsonObject.of("sinks.old.topics", "c", "sinks.old.topic", "d"));
+        }
+
+        try (ManagedNode node = new ManagedNode(data)) {
+            JsonObject export = node.api("GET", "export", "");
+            node.api("DELETE", "configuration?key=sinks.old", "");
+
+            assertThat(node.api("POST", "import", export).getJsonArray("ignored"))
+                    .containsExactly("sinks.old.topic", "sinks.old.topics");
+            assertThat(node.send("PATCH", "/api/v1/configuration", JsonObject.of("sinks.typo.paused", true))
+                            .status())
+                    .isEqualTo(400);
+        }
+    }
+}
