@@ -313,6 +313,15 @@ groups:
           summary: "Sink {{ $labels.sink }} is full"
           description: "Its QoS 1 and 2 publishes are rejected, and it misses QoS 0 messages. Repair the target, purge the dead letters or raise the sink's queue-bytes."
 
+      - alert: CoveySinkMissing
+        expr: max by (instance, sink) (covey_sink_missing{job="covey"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} lacks sink {{ $labels.sink }}"
+          description: "Other nodes have this sink, but it misses the messages that are published on this node. Configure it on every node, and keep its queues."
+
       - alert: CoveySinkLagging
         expr: max by (sink) (covey_sink_lag_seconds{job="covey"}) > 300 unless min by (sink) (covey_sink_paused{job="covey"}) == 1
         for: 5m

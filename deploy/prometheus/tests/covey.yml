@@ -721,6 +721,18 @@ tests:
           - labels: 'ALERTS{alertname="CoveyBridgeDeadLetters", alertstate="firing", bridge="hub", severity="warning"}'
             value: 1
 
+  - name: CoveySinkMissing
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_missing{job="covey",instance="a:8080",sink="db"}'
+        values: '1x5'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", severity="critical"}'
+            value: 1
+
   - name: CoveySinkFull, CoveySinkLagging, CoveySinkDeadLetters and CoveySinkRuleFails, not for a paused or healthy sink
     interval: 1m
     input_series:

@@ -2,6 +2,8 @@ package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.covey.api.ConnectionTestApi.TestRequest;
+import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import java.util.List;
@@ -13,6 +15,12 @@ public final class BridgesApi {
             .id("getBridges")
             .summary("List the bridges and their status")
             .build(Void.class, BridgeList.class);
+
+    public static final Endpoint<TestRequest, TestResult> TEST = Endpoint.post("/api/v1/bridges/{name}/test")
+            .id("postBridgesByNameTest")
+            .summary("Test the connection of a bridge without publishing or subscribing")
+            .error(404, "There is no such bridge")
+            .build(TestRequest.class, TestResult.class);
 
     private BridgesApi() {}
 

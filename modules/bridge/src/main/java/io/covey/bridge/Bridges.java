@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -259,14 +260,24 @@ public final class Bridges {
         }
     }
 
+    /** Tests the connection of a bridge, which need not be configured. */
+    public synchronized CompletableFuture<ConnectionProbe.Outcome> test(BridgeSettings bridge) {
+        int shard = loops.size() - 1;
+        return ConnectionProbe.run(bridge, loops.get(shard), network(shard, packetBytesMax), packetBytesMax);
+    }
+
+    private BridgeEnvironment.Network network(int shard, int bytesMax) {
+        return (address, variant, input) -> network.connect(
+                shard, address, variant.version(), RemoteSession.packetBytesMax(variant, bytesMax), input);
+    }
+
     private void startBridge(BridgeSettings bridge, Node serving) {
         int shard = Math.floorMod(bridge.name().hashCode(), loops.size());
         int bytesMax = packetBytesMax;
         BridgeEnvironment environment = new BridgeEnvironment(
                 loops.get(shard),
                 wire -> serving.connect(shard, wire),
-                (address, variant, input) -> network.connect(
-                        shard, address, variant.version(), RemoteSession.packetBytesMax(variant, bytesMax), input),
+                network(shard, bytesMax),
                 serving.retained(shard),
                 serving::command,
                 bytesMax,

@@ -166,7 +166,7 @@ final class RemoteSession implements RemoteInput {
         }
         if (answer.reason().isError()) {
             end = variant.isRefusedBy(answer) ? CloseStage.NOT_UNDERSTOOD : CloseStage.REFUSED;
-            close(refusal(answer.reason()), Rejections.DisconnectCause.NOT_A_MESSAGE);
+            close(refusal(settings, answer.reason()), Rejections.DisconnectCause.NOT_A_MESSAGE);
             return;
         }
         end = CloseStage.AFTER_CONNACK;
@@ -180,7 +180,8 @@ final class RemoteSession implements RemoteInput {
         relay.start();
     }
 
-    private String refusal(ReasonCode reason) {
+    /** Explains the reason code of a CONNACK. */
+    static String refusal(BridgeSettings settings, ReasonCode reason) {
         return switch (reason) {
             case BAD_USER_NAME_OR_PASSWORD ->
                 "the remote broker rejected the user name or password (0x86): check bridges." + settings.name()

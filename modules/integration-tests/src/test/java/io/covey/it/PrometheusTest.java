@@ -98,6 +98,7 @@ class PrometheusTest {
                 "covey_bridge_dead_letters", // BridgeRejectionsTest
                 "covey_sink_orphaned_rows", // SinkOperationsTest
                 "covey_sink_orphaned_bytes",
+                "covey_sink_missing", // MissingSinksTest
                 "mqtt_publishes_refused_total",
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest

@@ -153,11 +153,18 @@ public enum Metric {
             "Above 0: run `covey sinks NAME --dead-letters`, fix the cause, then replay or purge them. Every "
                     + "node reports the whole cluster, so aggregate with max().",
             "sink"),
+    SINK_MISSING(
+            Kind.GAUGE,
+            "covey_sink_missing",
+            "1 for a sink that another node has enabled and this node has not",
+            "The sink misses the messages that are published on this node. Configure it on every node.",
+            "sink"),
     SINK_ORPHANED_ROWS(
             Kind.GAUGE,
             "covey_sink_orphaned_rows",
             "queued rows and dead letters of a sink that is not configured on this node",
-            "Configure the sink again, or delete them with `covey sessions '$sink/NAME/*' --delete`. Every node "
+            "Configure the sink again. If `covey sinks` lists it as removed, no node has it, and "
+                    + "`covey sessions '$sink/NAME/*' --delete` deletes them. Every node "
                     + "reports the whole cluster, so aggregate with max().",
             "sink"),
     SINK_ORPHANED_BYTES(

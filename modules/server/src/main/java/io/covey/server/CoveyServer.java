@@ -15,7 +15,6 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.management.cluster.Drain;
-import io.covey.management.integration.BridgeStatus;
 import io.covey.observability.BrokerMetrics;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClockSkewMonitor;
@@ -28,6 +27,7 @@ import io.covey.server.health.ConnectionReport;
 import io.covey.server.health.NodeHealth;
 import io.covey.server.health.NodeStatistics;
 import io.covey.server.health.ReadinessProbe;
+import io.covey.server.integration.ManagedBridges;
 import io.covey.server.integration.NodeBridges;
 import io.covey.server.integration.NodeSinks;
 import io.covey.server.management.AuthCacheSync;
@@ -183,7 +183,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                         health,
                         running,
                         this,
-                        this::listBridges,
+                        new ManagedBridges(settings.nodeName(), () -> bridges),
                         this::deadLettersOfBridge,
                         new NodeBackup(settings.partitions(), backend, running)));
             }
@@ -250,11 +250,6 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         management.close();
         LocalBackend.close(managementVertx);
         metrics.close();
-    }
-
-    private List<BridgeStatus> listBridges() {
-        NodeBridges opened = bridges;
-        return opened == null ? List.of() : opened.list();
     }
 
     private @Nullable DeadLetterQueue deadLettersOfBridge(String name) {

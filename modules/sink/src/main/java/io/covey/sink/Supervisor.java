@@ -235,12 +235,10 @@ final class Supervisor {
         if (loggedOrphans.add(name)) {
             LOG.warn(
                     "keeping the queues of a sink that is not configured on this node; sink={} queued={} deadLetters={};"
-                            + " configure it again to deliver them, or delete them with:"
-                            + " covey sessions '$sink/{}/*' --delete",
+                            + " configure it again to deliver them; `covey sinks` shows whether other nodes have it",
                     name,
                     backlog.queued(),
-                    backlog.deadLetters(),
-                    name);
+                    backlog.deadLetters());
         }
     }
 }

@@ -123,6 +123,11 @@ public record BridgeSettings(
         return List.copyOf(bridges);
     }
 
+    /** Like {@link #all}, but reads one bridge, even if it is disabled. */
+    public static BridgeSettings of(Configuration configuration, String name, String formation) {
+        return new BridgeReader(configuration, name, formation).read();
+    }
+
     /**
      * Rejects two bridges with the same client id and remote broker, which would keep taking over each other's session.
      */

@@ -1,5 +1,7 @@
 package io.covey.cli.operator;
 
+import static io.covey.cli.terminal.Terminal.printable;
+
 import io.covey.api.BridgesApi;
 import io.covey.api.BridgesApi.BridgeList;
 import io.covey.api.BridgesApi.BridgeSummary;
@@ -11,6 +13,8 @@ import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.ClusterApi.QueueOnDisk;
 import io.covey.api.ClusterApi.QueuesOnDisk;
+import io.covey.api.ConnectionTestApi.TestRequest;
+import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
@@ -19,6 +23,7 @@ import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -139,22 +144,31 @@ public final class StatusCommands {
     @Command(
             name = "bridges",
             description = {
-                "Lists the bridges with their state and backlog, or handles the dead letters of one.",
+                "Lists the bridges with their state and backlog, tests one, or handles its dead letters.",
                 "Example: covey bridges cloud --dead-letters"
             })
     public static final class BridgesCommand extends AdminCommand {
-        @Parameters(arity = "0..1", paramLabel = "NAME", description = "the bridge whose dead letters to handle")
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = "the bridge to act on")
         @Nullable
         String name;
+
+        @Option(names = "--test", description = "test the connection without publishing; exit status 1 if it fails")
+        boolean test;
 
         @Mixin
         DeadLetterOptions deadLetters = new DeadLetterOptions();
 
         @Override
         public Integer call() throws InterruptedException {
-            if (deadLetters.countActions() != (name == null ? 0 : 1)) {
+            if (deadLetters.countActions() + (test ? 1 : 0) != (name == null ? 0 : 1)) {
                 throw new ConfigurationException(
-                        "expected the name of a bridge and one of --dead-letters, --replay and --purge");
+                        "expected the name of a bridge and one of --test, --dead-letters, --replay and --purge");
+            }
+            if (name != null && test) {
+                ApiResponse<TestResult> tested = client().send(BridgesApi.TEST, new TestRequest(name, Map.of()));
+                TestResult result = tested.value();
+                System.out.println(json() ? tested.text() : printable(result.node() + ": " + result.message()));
+                return result.ok() ? 0 : 1;
             }
             if (name != null) {
                 deadLetters.run(this, DeadLettersApi.OF_BRIDGES, name);

@@ -5,7 +5,13 @@ import io.covey.api.BridgesApi;
 import io.covey.api.BridgesApi.BridgeCounts;
 import io.covey.api.BridgesApi.BridgeList;
 import io.covey.api.BridgesApi.BridgeSummary;
+import io.covey.api.ConnectionTestApi.TestRequest;
+import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.binding.ApiJson;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
+import io.covey.management.admin.RunningSettings;
+import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
@@ -14,39 +20,98 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.rpc.ClusterRpc;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The route that reports the bridges of the cluster. */
+/** The routes that report and test the bridges of the cluster. */
 public final class BridgeRoutes implements Routes {
+    private static final int NOT_FOUND = 404;
     private static final String BRIDGES = "bridges";
 
     private final ClusterRpc clusterRpc;
     private final Meters meters;
+    private final Source bridges;
+    private final @Nullable RunningSettings settings;
+
+    /** The bridges of this node. */
+    public interface Source {
+        List<BridgeStatus> list();
+
+        /** Tests a bridge's connection. May block, and throws a {@link ConfigurationException} for invalid settings. */
+        CompletionStage<TestResult> test(Configuration configuration, String name);
+    }
 
     /** @param runs whether the reporting node runs the bridge */
     private record BridgeReport(@JsonUnwrapped BridgeSummary summary, boolean runs) {}
 
     private record NodeBridges(String node, List<BridgeReport> bridges) {}
 
-    public BridgeRoutes(ClusterRpc clusterRpc, BrokerMetrics metrics, Supplier<List<BridgeStatus>> bridges) {
+    public BridgeRoutes(
+            ClusterRpc clusterRpc, BrokerMetrics metrics, Source bridges, @Nullable RunningSettings settings) {
+        this.bridges = bridges;
+        this.settings = settings;
         this.clusterRpc = clusterRpc;
         this.meters = metrics.meters();
         clusterRpc.on(BRIDGES, (request, respond) -> {
             List<BridgeReport> reports =
-                    bridges.get().stream().map(this::report).toList();
+                    bridges.list().stream().map(this::report).toList();
             respond.accept(ApiJson.toJson(new NodeBridges(clusterRpc.nodeName(), reports)));
         });
     }
 
     @Override
     public void mount(Router router) {
-        new ApiRouter(router).on(BridgesApi.LIST, this::list);
+        ApiRouter api = new ApiRouter(router).on(BridgesApi.LIST, reply -> list(reply::send));
+        if (settings != null) {
+            api.on(BridgesApi.TEST, this::test);
+        }
+    }
+
+    /** Opens no second connection for a connected bridge, because some brokers would then close the first. */
+    private void test(TestRequest request, Reply<TestResult> reply) {
+        list(all -> {
+            for (BridgeSummary bridge : all.bridges()) {
+                if (request.values().isEmpty()
+                        && bridge.name().equals(request.name())
+                        && bridge.connected()
+                        && bridge.node() != null) {
+                    boolean healthy = bridge.problem().isEmpty();
+                    reply.send(new TestResult(
+                            healthy,
+                            bridge.node(),
+                            "the bridge is " + bridge.state() + (healthy ? "" : ", but " + bridge.problem())));
+                    return;
+                }
+            }
+            Context context = reply.context().vertx().getOrCreateContext();
+            context.executeBlocking(() -> probe(request), false)
+                    .compose(result -> Future.fromCompletionStage(result, context))
+                    .onSuccess(reply::send)
+                    .onFailure(reply::fail);
+        });
+    }
+
+    private CompletionStage<TestResult> probe(TestRequest request) {
+        RunningSettings running = Objects.requireNonNull(settings);
+        try {
+            Configuration configuration =
+                    request.values().isEmpty() ? running.effective() : running.preview(request.values());
+            if (!configuration.names(BRIDGES).contains(request.name())) {
+                throw new ApiException(NOT_FOUND, "this node has no bridge named '" + request.name() + "'");
+            }
+            return bridges.test(configuration, request.name());
+        } catch (ConfigurationException invalid) {
+            throw new ApiException(String.valueOf(invalid.getMessage()));
+        }
     }
 
     private BridgeReport report(BridgeStatus bridge) {
@@ -71,7 +136,7 @@ public final class BridgeRoutes implements Routes {
                 bridge.runs());
     }
 
-    private void list(Reply<BridgeList> reply) {
+    private void list(Consumer<BridgeList> done) {
         clusterRpc.ask(BRIDGES, new JsonObject(), answers -> {
             Map<String, BridgeSummary> all = new TreeMap<>();
             for (NodeBridges node : NodeReplies.read(answers, NodeBridges.class)) {
@@ -83,7 +148,7 @@ public final class BridgeRoutes implements Routes {
                             BridgeRoutes::merge);
                 }
             }
-            reply.send(new BridgeList(List.copyOf(all.values()), NodeReplies.missing(answers, 0)));
+            done.accept(new BridgeList(List.copyOf(all.values()), NodeReplies.missing(answers, 0)));
         });
     }
 

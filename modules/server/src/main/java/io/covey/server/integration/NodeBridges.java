@@ -2,6 +2,7 @@ package io.covey.server.integration;
 
 import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
+import io.covey.bridge.ConnectionProbe;
 import io.covey.bridge.runtime.BridgeEvents;
 import io.covey.bridge.settings.BridgeChanges;
 import io.covey.bridge.settings.BridgeSettings;
@@ -24,6 +25,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -133,6 +135,10 @@ public final class NodeBridges {
         }
     }
 
+    boolean isServing() {
+        return serving != null;
+    }
+
     /** Suspends the bridges, because the node has stopped serving clients. */
     public void suspend() {
         serving = null;
@@ -169,6 +175,11 @@ public final class NodeBridges {
             }
         }
         return null;
+    }
+
+    /** Tests the connection of a bridge in a configuration that need not be applied. May block. */
+    public CompletableFuture<ConnectionProbe.Outcome> test(Configuration candidate, String name) {
+        return bridges.test(BridgeSettings.of(candidate, name, clusterId.get()));
     }
 
     /** Returns the status of all bridges for the REST API. */

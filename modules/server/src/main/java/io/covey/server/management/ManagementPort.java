@@ -34,8 +34,8 @@ import io.covey.management.history.HistoryRoutes;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.http.Routes;
 import io.covey.management.integration.BridgeRoutes;
-import io.covey.management.integration.BridgeStatus;
 import io.covey.management.integration.DeadLetterRoutes;
+import io.covey.management.integration.MissingSinks;
 import io.covey.management.integration.RuleRoutes;
 import io.covey.management.integration.SinkRoutes;
 import io.covey.management.rebalance.RebalanceRoutes;
@@ -58,6 +58,7 @@ import io.covey.server.settings.ListenAddresses;
 import io.covey.server.settings.LocalToken;
 import io.covey.server.settings.ManagementSettings;
 import io.covey.server.settings.ServerSettings;
+import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
 import io.covey.wire.ListenerFailure;
 import io.covey.wire.MqttListeners;
@@ -129,7 +130,7 @@ public final class ManagementPort {
             Health health,
             RunningNode node,
             Drain drain,
-            Supplier<List<BridgeStatus>> bridges,
+            BridgeRoutes.Source bridges,
             DeadLetterRoutes.Queues bridgeDeadLetters,
             BackupRoutes.Source backup) {
         ManagementSettings management = settings.management();
@@ -148,6 +149,9 @@ public final class ManagementPort {
                     return null;
                 }));
         ClusterRpc rpc = rpc(node);
+        if (settings.cluster() != null) {
+            watchSinks(rpc);
+        }
         String host = settings.configuration().get(ManagementKeys.HOST);
         int wanted = settings.configuration().get(ManagementKeys.PORT);
         return ManagementServer.listen(
@@ -177,6 +181,15 @@ public final class ManagementPort {
                     localToken.renew(server.port(), access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED);
                     return server;
                 }));
+    }
+
+    private void watchSinks(ClusterRpc rpc) {
+        MissingSinks missing = new MissingSinks(rpc, () -> sinks.status().stream()
+                .filter(SinkStatus::enabled)
+                .map(SinkStatus::name)
+                .toList());
+        metrics.addSinks(missing::report);
+        vertx.setPeriodic(MissingSinks.POLL_MILLIS, timer -> missing.poll());
     }
 
     private static void warnOfLocalTrust(ManagementAccess access) {
@@ -209,7 +222,7 @@ public final class ManagementPort {
             Health health,
             RunningNode node,
             Drain drain,
-            Supplier<List<BridgeStatus>> bridges,
+            BridgeRoutes.Source bridges,
             DeadLetterRoutes.Queues bridgeDeadLetters,
             BackupRoutes.Source backup) {
         String cluster = settings.configuration().get(ClusterKeys.NAME);
@@ -224,7 +237,7 @@ public final class ManagementPort {
                 new ClusterRoutes(cluster, node, rpc, metrics, load, digests, health, drain, spill, this::nodeFormat),
                 new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), settings.configuration()),
                 new NodeRemovalRoutes(vertx, node, backend::removeNode),
-                new BridgeRoutes(rpc, metrics, bridges),
+                new BridgeRoutes(rpc, metrics, bridges, changeable),
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),

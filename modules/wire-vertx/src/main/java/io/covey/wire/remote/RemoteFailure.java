@@ -19,16 +19,17 @@ final class RemoteFailure {
             } else if (cause instanceof ConnectTimeoutException) {
                 return "the connection attempt timed out; check the address and any firewall";
             } else if (cause instanceof NoRouteToHostException) {
-                return "the host is unreachable: " + cause.getMessage();
+                return "there is no route to the host; check the address and the network";
             } else if (cause instanceof NotSslRecordException) {
                 return "the remote broker does not use TLS on this port";
             } else if (cause instanceof SSLException) {
                 return tls(String.valueOf(failure.getMessage()), cause);
             } else if (cause instanceof ConnectException) {
-                return "cannot connect to the port: " + cause.getMessage();
+                return "cannot connect to the port: " + systemError(cause)
+                        + "; check the address, and that the remote broker is running";
             }
         }
-        return "cannot connect: " + failure;
+        return "cannot connect: " + systemError(failure);
     }
 
     /**
@@ -41,7 +42,15 @@ final class RemoteFailure {
                 return tls(String.valueOf(failure.getMessage()), cause);
             }
         }
-        return "the connection was lost: " + (failure.getMessage() == null ? failure : failure.getMessage());
+        return "the connection was lost: " + systemError(failure);
+    }
+
+    /** Removes the system call and the error number with which Netty's native transport starts a message. */
+    private static String systemError(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null
+                ? failure.toString()
+                : message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "").replaceFirst(": \\S*/\\S+$", "");
     }
 
     private static String tls(String message, Throwable failure) {
