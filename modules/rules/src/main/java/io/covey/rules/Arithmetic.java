@@ -42,7 +42,7 @@ enum Arithmetic {
         if ((isIntegerDivision || this == DIVIDE) && right.doubleValue() == 0) {
             throw RuleException.invalid("division by zero");
         }
-        if (!isIntegerDivision && (this == DIVIDE || left instanceof Double || right instanceof Double)) {
+        if (!isIntegerDivision && (this == DIVIDE || Values.isFloat(left) || Values.isFloat(right))) {
             return Numbers.finite(floats(left.doubleValue(), right.doubleValue()));
         }
         if (left instanceof Long a && right instanceof Long b && fitsLong(a, b)) {

@@ -86,7 +86,7 @@ enum Comparison {
         budget.charge(1);
         if (left instanceof Number a && right instanceof Number b) {
             int order = Numbers.compare(a, b, budget);
-            return order == 0 && isStrict ? Boolean.compare(a instanceof Double, b instanceof Double) : order;
+            return order == 0 && isStrict ? Boolean.compare(Values.isFloat(a), Values.isFloat(b)) : order;
         }
         if (Values.isString(left) && Values.isString(right)) {
             budget.chargeBytes((long) Values.stringSize(left) + Values.stringSize(right));

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.covey.protocol.Utf8;
 import io.covey.rules.RuleException.Reason;
 import java.io.IOException;
@@ -18,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses UTF-8 JSON into the values that {@link Values} describes. */
+/**
+ * Parses UTF-8 JSON into the values that {@link Values} describes. It also accepts the unambiguous deviations of device
+ * firmware: a byte order mark, trailing NULs, and the numbers {@code 21.}, {@code .5} and {@code +5}.
+ */
 final class JsonReader {
     /** A parsed value takes up to about 100 bytes of heap, so this also bounds the memory of a document. */
     private static final int STEPS_PER_VALUE = 4;
@@ -27,12 +31,16 @@ final class JsonReader {
     private static final int FAST_FLOAT_LENGTH = 24;
 
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    private static final int BYTE_ORDER_MARK = 0xFEFF;
     private static final int[] NO_BINARIES = {};
 
     /** Without a shared table of field names: publishers could fill it, and each new name would copy it. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+            .enable(JsonReadFeature.ALLOW_TRAILING_DECIMAL_POINT_FOR_NUMBERS)
+            .enable(JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
+            .enable(JsonReadFeature.ALLOW_LEADING_PLUS_SIGN_FOR_NUMBERS)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Values.DIGITS_MAX)
                     .maxNameLength(Integer.MAX_VALUE)
@@ -65,7 +73,7 @@ final class JsonReader {
                 && !Utf8.isWellFormed(Arrays.copyOfRange(json, offset, offset + length))) {
             throw invalid("it is not UTF-8");
         }
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(withoutFraming(text))) {
             Object value = new JsonReader(parser, budget, binaries).value(parser.nextToken(), 0);
             if (parser.nextToken() != null) {
                 throw invalid("it continues after the first value");
@@ -76,6 +84,15 @@ final class JsonReader {
         } catch (IOException e) {
             throw invalid(summary(String.valueOf(e.getMessage())));
         }
+    }
+
+    private static String withoutFraming(String text) {
+        int start = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0;
+        int end = text.length();
+        while (end > start && "\0\r\n ".indexOf(text.charAt(end - 1)) >= 0) {
+            end--;
+        }
+        return text.substring(start, end);
     }
 
     /** Cuts off Jackson's advice for programmers, and control characters that came from the input. */
@@ -129,7 +146,9 @@ final class JsonReader {
         if (!Double.isFinite(value)) {
             throw invalid("a number is out of range");
         }
-        return value;
+        return parser.getTextLength() <= Numbers.EXACT_LENGTH
+                ? (Object) value
+                : Numbers.decimal(parser.getText(), value, budget);
     }
 
     private Map<String, Object> object(int depth) throws IOException {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Utf8;
 import io.covey.rules.RuleException.Reason;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,6 +75,9 @@ final class JsonWriter {
             ascii("null");
         } else if (value instanceof BigInteger number) {
             budget.charge(number.bitLength());
+            ascii(number.toString());
+        } else if (value instanceof BigDecimal number) {
+            budget.charge(number.precision());
             ascii(number.toString());
         } else if (value instanceof Map) {
             object(Values.map(value), depth + 1);

@@ -39,6 +39,10 @@ final class Names {
         item = name;
     }
 
+    boolean isDefined(String name) {
+        return name.equals(item) || selected.containsKey(name) || itemColumns.containsKey(name);
+    }
+
     Expression reference(String name, FieldPath path) {
         Expression reference = name.equals(item) ? scope -> path.get(scope.item, scope) : outsideLoop(name, path);
         return itemColumns.containsKey(name)

@@ -6,9 +6,12 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.regex.Pattern;
 
-/** Parses, compares and rounds the three representations of numbers. */
+/** Parses, compares and rounds the four representations of numbers. */
 final class Numbers {
     static final int INTEGER_BITS_MAX = 1024;
+
+    /** A decimal of this many characters has at most 15 digits, which a double preserves. */
+    static final int EXACT_LENGTH = 16;
 
     /** A double holds every integer below this size exactly. */
     private static final double EXACT_MAX = 0x1p53;
@@ -26,9 +29,24 @@ final class Numbers {
             throw Values.expected("a number", text);
         }
         if (text.indexOf('.') >= 0 || text.indexOf('e') >= 0 || text.indexOf('E') >= 0) {
-            return finite(NumberInput.parseDouble(text, true));
+            return decimal(text, finite(NumberInput.parseDouble(text, true)), budget);
         }
         return integer(new BigInteger(text));
+    }
+
+    /** Returns the nearest double if it prints as the same decimal, and otherwise a {@code BigDecimal}. */
+    static Number decimal(String text, double nearest, Budget budget) {
+        // Excluding an underflow bounds the exponent, and with it the cost of rounding.
+        if (text.length() <= EXACT_LENGTH || nearest == 0) {
+            return nearest;
+        }
+        String shortest = Values.format(nearest);
+        if (shortest.equals(text)) {
+            return nearest;
+        }
+        budget.charge(4);
+        BigDecimal exact = new BigDecimal(text);
+        return exact.compareTo(new BigDecimal(shortest)) == 0 ? (Number) nearest : exact;
     }
 
     static Double finite(double value) {
@@ -64,6 +82,9 @@ final class Numbers {
     }
 
     static Number negate(Object value) {
+        if (value instanceof BigDecimal number) {
+            return number.negate();
+        }
         if (Values.number(value) instanceof Double number) {
             return -number;
         }
@@ -86,7 +107,7 @@ final class Numbers {
     }
 
     static Number round(Number value, RoundingMode mode, Budget budget) {
-        return value instanceof Double
+        return Values.isFloat(value)
                 ? integer(exact(value, budget).setScale(0, mode).toBigInteger())
                 : value;
     }
@@ -115,6 +136,10 @@ final class Numbers {
     private static BigDecimal exact(Number value, Budget budget) {
         double size = value.doubleValue();
         budget.charge(10 + (size == 0 ? 0 : Math.abs(Math.getExponent(size)) / 2));
+        if (value instanceof BigDecimal decimal) {
+            budget.charge(decimal.precision());
+            return decimal;
+        }
         return value instanceof Double ? new BigDecimal(size) : new BigDecimal(big(value));
     }
 }

@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,8 @@ public final class Row {
         this.encoded = encoded;
     }
 
-    static Row ofMessage(RuleInput input) {
+    /** Returns the pass-through row of a message. */
+    public static Row ofMessage(RuleInput input) {
         ByteWriter out = new ByteWriter(input.message().payload().length + 160);
         input.write(out.u8(VERSION).u8(MESSAGE));
         return new Row(out.toByteArray());
@@ -94,6 +96,14 @@ public final class Row {
         return encoded[1] == MESSAGE;
     }
 
+    /** Returns the message of a pass-through row, as the input for another rule. */
+    public RuleInput input(LongSupplier random) {
+        if (!isPassThrough()) {
+            throw new IllegalStateException("the output of a rule does not contain its message");
+        }
+        return RuleInput.read(new ByteReader(encoded, HEADER_BYTES, encoded.length - HEADER_BYTES), random);
+    }
+
     /** Returns what to send without a template: the payload of a pass-through row, or else {@link #toJson}. */
     public byte[] body() {
         return isPassThrough() ? ((RuleInput) decoded()).message().payload() : toJson();
@@ -129,7 +139,11 @@ public final class Row {
         if (path.isEmpty()) {
             return new JsonText(toString());
         }
-        Object value = find(path);
+        return export(find(path));
+    }
+
+    /** Converts a value of rules to a value of {@link Template.Placeholder#value}. */
+    static @Nullable Object export(Object value) {
         if (value instanceof byte[] bytes) {
             return Utf8.isWellFormed(bytes) ? new String(bytes, UTF_8) : bytes;
         }
@@ -146,6 +160,10 @@ public final class Row {
         for (int i = 0; i < path.size(); i++) {
             Object container = Values.isString(value) ? parsed(value) : value;
             Object step = path.get(i);
+            // A string nested in valid JSON merely lacks fields, but a column such as the payload is malformed.
+            if (i == 1 && container instanceof RuleException malformed) {
+                throw malformed.in(path.get(0).toString());
+            }
             if (container instanceof RuleInput input) {
                 value = step instanceof String name ? input.column(name, Budget.unlimited()) : Nil.MISSING;
             } else if (container instanceof Map && step instanceof String name) {
@@ -159,28 +177,40 @@ public final class Row {
         return value;
     }
 
+    /** Returns whether the row's rule has selected this column, even if it had no value. */
+    synchronized boolean hasColumn(List<Object> column) {
+        Object value = decoded();
+        if (value instanceof RuleInput input) {
+            return input.isEvent() || RuleInput.COLUMNS.contains(column.get(0).toString());
+        }
+        for (int i = 0; i < column.size() && value instanceof Map; i++) {
+            value = Values.map(value).getOrDefault(column.get(i).toString(), Nil.MISSING);
+        }
+        return value != Nil.MISSING;
+    }
+
     private Object parsed(Object string) {
         if (parsedStrings == null) {
             parsedStrings = new IdentityHashMap<>(2);
         }
-        return parsedStrings.computeIfAbsent(string, Row::parseOrMissing);
+        return parsedStrings.computeIfAbsent(string, Row::parseOrError);
     }
 
-    private static Object parseOrMissing(Object string) {
+    private static Object parseOrError(Object string) {
         try {
             return JsonReader.read(Values.bytes(string), new Budget());
         } catch (RuleException e) {
             if (e.reason() != Reason.INVALID_JSON) {
                 throw e;
             }
-            return Nil.MISSING; // Text that is not JSON has no fields.
+            return e;
         }
     }
 
     private synchronized Object decoded() {
         if (decoded == null) {
             decoded = isPassThrough()
-                    ? RuleInput.read(new ByteReader(encoded, HEADER_BYTES, encoded.length - HEADER_BYTES))
+                    ? input(() -> 0)
                     : JsonReader.read(encoded, HEADER_BYTES, jsonEnd() - HEADER_BYTES, binaries(), Budget.unlimited());
         }
         return decoded;

@@ -15,7 +15,10 @@ public final class Rule {
     private final List<String> topicFilters;
     private final Function<RuleInput, List<Row>> statement;
 
-    private Rule(List<String> topicFilters, Function<RuleInput, List<Row>> statement) {
+    private final OutputColumns output;
+
+    private Rule(List<String> topicFilters, OutputColumns output, Function<RuleInput, List<Row>> statement) {
+        this.output = output;
         this.topicFilters =
                 topicFilters.stream().map(EventTopics::canonical).distinct().toList();
         this.statement = statement;
@@ -33,8 +36,10 @@ public final class Rule {
     /** Like {@link #parse(String)}, with the time zone that the time functions call {@code 'local'}. */
     public static Rule parse(String sql, ZoneId localZone) {
         RuleSqlParser.StatementContext tree = SyntaxCheck.parse(sql);
-        Statement statement = new StatementCompiler(localZone).statement(tree);
-        return new Rule(StatementCompiler.topicFilters(tree), statement::run);
+        List<String> filters = StatementCompiler.topicFilters(tree);
+        StatementCompiler compiler = new StatementCompiler(localZone, filters);
+        Statement statement = compiler.statement(tree);
+        return new Rule(filters, compiler.output(), statement::run);
     }
 
     /**
@@ -52,7 +57,9 @@ public final class Rule {
                 throw new IllegalArgumentException(problem);
             }
         }
-        return new Rule(topicFilters, input -> List.of(Row.ofMessage(input)));
+        OutputColumns output = new OutputColumns(topicFilters);
+        output.addStar();
+        return new Rule(topicFilters, output, input -> List.of(Row.ofMessage(input)));
     }
 
     /** Returns why a rule cannot select from this Topic Filter, or null if it can. */
@@ -78,6 +85,24 @@ public final class Rule {
     /** Returns the distinct Topic Filters. They can overlap: evaluate the rule once per message, not per filter. */
     public List<String> topicFilters() {
         return topicFilters;
+    }
+
+    /** Returns the names of the columns that can have a value. */
+    public List<String> columns() {
+        return output.names();
+    }
+
+    /** Returns whether any row of this rule can have a value for a placeholder. */
+    public boolean canSupply(Template.Placeholder placeholder) {
+        return placeholder.isSuppliedBy(output);
+    }
+
+    /**
+     * Returns a placeholder that fails on a row without its column, if this rule always selects that column. Such a
+     * row is from another rule, so its missing value does not mean that the message had none.
+     */
+    public Template.Placeholder require(Template.Placeholder placeholder) {
+        return placeholder.requiring(output);
     }
 
     /** Returns whether one of the Topic Filters matches this Topic Name. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleInput {
     /** The columns of {@code SELECT *}, in order. */
-    private static final List<String> COLUMNS = List.of(
+    static final List<String> COLUMNS = List.of(
             "id",
             "clientid",
             "username",
@@ -242,8 +242,7 @@ public final class RuleInput {
         }
     }
 
-    /** Reads a stored input for its columns. No rule runs on it, so it has no source of randomness. */
-    static RuleInput read(ByteReader in) {
+    static RuleInput read(ByteReader in, LongSupplier random) {
         Message message = Message.read(in);
         String clientId = in.string();
         String node = in.string();
@@ -251,8 +250,6 @@ public final class RuleInput {
         long id = in.i64();
         String username = in.bool() ? in.string() : null;
         String peerAddress = in.bool() ? in.string() : null;
-        return new RuleInput(message, clientId, username, peerAddress, node, timestamp, id, () -> {
-            throw new IllegalStateException("a stored message has no source of randomness");
-        });
+        return new RuleInput(message, clientId, username, peerAddress, node, timestamp, id, random);
     }
 }

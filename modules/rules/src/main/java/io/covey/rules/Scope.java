@@ -53,7 +53,7 @@ final class Scope {
         return isPayload(string) ? payload() : JsonReader.read(Values.bytes(string), budget);
     }
 
-    /** Returns a value for a path to lead into: a string is parsed, and is missing if it is not JSON. */
+    /** Returns a value for a path to lead into: a string is parsed. If it is not JSON, only the payload fails. */
     @SuppressWarnings("ReferenceEquality") // Comparing the content would cost as much as parsing it.
     Object container(Object value) {
         if (!Values.isString(value)) {
@@ -70,7 +70,7 @@ final class Scope {
         try {
             return parse(string);
         } catch (RuleException e) {
-            if (e.reason() != Reason.INVALID_JSON) {
+            if (e.reason() != Reason.INVALID_JSON || isPayload(string)) {
                 throw e;
             }
             budget.charge(INVALID_JSON_STEPS);

@@ -25,11 +25,15 @@ final class StatementCompiler {
     private final Names names = new Names();
     private final ExpressionCompiler expressions;
     private final ZoneId localZone;
+    private final OutputColumns selected;
+    private final OutputColumns perItem;
 
     /** The name of the FOREACH item, once DO is being compiled. */
     private @Nullable String item;
 
-    StatementCompiler(ZoneId localZone) {
+    StatementCompiler(ZoneId localZone, List<String> topicFilters) {
+        this.selected = new OutputColumns(topicFilters);
+        this.perItem = new OutputColumns(topicFilters);
         this.expressions = new ExpressionCompiler(names, localZone);
         this.localZone = localZone;
     }
@@ -45,6 +49,11 @@ final class StatementCompiler {
             filters.add(filter);
         }
         return filters;
+    }
+
+    /** Returns the columns of the field list that was compiled last. */
+    OutputColumns output() {
+        return item == null ? selected : perItem;
     }
 
     Statement statement(StatementContext context) {
@@ -117,6 +126,11 @@ final class StatementCompiler {
     private Field star() {
         Set<String> aliases = names.aliases();
         String itemName = item;
+        output().addStar();
+        if (itemName != null) {
+            perItem.addAll(selected);
+            perItem.add(itemName, NO_PATH);
+        }
         return (columns, scope) -> {
             if (itemName == null && aliases.isEmpty()) {
                 scope.input().addColumns(columns, scope.budget);
@@ -143,6 +157,9 @@ final class StatementCompiler {
                 ? ExpressionCompiler.unquote(target.root)
                 : sole != null && sole.literal != null ? ExpressionCompiler.unquote(sole.literal) : sourceOf(context);
         FieldPath path = target == null ? NO_PATH : expressions.path(target);
+        if (sole == null || sole.path() == null || canHaveValue(ExpressionCompiler.unquote(sole.path().root))) {
+            output().add(name, path);
+        }
         if (context.alias != null) {
             names.defineAlias(name, path.steps().isEmpty());
         }
@@ -156,6 +173,11 @@ final class StatementCompiler {
                 throw e.in(label);
             }
         };
+    }
+
+    /** Returns false for an unknown name, as in {@code SELECT temp} instead of {@code SELECT payload.temp}. */
+    private boolean canHaveValue(String name) {
+        return selected.isInput(name) || names.isDefined(name) || name.matches("(?i)true|false");
     }
 
     /** Returns the operand of an expression without operators, or null. */

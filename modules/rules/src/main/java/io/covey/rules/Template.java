@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.protocol.ByteWriter;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +21,34 @@ public final class Template {
     public record Literal(String text) implements Part {}
 
     /**
-     * A reference to a value of a row. A path leads into a string that holds JSON, such as an unchanged payload; if
-     * that JSON exceeds the step or depth limit of rules, the methods throw a {@link RuleException}.
+     * A reference to a value of a row. A path leads into a string that holds JSON, such as an unchanged payload. The
+     * methods throw a {@link RuleException} if that column is not JSON, or exceeds the step or depth limit of rules.
+     * {@code ${a|b}} is the first of several paths that has a value, and {@code ${a|null}} accepts a row without the
+     * column.
      */
     public static final class Placeholder implements Part {
         private final String path;
-        private final List<Object> steps;
+        private final List<List<Object>> alternatives;
 
-        Placeholder(String path, List<Object> steps) {
+        /** A row must have one of these columns, unless the list is empty. */
+        private final List<List<Object>> required;
+
+        Placeholder(String path, List<List<Object>> alternatives, List<List<Object>> required) {
             this.path = path;
-            this.steps = steps;
+            this.alternatives = alternatives;
+            this.required = required;
+        }
+
+        boolean isSuppliedBy(OutputColumns output) {
+            return alternatives.stream().anyMatch(steps -> output.guaranteedPrefix(steps) != null);
+        }
+
+        Placeholder requiring(OutputColumns output) {
+            List<List<Object>> columns = alternatives.stream()
+                    .map(steps -> Objects.requireNonNullElse(output.guaranteedPrefix(steps), steps))
+                    .toList();
+            boolean isOptional = path.endsWith("|null") || columns.contains(List.of()) || !isSuppliedBy(output);
+            return isOptional ? this : new Placeholder(path, alternatives, columns);
         }
 
         /** Returns the text between the braces. */
@@ -39,11 +58,22 @@ public final class Template {
 
         /**
          * Returns null for a null or missing value, or else a {@code Boolean}, {@code Long}, {@code BigInteger}, {@code
-         * Double}, {@code String}, {@link JsonText} for an array or object, or {@code byte[]} for data that is not
-         * UTF-8.
+         * Double}, {@code BigDecimal}, {@code String}, {@link JsonText} for an array or object, or {@code byte[]} for
+         * data that is not UTF-8.
          */
         public @Nullable Object value(Row row) {
-            return row.get(steps);
+            for (int i = 0; i < alternatives.size(); i++) {
+                Object value = row.get(alternatives.get(i));
+                if (value != null) {
+                    return value;
+                }
+            }
+            if (!required.isEmpty() && required.stream().noneMatch(row::hasColumn)) {
+                throw RuleException.invalid(
+                        "the row is from an earlier rule without the column " + OutputColumns.nameOf(required.get(0))
+                                + "; write ${" + path + "|OLD_NAME} or ${" + path + "|null}, and replay it");
+            }
+            return null;
         }
 
         /** Returns a string as it is, binary data in Base64, and any other value as JSON. */
@@ -98,6 +128,15 @@ public final class Template {
 
     public List<Part> parts() {
         return parts;
+    }
+
+    /** Returns a copy with each placeholder replaced. */
+    public Template mapPlaceholders(UnaryOperator<Placeholder> replace) {
+        return new Template(
+                source,
+                parts.stream()
+                        .map(part -> part instanceof Placeholder placeholder ? replace.apply(placeholder) : part)
+                        .toList());
     }
 
     /** Returns whether the template has no placeholder. */

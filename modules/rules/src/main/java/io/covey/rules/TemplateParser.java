@@ -50,12 +50,15 @@ final class TemplateParser {
 
     private Placeholder placeholder() {
         int start = index;
-        List<Object> steps = path();
+        List<List<Object>> alternatives = new ArrayList<>();
+        do {
+            alternatives.add(path());
+        } while (accept("|"));
         String path = source.substring(start, index);
         if (!accept("}")) {
             throw error("expected } to close the placeholder; write ${$} for a literal $");
         }
-        return new Placeholder(path, steps);
+        return new Placeholder(path, List.copyOf(alternatives), List.of());
     }
 
     private List<Object> path() {

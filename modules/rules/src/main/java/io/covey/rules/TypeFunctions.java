@@ -20,7 +20,7 @@ final class TypeFunctions {
         table.add("is_str", 1, a -> Values.isString(a.get(0)));
         table.add("is_bool", 1, a -> a.get(0) instanceof Boolean);
         table.add("is_int", 1, a -> Values.isInteger(a.get(0)));
-        table.add("is_float", 1, a -> a.get(0) instanceof Double);
+        table.add("is_float", 1, a -> Values.isFloat(a.get(0)));
         table.add("is_num", 1, a -> a.get(0) instanceof Number);
         table.add("is_map", 1, a -> a.get(0) instanceof Map);
         table.add("is_array", 1, a -> a.get(0) instanceof List);
@@ -42,8 +42,8 @@ final class TypeFunctions {
         if (Values.isString(value)) {
             return value;
         }
-        return value instanceof Double number
-                ? Numbers.compact(number, STR_DECIMALS, budget)
+        return Values.isFloat(value)
+                ? Numbers.compact((Number) value, STR_DECIMALS, budget)
                 : new String(JsonWriter.toBytes(value, budget), UTF_8);
     }
 
@@ -84,7 +84,8 @@ final class TypeFunctions {
     }
 
     private static Object fraction(Arguments a) {
-        Double value = Numbers.finite(numeric(a).doubleValue());
+        Number given = numeric(a);
+        Number value = Values.isFloat(given) ? given : Numbers.finite(given.doubleValue());
         return a.count() == 1 ? value : Double.valueOf(Numbers.fixed(value, a.integer(1), a.budget()));
     }
 

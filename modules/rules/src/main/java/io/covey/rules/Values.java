@@ -15,6 +15,7 @@ import java.util.Map;
  * <ul>
  *   <li>a {@link Nil} or a {@code Boolean};
  *   <li>a {@code Long}, a {@code BigInteger} outside the range of {@code long}, or a finite {@code Double};
+ *   <li>a {@code BigDecimal}, for a float that was written with more digits than a double preserves;
  *   <li>a {@code String} or a {@code byte[]}, which are the same type to a rule: a string of bytes;
  *   <li>a {@code List<Object>}, or a {@code Map<String, Object>} in insertion order.
  * </ul>
@@ -29,6 +30,10 @@ final class Values {
 
     static boolean isString(Object value) {
         return value instanceof String || value instanceof byte[];
+    }
+
+    static boolean isFloat(Object value) {
+        return value instanceof Double || value instanceof BigDecimal;
     }
 
     static boolean isInteger(Object value) {

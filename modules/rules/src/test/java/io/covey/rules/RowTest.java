@@ -58,7 +58,8 @@ class RowTest {
         assertThat(row.get("payload.n")).isNull();
         assertThat(row.get("payload.a[4]")).isNull();
         assertThat(row.get("username")).isNull();
-        assertThat(passThrough(Inputs.of("not JSON")).get("payload.a")).isNull();
+        assertThat(passThrough(Inputs.of("{\"a\":\"not JSON\"}")).get("payload.a.b"))
+                .isNull();
     }
 
     @Test
