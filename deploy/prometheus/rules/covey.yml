@@ -347,7 +347,7 @@ groups:
           severity: warning
         annotations:
           summary: "The rule of sink {{ $labels.sink }} fails with {{ $labels.reason }}"
-          description: "The sink skips these messages. covey sinks NAME shows the last one."
+          description: "These messages become dead letters. covey sinks NAME shows the last one."
 
       - alert: CoveyRevocationListExpires
         expr: covey_revocation_list_expiry_seconds{job="covey"} < 3600

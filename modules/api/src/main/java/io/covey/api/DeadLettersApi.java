@@ -75,7 +75,7 @@ public final class DeadLettersApi {
             @OmitIfNull @Nullable String topic,
             @Doc("the time of the source message (RFC 3339)") @OmitIfNull @Nullable Instant publishedAt,
             @Doc("the full size of the row") @OmitIfNull @Nullable Integer bytes,
-            @Doc("the rule's output as JSON, or the unchanged payload if the sink has only topics")
+            @Doc("the rule's output as JSON, or the original payload if there is no rule or it failed")
                     @OmitIfNull
                     @Nullable
                     String payload,

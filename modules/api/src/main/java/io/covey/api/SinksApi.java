@@ -3,6 +3,9 @@ package io.covey.api;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ConfigurationApi.SettingsChanged;
+import io.covey.api.ConnectionTestApi.TestRequest;
+import io.covey.api.ConnectionTestApi.TestResult;
+import io.covey.api.DeadLettersApi.DeadLetterView;
 import io.covey.api.MessagesApi.MessageInput;
 import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
@@ -40,6 +43,19 @@ public final class SinksApi {
             .error(404, "The sink does not exist")
             .build(SinkPath.class, SettingsChanged.class);
 
+    public static final Endpoint<TestRequest, TestResult> TEST = Endpoint.post("/api/v1/sinks/{name}/test")
+            .id("postSinksNameTest")
+            .summary("Test the connection and the statement of a sink from this node, without writing")
+            .error(404, "The sink does not exist")
+            .build(TestRequest.class, TestResult.class);
+
+    public static final Endpoint<SkipRequest, Skipping> SKIP = Endpoint.post("/api/v1/sinks/{name}/skip")
+            .id("postSinksNameSkip")
+            .summary("Move a row that blocks its queue to the dead letters")
+            .description("If a write of the row is in flight, the row is moved when that has failed.")
+            .error(404, "The row blocks no queue")
+            .build(SkipRequest.class, Skipping.class);
+
     public static final Endpoint<RuleTrial, RuleOutcome> TEST_RULE = Endpoint.post("/api/v1/rules/test")
             .id("postRulesTest")
             .summary("Test a SQL rule on a message, without publishing it")
@@ -62,15 +78,29 @@ public final class SinksApi {
             String type,
             @Doc("the Topic Filters") List<String> topics,
             @Doc("the rule, or empty if the sink has only topics") String sql,
-            @OneOf({"running", "retrying", "paused", "partly_paused", "full", "disabled"}) String state,
+            @OneOf({"connecting", "running", "retrying", "paused", "partly_paused", "full", "disabled"}) String state,
             boolean enabled,
             @Doc("whether every node that responded has paused the sink") boolean paused,
-            @Doc("whether publishes for the sink are rejected") boolean full,
+            @Doc("whether the sink accepts no new rows") boolean full,
             @Doc("why a worker cannot deliver now, or empty") String problem,
             @JsonUnwrapped SinkCounts counts,
             Map<String, Long> failedByReason,
             @Doc("the nodes that lack this sink, so that it misses the messages published there")
-                    List<String> notConfiguredOn) {}
+                    List<String> notConfiguredOn,
+            @Doc("whether the dead letters exceed dead-letter-bytes") boolean deadLettersFull,
+            @Doc("placeholders that never have a value, and Topic Filters that never match") List<String> warnings) {}
+
+    /** An element of {@link SinkDetails#blocked}. */
+    public record BlockedRow(
+            @Doc("identifies the row in a request to skip it") String row,
+            int attempts,
+            @JsonUnwrapped DeadLetterView failure) {}
+
+    /** The request of {@link #SKIP}. */
+    public record SkipRequest(String name, @Doc("the id of a blocked row") String row) {}
+
+    /** The response of {@link #SKIP}. */
+    public record Skipping(@Doc("the node whose worker moves the row") String node) {}
 
     /** The backlog of a sink. */
     public record SinkQueue(
@@ -89,7 +119,10 @@ public final class SinksApi {
             @Doc("messages that had rows while the sink was full") long overLimit,
             @Doc("rows that the target accepted") long delivered,
             @Doc("writes that failed temporarily") long retried,
-            @Doc("rows moved to the dead-letter queue") long deadLettered) {
+            @Doc("rows moved to the dead-letter queue") long deadLettered,
+            @Doc("messages for which the rule had no output") long filtered,
+            @Doc("rows and failed messages whose publish was rejected") long rejected,
+            @Doc("rows and failed messages dropped above a limit") long dropped) {
         public SinkCounts plus(SinkCounts other) {
             return new SinkCounts(
                     workers + other.workers,
@@ -99,7 +132,10 @@ public final class SinksApi {
                     overLimit + other.overLimit,
                     delivered + other.delivered,
                     retried + other.retried,
-                    deadLettered + other.deadLettered);
+                    deadLettered + other.deadLettered,
+                    filtered + other.filtered,
+                    rejected + other.rejected,
+                    dropped + other.dropped);
         }
     }
 
@@ -111,6 +147,7 @@ public final class SinksApi {
             @JsonUnwrapped SinkSummary summary,
             List<SinkNode> nodes,
             @Nullable RuleError lastRuleFailure,
+            @Doc("the rows that keep failing at the head of their queues") List<BlockedRow> blocked,
             Missing missing) {}
 
     /** An element of {@link SinkDetails#nodes}. */

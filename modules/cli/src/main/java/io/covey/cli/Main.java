@@ -28,6 +28,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
+import io.covey.sink.SinkSettings;
 import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
 import java.util.Arrays;
@@ -266,6 +267,9 @@ public final class Main {
             ServerProcess.check(configuration);
             CommandLine command = Terminal.commandLine(spec);
             configuration.warnings().forEach(warning -> command.getErr().println("covey: " + warning));
+            SinkSettings.all(configuration).stream()
+                    .flatMap(sink -> sink.warnings().stream())
+                    .forEach(warning -> command.getErr().println("covey: " + warning));
             command.getOut().println("# " + options.source().description());
             command.getOut().print(configuration.describe());
             command.getOut().flush();

@@ -43,6 +43,18 @@ public final class SinkKeys {
             .reloadable()
             .size(0, 0, 1L << 50);
 
+    public static final Key<Long> DEAD_LETTER_BYTES = KEYS.define("sinks.*.dead-letter-bytes")
+            .describe("size of the dead letters above which overflow applies; 0: an equal share of a sixteenth of"
+                    + " storage.max-size")
+            .reloadable()
+            .size(0, 0, 1L << 50);
+
+    public static final Key<String> OVERFLOW = KEYS.define("sinks.*.overflow")
+            .describe("above queue-bytes or dead-letter-bytes: reject the publishes that add to them, drop only new"
+                    + " dead letters, or also drop new rows")
+            .reloadable()
+            .choice("reject", List.of("reject", "drop-dead-letters", "drop"));
+
     public static final Key<Integer> QUEUES = KEYS.define("sinks.*.queues")
             .describe("number of queues and workers that the publishers are spread over; a change can reorder a"
                     + " publisher's messages unless the sink is empty")
@@ -63,7 +75,8 @@ public final class SinkKeys {
             .duration(Unit.MILLISECONDS, 10_000, 1, 86_400_000);
 
     public static final Key<Integer> MAX_ATTEMPTS = KEYS.define("sinks.*.max-attempts")
-            .describe("number of failed writes after which their messages become dead letters; 0: retry forever")
+            .describe(
+                    "number of failed writes after which the first row of a queue becomes a dead letter; 0: retry forever")
             .reloadable()
             .integer(0, 0, 1_000_000);
 

@@ -149,6 +149,8 @@ class ManagementApiTest {
                 404 GET /clients/nobody
                 404 GET /clients/nobody/queue
                 404 POST /clients/nobody/actions {"action": "purge"}
+                200 POST /sinks/copy/test
+                404 POST /sinks/copy/skip?row=0-1
                 200 POST /sinks/copy/pause
                 200 POST /sinks/copy/resume
                 200 DELETE /configuration?key=sinks.copy

@@ -85,7 +85,7 @@ class SinksTest {
         subscriber.receive("out/pump", "{\"to\":\"#\",\"t\":82}");
         subscriber.receive("out/pump", "not JSON");
         awaitLog(node, "cannot publish to 'in/#'");
-        awaitLog(node, "rule failed on a message, which the sink skips; sink=pong");
+        awaitLog(node, "rule failed on a message, which becomes a dead letter; sink=pong");
         connect(node, "late").subscribe("in/#", 1).receive("in/again", "{\"to\":\"again\",\"t\":181}");
 
         open(node, new ConnectBytes(Mqtt.V5, "mortal").will("in/will", "{\"t\":0}", 0, false), 0)

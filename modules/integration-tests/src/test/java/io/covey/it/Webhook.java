@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The target of an HTTP sink. It records each line of a request, and rejects requests that contain "poison". */
+/** The target of an HTTP sink. It records each line of a request, but responds with 400 to "poison" and 500 to "crash". */
 @NullMarked
 final class Webhook implements AutoCloseable {
     private final int port = LoopbackPorts.free(1)[0];
@@ -34,14 +34,14 @@ final class Webhook implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        boolean accepted = !body.contains("poison");
+        boolean accepted = !body.contains("poison") && !body.contains("crash");
         if (accepted) {
             synchronized (this) {
                 lines.addAll(body.lines().toList());
                 ids.add(exchange.getRequestHeaders().getFirst("webhook-id"));
             }
         }
-        exchange.sendResponseHeaders(accepted ? 204 : 400, -1);
+        exchange.sendResponseHeaders(accepted ? 204 : body.contains("crash") ? 500 : 400, -1);
         exchange.close();
     }
 

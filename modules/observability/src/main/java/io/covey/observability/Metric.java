@@ -102,7 +102,7 @@ public enum Metric {
     SINK_RULE_FAILURES(
             Kind.COUNTER,
             "covey_sink_rule_failures_total",
-            "messages that a sink skipped because its rule failed",
+            "messages on which a sink's rule failed, and which become dead letters",
             "`covey sinks NAME` shows the last such message. The reasons are in docs/limits.md.",
             "sink",
             "reason"),
@@ -117,6 +117,32 @@ public enum Metric {
             "covey_sink_over_limit_total",
             "messages that had rows while a sink was full",
             "QoS 1 and 2 publishes were rejected, and QoS 0 messages did not reach the sink.",
+            "sink"),
+    SINK_FILTERED(
+            Kind.COUNTER, "covey_sink_filtered_total", "messages for which a sink's rule had no output", "", "sink"),
+    SINK_REJECTED(
+            Kind.COUNTER,
+            "covey_sink_rejected_total",
+            "rows that were not queued because a quota rejected their publish",
+            "",
+            "sink"),
+    SINK_DROPPED(
+            Kind.COUNTER,
+            "covey_sink_dropped_total",
+            "rows that a sink dropped above `queue-bytes` or `dead-letter-bytes`",
+            "The log names the limit. See `sinks.<name>.overflow`.",
+            "sink"),
+    SINK_BLOCKED(
+            Kind.GAUGE,
+            "covey_sink_blocked_queues",
+            "queues on this node whose first row keeps failing",
+            "`covey sinks NAME` shows the rows, and `--skip` moves one to the dead letters.",
+            "sink"),
+    SINK_DEAD_LETTERS_FULL(
+            Kind.GAUGE,
+            "covey_sink_dead_letters_full",
+            "1 while the dead letters of a sink exceed their limit",
+            "Replay or purge them, or raise `sinks.<name>.dead-letter-bytes`.",
             "sink"),
     SINK_DELIVERED(Kind.COUNTER, "covey_sink_delivered_total", "rows that a sink's target accepted", "", "sink"),
     SINK_RETRIES(

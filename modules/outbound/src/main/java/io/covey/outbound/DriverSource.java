@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Map;
@@ -40,7 +42,7 @@ final class DriverSource implements DataSource {
     public Connection getConnection() throws SQLException {
         connecting = true;
         try {
-            Connection connection = DriverManager.getConnection(settings.url(), properties());
+            Connection connection = connect();
             failure = null;
             return connection;
         } catch (SQLException | RuntimeException failed) { // drivers throw unchecked exceptions for some bad URLs
@@ -50,6 +52,50 @@ final class DriverSource implements DataSource {
         } finally {
             connecting = false;
         }
+    }
+
+    private Connection connect() throws SQLException {
+        Connection connection = DriverManager.getConnection(settings.url(), properties());
+        if (settings.writes() && isPostgres() && !settings.url().contains("prepareThreshold=")) {
+            try {
+                prepareUnlessPooled(connection);
+            } catch (SQLException | RuntimeException failed) {
+                connection.close();
+                throw failed;
+            }
+        }
+        return connection;
+    }
+
+    /**
+     * Enables named prepared statements, which save PostgreSQL most of its CPU time, if the connection has a server
+     * process of its own. Behind a transaction pooler, a name may refer to the statement of another client. Such a
+     * pooler has to invent the process id that it reports at startup, because it routes cancel requests by it.
+     */
+    private static void prepareUnlessPooled(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT pg_backend_pid()");
+                ResultSet process = query.executeQuery()) {
+            Class<?> driver = connection.getClass(); // the driver is an optional dependency
+            if (process.next()
+                    && driver.getMethod("getBackendPID")
+                            .invoke(connection)
+                            .toString()
+                            .equals(process.getString(1))) {
+                driver.getMethod("setPrepareThreshold", int.class).invoke(connection, 1);
+            }
+        } catch (ReflectiveOperationException unknownDriver) {
+            throw new SQLException(
+                    "the driver cannot detect a pooler; add prepareThreshold=0 to the URL", unknownDriver);
+        }
+    }
+
+    private boolean isPostgres() {
+        return settings.url().startsWith("jdbc:postgresql:");
+    }
+
+    /** Returns the number of servers in the URL. They share the timeout, so that a dead one leaves time for the next. */
+    private int hosts() {
+        return settings.url().replaceFirst("\\?.*", "").split(",", -1).length;
     }
 
     /** Returns a copy of a driver's exception with a one-line message, without credentials and without its causes. */
@@ -77,7 +123,9 @@ final class DriverSource implements DataSource {
             properties.setProperty("password", new String(password, StandardCharsets.UTF_8));
         }
         driverOptions().forEach(properties::setProperty);
-        settings.driverOptions().forEach(properties::setProperty);
+        if (settings.writes() && isPostgres()) {
+            properties.setProperty("targetServerType", "primary");
+        }
         return properties;
     }
 
@@ -85,15 +133,15 @@ final class DriverSource implements DataSource {
     private Map<String, String> driverOptions() {
         if (settings.url().startsWith("jdbc:mariadb:")) {
             return Map.of(
-                    "connectTimeout", Integer.toString(settings.timeoutMillis()),
+                    "connectTimeout", Integer.toString(Math.max(1, settings.timeoutMillis() / hosts())),
                     "socketTimeout", Integer.toString(settings.abortSeconds() * 1_000),
                     "useServerPrepStmts", "true");
         }
-        if (settings.url().startsWith("jdbc:postgresql:")) {
+        if (isPostgres()) {
             String seconds = Integer.toString(settings.timeoutSeconds());
             return Map.of(
                     "connectTimeout",
-                    seconds,
+                    Integer.toString(Math.max(1, settings.timeoutSeconds() / hosts())),
                     "loginTimeout",
                     seconds,
                     "cancelSignalTimeout",

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>Futures complete on the outbound event loop, so their callbacks must not block. They fail with an
  * {@link IOException} whose message contains no credentials. A request may be sent twice: see {@link HttpExchange}.
+ * A {@link java.net.ConnectException} means that there was no connection.
  */
 public final class HttpEndpoint implements AutoCloseable {
     private static final int QUEUED_MAX = 100_000;
@@ -137,6 +138,11 @@ public final class HttpEndpoint implements AutoCloseable {
      */
     public CompletableFuture<Response> send(Request request) {
         return submit(new HttpExchange(settings, request, true));
+    }
+
+    /** Connects, with TLS for https, but sends no request. */
+    public CompletableFuture<?> connect() {
+        return submit(HttpExchange.connectOnly(settings));
     }
 
     private CompletableFuture<Response> submit(HttpExchange exchange) {

@@ -10,10 +10,13 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,9 @@ final class HttpExchange {
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int REASON_LENGTH_MAX = 300;
 
+    /** The prefix of Netty's native transport, as in "finishConnect(..) failed with error(-111): Connection refused". */
+    private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
+
     final CompletableFuture<HttpEndpoint.Response> result = new CompletableFuture<>();
 
     private final HttpSettings settings;
@@ -39,6 +45,7 @@ final class HttpExchange {
     private Runnable onEnd = () -> {};
     private HttpUrl url;
     private int redirects;
+    private boolean connectsOnly;
     private boolean retried;
     private boolean ended;
     private boolean timedOut;
@@ -55,6 +62,14 @@ final class HttpExchange {
         this.content = content;
         this.truncates = truncates;
         this.url = settings.url;
+    }
+
+    /** Returns an exchange that ends with status 0 once it has a connection. */
+    static HttpExchange connectOnly(HttpSettings settings) {
+        HttpExchange exchange =
+                new HttpExchange(settings, new HttpEndpoint.Request("HEAD", "", Map.of(), new byte[0]), true);
+        exchange.connectsOnly = true;
+        return exchange;
     }
 
     /** @param finished runs once, before the result completes */
@@ -103,6 +118,9 @@ final class HttpExchange {
 
     private void send(HttpClient client, HttpClientRequest request) {
         request.exceptionHandler(reportedByTheResponse -> {});
+        if (connectsOnly && end()) {
+            result.complete(new HttpEndpoint.Response(0, ""));
+        }
         if (ended) {
             request.connection().close();
             return;
@@ -166,7 +184,9 @@ final class HttpExchange {
         while (root.getCause() != null && root.getCause().getMessage() != null) {
             root = root.getCause();
         }
-        String message = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+        String message = root.getMessage() == null
+                ? root.getClass().getSimpleName()
+                : SYSTEM_CALL.matcher(root.getMessage()).replaceFirst("");
         // Parser errors quote what the server sent, which may be an echo of the request.
         String safe =
                 new UrlSecrets(settings.url.uri().toString()).maskIn(message).replaceAll("\\p{Cntrl}+", " ");
@@ -179,7 +199,7 @@ final class HttpExchange {
             if (active != null) {
                 active.connection().close(); // the only way to cancel a request in HTTP/1.1
             }
-            result.completeExceptionally(new IOException(reason));
+            result.completeExceptionally(active == null ? new ConnectException(reason) : new IOException(reason));
         }
     }
 

@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +38,8 @@ public final class JdbcPool implements AutoCloseable {
     /** Moves connections to the new server after a DNS change. */
     private static final long LIFETIME_MILLIS = TimeUnit.MINUTES.toMillis(30);
 
+    private static final Set<Integer> MYSQL_READ_ONLY_CODES = Set.of(1290, 1836);
+
     private final JdbcSettings settings;
     private final DriverSource driver;
     private final HikariDataSource pool;
@@ -66,8 +69,20 @@ public final class JdbcPool implements AutoCloseable {
     public static final class UnavailableException extends SQLException {
         private static final long serialVersionUID = 1;
 
+        private final boolean slow;
+
         UnavailableException(String reason) {
+            this(reason, false);
+        }
+
+        UnavailableException(String reason, boolean slow) {
             super(reason, "08000");
+            this.slow = slow;
+        }
+
+        /** Returns whether the work had a connection, but did not finish in time. */
+        public boolean isSlow() {
+            return slow;
         }
     }
 
@@ -146,10 +161,10 @@ public final class JdbcPool implements AutoCloseable {
         } catch (TimeoutException late) {
             CompletableFuture.delayedExecutor(settings.abortSeconds(), TimeUnit.SECONDS, threads)
                     .execute(() -> abortUnlessDone(running, connection));
-            throw timedOut("the result");
+            throw timedOut("the result", true);
         } catch (ExecutionException failed) {
             if (System.nanoTime() - deadline >= 0) {
-                throw timedOut("the result"); // the cancellation arrived before this thread woke up
+                throw timedOut("the result", true); // the cancellation arrived before this thread woke up
             }
             throw failed.getCause() instanceof SQLException sql ? sql : driver.sanitized(failed);
         } catch (InterruptedException closing) {
@@ -171,7 +186,7 @@ public final class JdbcPool implements AutoCloseable {
             }
         }
         String failure = driver.failure();
-        throw timedOut("a connection" + (failure == null ? "" : "; last error: " + failure));
+        throw timedOut("a connection" + (failure == null ? "" : "; last error: " + failure), false);
     }
 
     private <T> T execute(Connection connection, ConnectionCallback<T> work) throws SQLException {
@@ -180,13 +195,18 @@ public final class JdbcPool implements AutoCloseable {
                 return work.run(connection);
             } catch (SQLException failed) {
                 SQLException safe = driver.sanitized(failed);
-                if (connection.isValid(settings.timeoutSeconds())) {
+                if (!(settings.writes() && isReadOnly(failed)) && connection.isValid(settings.timeoutSeconds())) {
                     throw safe;
                 }
                 pool.getHikariPoolMXBean().softEvictConnections(); // they all lead to the same server
                 throw new SQLRecoverableException(safe.getMessage());
             }
         }
+    }
+
+    /** Returns whether the server has become a standby. A new connection may lead to its successor. */
+    private static boolean isReadOnly(SQLException error) {
+        return "25006".equals(error.getSQLState()) || MYSQL_READ_ONLY_CODES.contains(error.getErrorCode());
     }
 
     private void abortUnlessDone(Future<?> running, Connection connection) {
@@ -201,8 +221,9 @@ public final class JdbcPool implements AutoCloseable {
         }
     }
 
-    private UnavailableException timedOut(String awaited) {
-        return new UnavailableException("timed out after " + settings.timeoutMillis() + " ms waiting for " + awaited);
+    private UnavailableException timedOut(String awaited, boolean slow) {
+        return new UnavailableException(
+                "timed out after " + settings.timeoutMillis() + " ms waiting for " + awaited, slow);
     }
 
     private static UnavailableException stopping() {

@@ -7,7 +7,6 @@ import io.covey.config.Key;
 import io.covey.config.Secret;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -19,22 +18,17 @@ import java.util.regex.Pattern;
  * @param user the database user, or the empty string if it is part of the URL
  * @param connections the size of the pool
  * @param timeoutMillis the deadline of one call, including the wait for a connection
- * @param driverOptions options that override the pool's defaults; those in the URL take precedence
+ * @param writes whether the pool writes batches, so that it needs the primary and gains from prepared statements
  */
 public record JdbcSettings(
-        String url,
-        String user,
-        Secret password,
-        int connections,
-        int timeoutMillis,
-        Map<String, String> driverOptions) {
+        String url, String user, Secret password, int connections, int timeoutMillis, boolean writes) {
     private static final String MYSQL = "jdbc:mysql:";
 
     /** Neither driver supports {@code user:password@host}, and both would quote parts of it as a bad host or port. */
     private static final Pattern SUPPORTED = Pattern.compile("jdbc:(postgresql|mariadb):[^@?]+(\\?.*)?");
 
     public JdbcSettings(String url, String user, Secret password, int connections, int timeoutMillis) {
-        this(url, user, password, connections, timeoutMillis, Map.of());
+        this(url, user, password, connections, timeoutMillis, false);
     }
 
     /**

@@ -335,6 +335,11 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     }
 
     @Override
+    public void checkSinkChange(Configuration now) {
+        sinks.sinks().checkChange(now);
+    }
+
+    @Override
     public Runnable prepareSinks(Configuration now) {
         return sinks.prepare(now);
     }

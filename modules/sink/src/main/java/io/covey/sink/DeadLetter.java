@@ -41,6 +41,11 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
                 entry, out.u8(VERSION).string(reason).raw(entry.payload()).toByteArray());
     }
 
+    /** Returns the dead letter for a message on which a rule has failed. The entry has a pass-through row. */
+    static Message ofRuleFailure(Message entry, RuntimeException failure) {
+        return wrap(entry, "the rule failed: " + failure.getMessage());
+    }
+
     /** Returns the entry that {@link #wrap} was called with, or the letter itself if its format is unknown. */
     static Message unwrap(Message letter) {
         ByteReader in = new ByteReader(letter.payload());
@@ -54,10 +59,15 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
     static DeadLetter ofSink(Message letter) {
         ByteReader in = new ByteReader(letter.payload());
         String reason = in.u8() == VERSION ? in.string() : "the dead letter has an unknown format version";
+        return ofEntry(letter.publishedAtMillis(), reason, unwrap(letter));
+    }
+
+    /** Describes an entry of a sink's queue. */
+    static DeadLetter ofEntry(long failedAtMillis, String reason, Message entry) {
         try {
-            SinkRecord row = QueuedRow.decode(0, unwrap(letter)).record();
+            SinkRecord row = QueuedRow.decode(0, entry).record();
             return new DeadLetter(
-                    letter.publishedAtMillis(),
+                    failedAtMillis,
                     reason,
                     new Content(
                             row.clientId(),
@@ -65,7 +75,7 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
                             row.timestamp(),
                             row.row().body()));
         } catch (IllegalArgumentException unreadable) {
-            return new DeadLetter(letter.publishedAtMillis(), reason, null);
+            return new DeadLetter(failedAtMillis, reason, null);
         }
     }
 }

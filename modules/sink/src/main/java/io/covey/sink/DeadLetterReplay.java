@@ -6,16 +6,22 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
+import io.covey.rules.Rule;
+import io.covey.rules.RuleException;
+import io.covey.rules.RuleInput;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the oldest dead letters of a sink back to its queues, where they get new positions. It takes only letters that
- * existed at its start, so rows that fail again do not circle. Confined to the event loop of its port.
+ * existed at its start, so rows that fail again do not circle. A letter that holds an original message passes the
+ * current rule. Confined to the event loop of its port.
  */
 final class DeadLetterReplay implements SinkQueueReader.Listener {
     private static final int RECEIVE_MAXIMUM = 256;
@@ -28,6 +34,7 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
     private final SinkSettings sink;
     private final SinkPort port;
     private final String dataId;
+    private final LongSupplier random;
     private final QueueEntries entries = new QueueEntries();
     private final CompletableFuture<ReplayResult> result = new CompletableFuture<>();
     private @Nullable SinkQueueReader reader;
@@ -38,11 +45,12 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
     private boolean copying;
     private boolean timeIsUp;
 
-    DeadLetterReplay(SinkSettings sink, long max, SinkPort port, String dataId) {
+    DeadLetterReplay(SinkSettings sink, long max, SinkPort port, Sinks.Environment environment) {
         this.sink = sink;
         this.max = max;
         this.port = port;
-        this.dataId = dataId;
+        this.dataId = environment.dataId().get();
+        this.random = new SplittableRandom(environment.random().getAsLong())::nextLong;
     }
 
     /** Returns the future outcome, which never completes exceptionally. Thread-safe. */
@@ -107,16 +115,40 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         int count = (int) Math.min(entries.size(), wanted - replayed);
         copying = count > 0;
         if (copying && !result.isDone()) {
-            entries.copy(count, port, source, DeadLetter::unwrap, this::queueOf, this::copied);
+            entries.copy(count, port, source, this::convert, this::copied);
         }
     }
 
-    private String queueOf(Message entry) {
+    private QueueEntries.Append convert(Message letter) {
+        Message entry = DeadLetter.unwrap(letter);
+        QueuedRow row;
         try {
-            return sink.queueOf(QueuedRow.decode(0, entry).record().clientId());
+            row = QueuedRow.decode(0, entry);
         } catch (IllegalArgumentException unreadable) {
-            return sink.queueOf(""); // its worker reports the problem again
+            return new QueueEntries.Append(sink.queueOf(""), List.of(entry)); // its worker reports the problem again
         }
+        String queue = sink.queueOf(row.record().clientId());
+        if (!row.record().row().isPassThrough() || sink.selection.sql().isEmpty()) {
+            return new QueueEntries.Append(queue, List.of(entry));
+        }
+        Rule rule = sink.selection.rule();
+        if (!rule.matches(entry.topic())) {
+            return keep(DeadLetter.wrap(entry, "the rule no longer selects from this topic"));
+        }
+        try {
+            RuleInput input = row.record().row().input(random);
+            return new QueueEntries.Append(
+                    queue,
+                    rule.evaluate(input).stream()
+                            .map(output -> QueuedRow.encode(input, row.republishedBy(), output))
+                            .toList());
+        } catch (RuleException failure) {
+            return keep(DeadLetter.ofRuleFailure(entry, failure));
+        }
+    }
+
+    private QueueEntries.Append keep(Message letter) {
+        return new QueueEntries.Append(QueueId.deadLettersOf(sink.name), List.of(letter));
     }
 
     private void copied(int count, @Nullable QuotaReason rejection) {

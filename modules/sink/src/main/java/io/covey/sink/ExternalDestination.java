@@ -24,6 +24,11 @@ record ExternalDestination(SinkTarget target) implements Destination {
     }
 
     @Override
+    public CompletionStage<WriteResult> check() {
+        return target.check();
+    }
+
+    @Override
     public int lingerMicros() {
         return LINGER_MICROS;
     }

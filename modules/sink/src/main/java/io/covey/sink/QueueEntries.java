@@ -7,8 +7,8 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that a reader has received and not yet acknowledged, oldest first. Confined to its event loop. */
@@ -20,6 +20,9 @@ final class QueueEntries implements Iterable<QueueEntries.Entry> {
             return QueuedRow.position(message.publishedAtMillis(), sequence);
         }
     }
+
+    /** What one entry is copied to: any number of messages for one queue. */
+    record Append(String queue, List<Message> messages) {}
 
     /** Receives the outcome of {@link #copy}. */
     interface CopyCallback {
@@ -78,13 +81,7 @@ final class QueueEntries implements Iterable<QueueEntries.Entry> {
      *
      * @param source the identity of the queue that these entries are from
      */
-    void copy(
-            int count,
-            SinkPort port,
-            String source,
-            UnaryOperator<Message> convert,
-            Function<Message, String> queueOf,
-            CopyCallback callback) {
+    void copy(int count, SinkPort port, String source, Function<Message, Append> convert, CopyCallback callback) {
         Copy copy = new Copy();
         copy.outstanding = count;
         copy.copied = count;
@@ -93,10 +90,14 @@ final class QueueEntries implements Iterable<QueueEntries.Entry> {
         for (int i = 0; i < count; i++) {
             int index = i;
             Entry entry = remaining.next();
-            Message converted = convert.apply(entry.message());
+            Append converted = convert.apply(entry.message());
+            if (converted.messages().isEmpty()) {
+                port.loop().submit(() -> copy.confirmed(index, null, callback));
+                continue;
+            }
             port.append(
-                    queueOf.apply(converted),
-                    converted,
+                    converted.queue(),
+                    converted.messages(),
                     new DeduplicationId("q:" + source, 0, entry.position(), floor),
                     rejected -> copy.confirmed(index, rejected, callback));
         }

@@ -1,12 +1,12 @@
 package io.covey.sink;
 
-import io.covey.broker.publish.SinkInput;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.rules.Row;
+import io.covey.rules.RuleInput;
 import io.covey.targets.SinkRecord;
 import java.util.List;
 
@@ -29,12 +29,13 @@ record QueuedRow(SinkRecord record, List<String> republishedBy) {
         return (millis << TIME_SHIFT) + sequence;
     }
 
-    static Message encode(SinkInput source, String clientId, Row row) {
+    static Message encode(RuleInput source, List<String> republishedBy, Row row) {
         Message message = source.message();
+        String clientId = source.clientId();
         byte[] encoded = row.encode();
         ByteWriter out = new ByteWriter(encoded.length + clientId.length() + 16);
         out.u8(VERSION).string(clientId).varLong(message.publishedAtMillis());
-        ListCodec.write(source.republishedBy(), ByteWriter::string, out);
+        ListCodec.write(republishedBy, ByteWriter::string, out);
         return withPayload(message, out.raw(encoded).toByteArray());
     }
 

@@ -139,7 +139,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         StringBuilder out = new StringBuilder();
         for (Template.Part part : topic.parts()) {
             if (part instanceof Template.Placeholder placeholder) {
-                Object value = valueOf(placeholder, record);
+                Object value = record.value(placeholder);
                 if (value == null) {
                     throw new IllegalArgumentException("the row has no value for " + placeholder + " in the topic");
                 }
@@ -161,7 +161,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (Template.Part part : template.parts()) {
             Object value = part instanceof Template.Placeholder placeholder
-                    ? valueOf(placeholder, record)
+                    ? record.value(placeholder)
                     : ((Template.Literal) part).text();
             out.writeBytes(
                     value instanceof byte[] bytes
@@ -169,20 +169,6 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
                             : Template.textOf(value).getBytes(StandardCharsets.UTF_8));
         }
         return out.toByteArray();
-    }
-
-    /** Returns the value of a placeholder. As in all sinks, three columns exist even if the rule does not select them. */
-    private static @Nullable Object valueOf(Template.Placeholder placeholder, SinkRecord record) {
-        Object value = placeholder.value(record.row());
-        if (value != null) {
-            return value;
-        }
-        return switch (placeholder.path()) {
-            case "clientid" -> record.clientId();
-            case "topic" -> record.topic();
-            case "timestamp" -> record.timestamp();
-            default -> null;
-        };
     }
 
     /** Removes the properties that describe the original payload. */

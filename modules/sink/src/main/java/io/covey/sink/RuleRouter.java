@@ -7,6 +7,9 @@ import io.covey.broker.spi.SinkTracer.Outcome;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.SessionKind;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventTopics;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
@@ -15,7 +18,9 @@ import io.covey.rules.RuleException;
 import io.covey.rules.RuleInput;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,6 +37,7 @@ final class RuleRouter implements SinkRouter {
     private final TopicTrie<Route> routes = new TopicTrie<>();
     private final List<Target> matched = new ArrayList<>();
     private final Consumer<Route> collector = this::collect;
+    private final Map<String, SinkMonitor> monitors = new HashMap<>();
     private final String node;
     private final LongSupplier random;
     private final int eventInterest;
@@ -39,6 +45,12 @@ final class RuleRouter implements SinkRouter {
 
     /** Counts the calls of {@link #matches}, so that a sink with overlapping filters is collected once. */
     private long lookup;
+
+    private enum Admission {
+        QUEUE,
+        REJECT,
+        DROP
+    }
 
     private static final class Target {
         private final Sink sink;
@@ -63,6 +75,7 @@ final class RuleRouter implements SinkRouter {
         int interest = 0;
         for (Sink sink : sinks) {
             Target target = new Target(sink);
+            monitors.put(sink.settings().name, sink.monitor());
             for (String filter : sink.settings().selection.rule().topicFilters()) {
                 if (!filter.startsWith(SYSTEM_TOPICS)) { // rules see each event once, under $events
                     routes.add(new Route(filter, target));
@@ -111,16 +124,55 @@ final class RuleRouter implements SinkRouter {
             if (source.republishedBy().contains(sink.settings().name)) {
                 // A message passes each republish sink once, so rules that feed each other cannot loop.
                 trace(tracer, source, sink, Outcome.LOOP, "");
-            } else if (addRows(sink, source, input, rows, tracer)) {
-                boolean overLimit = sink.monitor().isFull();
-                trace(tracer, source, sink, overLimit ? Outcome.FULL : Outcome.MATCHED, "");
-                if (overLimit) {
+            } else {
+                int before = rows.size();
+                Outcome outcome = addRows(sink, source, input, rows, tracer);
+                Admission admission = outcome == Outcome.NO_OUTPUT ? Admission.QUEUE : admit(sink, source, outcome);
+                if (admission != Admission.QUEUE) {
                     sink.monitor().overLimit.increment();
-                    full = true;
+                    trace(tracer, source, sink, Outcome.FULL, "");
+                } else if (outcome == Outcome.MATCHED) {
+                    trace(tracer, source, sink, outcome, "");
                 }
+                if (admission == Admission.DROP) {
+                    drop(sink.monitor(), rows.subList(before, rows.size()), input.timestampMillis());
+                }
+                full |= admission == Admission.REJECT;
             }
         }
         return full ? QuotaReason.QUEUE : null;
+    }
+
+    private static Admission admit(Sink sink, SinkInput source, Outcome outcome) {
+        if (sink.monitor().isFull()) {
+            return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP
+                    ? Admission.DROP
+                    : Admission.REJECT;
+        }
+        DeadLetterLimit limit = sink.monitor().deadLetterLimit;
+        if (!limit.isExceeded() || outcome != Outcome.RULE_FAILED && !limit.rejects(source.clientId())) {
+            return Admission.QUEUE;
+        }
+        if (limit.drops() || source.message().qos() == QoS.AT_MOST_ONCE) {
+            return Admission.DROP; // a rejection would keep the message from the other sinks
+        }
+        // A bridge or a republish sink would retry, and stall the other devices behind this message.
+        return source.republishedBy().isEmpty() && SessionKind.of(source.clientId()) != SessionKind.BRIDGE
+                ? Admission.REJECT
+                : Admission.QUEUE;
+    }
+
+    private static void drop(SinkMonitor monitor, List<Command.AppendToSinks.Row> rows, long nowMillis) {
+        monitor.dropped(rows.size(), monitor.isFull() ? "queue-bytes" : "dead-letter-bytes", nowMillis);
+        rows.clear();
+    }
+
+    @Override
+    public void rejected(String sink) {
+        SinkMonitor monitor = monitors.get(sink);
+        if (monitor != null) {
+            monitor.rejected.increment();
+        }
     }
 
     private static void trace(
@@ -130,8 +182,8 @@ final class RuleRouter implements SinkRouter {
         }
     }
 
-    /** Adds the output of one rule, and returns whether it had any. */
-    private static boolean addRows(
+    /** Adds the output of one rule, or a dead letter if the rule fails. */
+    private static Outcome addRows(
             Sink sink,
             SinkInput source,
             RuleInput input,
@@ -147,17 +199,22 @@ final class RuleRouter implements SinkRouter {
                     failure instanceof RuleException known ? known.reason().label() : INTERNAL_ERROR;
             monitor.ruleFailed(input.clientId(), source.message(), label, failure);
             trace(tracer, source, sink, Outcome.RULE_FAILED, label);
-            return false;
+            Message entry = QueuedRow.encode(input, source.republishedBy(), Row.ofMessage(input));
+            rows.add(new Command.AppendToSinks.Row(
+                    QueueId.deadLettersOf(sink.settings().name), DeadLetter.ofRuleFailure(entry, failure)));
+            return Outcome.RULE_FAILED;
         }
         if (output.isEmpty()) {
             trace(tracer, source, sink, Outcome.NO_OUTPUT, "");
-            return false;
+            monitor.filtered.increment();
+            return Outcome.NO_OUTPUT;
         }
         String queue = sink.settings().queueOf(input.clientId());
         for (int i = 0; i < output.size(); i++) {
-            rows.add(new Command.AppendToSinks.Row(queue, QueuedRow.encode(source, input.clientId(), output.get(i))));
+            rows.add(new Command.AppendToSinks.Row(
+                    queue, QueuedRow.encode(input, source.republishedBy(), output.get(i))));
         }
         monitor.rows.add(output.size());
-        return true;
+        return Outcome.MATCHED;
     }
 }

@@ -26,6 +26,9 @@ final class SinkMonitor {
     final LongAdder rows = new LongAdder();
     final LongAdder overLimit = new LongAdder();
     final LongAdder delivered = new LongAdder();
+    final LongAdder filtered = new LongAdder();
+    final LongAdder rejected = new LongAdder();
+    final DeadLetterLimit deadLetterLimit;
     final AtomicInteger workers = new AtomicInteger();
 
     private final String name;
@@ -37,6 +40,13 @@ final class SinkMonitor {
     private final LogThrottle ruleLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle retryLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle deadLetterLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final LogThrottle dropLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final LogThrottle blockedLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final LogThrottle handoverLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final Map<Integer, Blocked> blocked = new TreeMap<>();
+    private String checkProblem = "";
+    private boolean connecting;
+    private long dropped;
     private long retried;
     private long deadLettered;
     private boolean outageLogged;
@@ -45,8 +55,11 @@ final class SinkMonitor {
     private volatile boolean full;
     private volatile boolean admitsDeadLetters = true;
 
+    private record Blocked(SinkStatus.BlockedRow row, Runnable skip) {}
+
     SinkMonitor(String name) {
         this.name = name;
+        this.deadLetterLimit = new DeadLetterLimit(name);
     }
 
     synchronized void ruleFailed(String clientId, Message message, String label, RuntimeException error) {
@@ -60,8 +73,8 @@ final class SinkMonitor {
                 String.valueOf(error.getMessage()));
         if (ruleLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(message.publishedAtMillis()))) {
             LOG.warn(
-                    "rule failed on a message, which the sink skips; sink={} clientId={} topic={} reason={} total={}"
-                            + " error={}",
+                    "rule failed on a message, which becomes a dead letter; sink={} clientId={} topic={} reason={}"
+                            + " total={} error={}",
                     name,
                     clientId,
                     message.topic(),
@@ -75,6 +88,63 @@ final class SinkMonitor {
     synchronized void writeFailed(int queue, String reason, long nowMillis) {
         retried++;
         problems.put(queue, reason);
+        logOutage(reason, nowMillis);
+    }
+
+    synchronized void connecting() {
+        connecting = true;
+        checkProblem = "";
+    }
+
+    /** Records the problem that a check of the target has found, or the empty string. */
+    synchronized void checked(String problem, long nowMillis) {
+        connecting = false;
+        checkProblem = problem;
+        if (!problem.isEmpty()) {
+            logOutage(problem, nowMillis);
+        }
+    }
+
+    synchronized void handedOver(long nowMillis) {
+        if (handoverLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
+            LOG.info("cannot reach the target of a sink, offering its queues to other nodes; sink={}", name);
+        }
+    }
+
+    /** Reports the row that blocks a queue, until {@link #clearProblem}. */
+    synchronized void blocked(int queue, SinkStatus.BlockedRow row, Runnable skip) {
+        if (blocked.put(queue, new Blocked(row, skip)) == null
+                && blockedLog.tryAcquire(
+                        TimeUnit.MILLISECONDS.toNanos(row.failure().failedAtMillis()))) {
+            LOG.warn(
+                    "a row blocks a queue of a sink; sink={} row={} reason={}; fix the cause, or run:"
+                            + " covey sinks {} --skip {}",
+                    name,
+                    row.id(),
+                    row.failure().reason(),
+                    name,
+                    row.id());
+        }
+    }
+
+    synchronized boolean skip(String row) {
+        for (Blocked each : blocked.values()) {
+            if (each.row.id().equals(row)) {
+                each.skip.run();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    synchronized void dropped(int count, String limit, long nowMillis) {
+        dropped += count;
+        if (dropLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
+            LOG.warn("sink dropped rows above its limit; sink={} limit={} total={}", name, limit, dropped);
+        }
+    }
+
+    private void logOutage(String reason, long nowMillis) {
         if (retryLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
             outageLogged = true;
             LOG.warn("sink cannot deliver, retrying; sink={} queued={} reason={}", name, backlog.queued(), reason);
@@ -83,20 +153,22 @@ final class SinkMonitor {
 
     /** Clears the problem of a worker that has delivered again, or has stopped. */
     synchronized void clearProblem(int queue, boolean recovered) {
+        blocked.remove(queue);
         if (problems.remove(queue) != null && problems.isEmpty() && outageLogged && recovered) {
             outageLogged = false;
             LOG.info("sink delivers again; sink={} queued={}", name, backlog.queued());
         }
     }
 
-    synchronized void deadLettered(int count, String topic, String reason, long nowMillis) {
-        deadLettered += count;
+    synchronized void deadLettered(Message entry, String reason, long nowMillis) {
+        deadLettered++;
+        deadLetterLimit.add(entry);
         if (deadLetterLog.tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis))) {
             LOG.warn(
                     "sink moved a row to its dead-letter queue; sink={} topic={} total={} reason={}; fix the cause and"
                             + " replay the dead letters",
                     name,
-                    topic,
+                    entry.topic(),
                     deadLettered,
                     reason);
         }
@@ -117,7 +189,7 @@ final class SinkMonitor {
     void setBacklog(SinkStatus.Backlog now, boolean nowFull, long bytesMax) {
         if (nowFull && !full) {
             LOG.warn(
-                    "sink is full, rejecting its publishes; sink={} bytes={} limit={} queued={} deadLetters={}; repair"
+                    "sink is full, accepting no new rows; sink={} bytes={} limit={} queued={} deadLetters={}; repair"
                             + " the target, purge the dead letters or raise sinks.{}.queue-bytes and storage.max-size",
                     name,
                     now.bytes(),
@@ -142,7 +214,7 @@ final class SinkMonitor {
                 settings.delivery.paused(),
                 full,
                 workers.get(),
-                problems.isEmpty() ? "" : problems.firstEntry().getValue(),
+                problems.isEmpty() ? checkProblem : problems.firstEntry().getValue(),
                 new SinkStatus.Counters(
                         matched.sum(),
                         Map.copyOf(failed),
@@ -150,8 +222,16 @@ final class SinkMonitor {
                         overLimit.sum(),
                         delivered.sum(),
                         retried,
-                        deadLettered),
+                        deadLettered,
+                        filtered.sum(),
+                        rejected.sum(),
+                        dropped),
                 backlog,
-                lastRuleFailure);
+                lastRuleFailure,
+                new SinkStatus.Findings(
+                        connecting,
+                        deadLetterLimit.isExceeded(),
+                        settings.warnings(),
+                        blocked.values().stream().map(Blocked::row).toList()));
     }
 }

@@ -2,6 +2,7 @@ package io.covey.sink;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.DelayedPublishKeys;
 import io.covey.config.Key;
 import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
@@ -9,11 +10,15 @@ import io.covey.protocol.QoS;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
+import io.covey.targets.SinkRecord;
 import io.covey.targets.TargetFactory;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,12 +27,19 @@ import java.util.stream.Collectors;
 final class SinkReader {
     private static final String REPUBLISH = "republish";
     private static final int NAME_CHARS_MAX = 64;
-    private static final List<Key<?>> SELECTION_KEYS =
-            List.of(SinkKeys.SQL, SinkKeys.TOPICS, SinkKeys.ENABLED, SinkKeys.QUEUES, SinkKeys.QUEUE_BYTES);
+    private static final List<Key<?>> SELECTION_KEYS = List.of(
+            SinkKeys.SQL,
+            SinkKeys.TOPICS,
+            SinkKeys.ENABLED,
+            SinkKeys.QUEUES,
+            SinkKeys.QUEUE_BYTES,
+            SinkKeys.DEAD_LETTER_BYTES,
+            SinkKeys.OVERFLOW);
     private static final List<Key<?>> REPUBLISH_KEYS = List.of(SinkKeys.PAYLOAD, SinkKeys.QOS, SinkKeys.RETAIN);
 
     private final Configuration configuration;
     private final String name;
+    private final Set<SinkSettings.Warning> warnings = new LinkedHashSet<>();
 
     private SinkReader(Configuration configuration, String name) {
         this.configuration = configuration;
@@ -61,12 +73,8 @@ final class SinkReader {
             throw new ConfigurationException(
                     "sinks." + name + ": the name is too long; expected at most " + NAME_CHARS_MAX + " characters");
         }
-        SinkSettings.Selection selection = new SinkSettings.Selection(
-                rule(values),
-                get(SinkKeys.SQL),
-                get(SinkKeys.ENABLED),
-                get(SinkKeys.QUEUES),
-                get(SinkKeys.QUEUE_BYTES));
+        Rule rule = rule(values);
+        checkFilters(rule);
         Duration retryMin = get(SinkKeys.RETRY_MIN);
         Duration retryMax = get(SinkKeys.RETRY_MAX);
         if (retryMax.compareTo(retryMin) < 0) {
@@ -74,12 +82,24 @@ final class SinkReader {
         }
         SELECTION_KEYS.forEach(key -> values.remove(key.named(name).name()));
         String type = get(SinkKeys.TYPE);
+        Supplier<Destination> destination = type.equals(REPUBLISH) ? republisher(rule) : external(type, rule);
+        values.put("columns", rule.columns().toString()); // the templates are bound to them
+        SinkSettings.Selection selection = new SinkSettings.Selection(
+                rule,
+                get(SinkKeys.SQL),
+                get(SinkKeys.ENABLED),
+                get(SinkKeys.QUEUES),
+                get(SinkKeys.QUEUE_BYTES),
+                get(SinkKeys.DEAD_LETTER_BYTES),
+                SinkSettings.Overflow.valueOf(
+                        get(SinkKeys.OVERFLOW).toUpperCase(Locale.ROOT).replace('-', '_')),
+                List.copyOf(warnings));
         return new SinkSettings(
                 name,
                 type,
                 selection,
                 new SinkSettings.Delivery(
-                        type.equals(REPUBLISH) ? republisher() : external(type),
+                        destination,
                         get(SinkKeys.PAUSED),
                         retryMin,
                         retryMax,
@@ -121,7 +141,7 @@ final class SinkReader {
                         + configuration.source(named) + ") is invalid: " + cause.getMessage());
     }
 
-    private Supplier<Destination> external(String type) {
+    private Supplier<Destination> external(String type, Rule rule) {
         for (Key<?> key : REPUBLISH_KEYS) {
             Key<?> named = key.named(name);
             if (!isDefault(named.name())) {
@@ -129,13 +149,14 @@ final class SinkReader {
                         + ") does not apply to a sink of type " + type + "; remove it");
             }
         }
-        TargetFactory factory = TargetFactory.read(configuration, name, type);
+        TargetFactory factory =
+                TargetFactory.read(configuration, name, type, (key, template) -> bind(key, template, rule));
         return () -> new ExternalDestination(factory.create());
     }
 
-    private Supplier<Destination> republisher() {
+    private Supplier<Destination> republisher(Rule rule) {
         TargetKeys.allowOnly(configuration, name, REPUBLISH, List.of(TargetKeys.TOPIC));
-        Template topic = template(TargetKeys.TOPIC);
+        Template topic = template(TargetKeys.TOPIC, rule);
         String problem = Republisher.problemOf(topic.parts().stream()
                 .map(part -> part instanceof Template.Literal literal ? literal.text() : "x")
                 .collect(Collectors.joining()));
@@ -144,17 +165,51 @@ final class SinkReader {
         }
         Destination republisher = new Republisher(
                 topic,
-                get(SinkKeys.PAYLOAD).isEmpty() ? null : template(SinkKeys.PAYLOAD),
+                get(SinkKeys.PAYLOAD).isEmpty() ? null : template(SinkKeys.PAYLOAD, rule),
                 QoS.of(get(SinkKeys.QOS)),
                 get(SinkKeys.RETAIN));
         return () -> republisher;
     }
 
-    private Template template(Key<String> key) {
+    private Template template(Key<String> key, Rule rule) {
         try {
-            return Template.parse(get(key));
+            return bind(key, Template.parse(get(key)), rule);
         } catch (RuleSyntaxException syntax) {
             throw invalid(key, syntax);
         }
+    }
+
+    private void checkFilters(Rule rule) {
+        Key<?> key = get(SinkKeys.SQL).isEmpty() ? SinkKeys.TOPICS : SinkKeys.SQL;
+        for (String filter : rule.topicFilters()) {
+            if (filter.equals("$SYS") || filter.startsWith("$SYS/")) {
+                warn(key, filter, "never matches; expected the topics of clients, or $events/ for client events");
+            } else if (filter.startsWith("$delayed/") && configuration.get(DelayedPublishKeys.ENABLED)) {
+                warn(key, filter, "never matches; expected the topic that follows the delay");
+            }
+        }
+    }
+
+    /** Checks a template against the rule, and makes it fail on the rows of an earlier rule that lack a column. */
+    private Template bind(Key<?> key, Template template, Rule rule) {
+        return template.mapPlaceholders(placeholder -> {
+            if (SinkRecord.isBuiltIn(placeholder)) {
+                return placeholder;
+            }
+            if (!rule.canSupply(placeholder)) {
+                warn(
+                        key,
+                        placeholder.toString(),
+                        "never has a value; expected one of the rule's columns " + rule.columns()
+                                + "; a field of the message is payload.NAME");
+            }
+            return rule.require(placeholder);
+        });
+    }
+
+    private void warn(Key<?> key, String part, String problem) {
+        String subject = key.named(name) + ": '" + part + "'";
+        warnings.add(new SinkSettings.Warning(
+                subject, subject + " (from " + configuration.source(key.named(name)) + ") " + problem));
     }
 }

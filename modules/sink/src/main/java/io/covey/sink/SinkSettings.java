@@ -4,9 +4,12 @@ import io.covey.bucket.model.Partitions;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.rules.Rule;
+import io.covey.targets.WriteResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -23,8 +26,32 @@ public final class SinkSettings {
      *
      * @param sql the text of the rule, or empty if the sink has only Topic Filters
      * @param bytesMax the backlog above which publishes are rejected, or 0 for a share of the common limit
+     * @param deadLetterBytesMax the limit of the dead letters, or 0 for a share of the common limit
+     * @param warnings the parts of the configuration that can never have an effect
      */
-    record Selection(Rule rule, String sql, boolean enabled, int queues, long bytesMax) {}
+    record Selection(
+            Rule rule,
+            String sql,
+            boolean enabled,
+            int queues,
+            long bytesMax,
+            long deadLetterBytesMax,
+            Overflow overflow,
+            List<Warning> warnings) {}
+
+    /** What happens above the limits of the backlog and of the dead letters. */
+    enum Overflow {
+        REJECT,
+        DROP_DEAD_LETTERS,
+        DROP
+    }
+
+    /**
+     * An error that an existing configuration may have, but a change must not add.
+     *
+     * @param subject the key and the part of its value, which identify the error across changes
+     */
+    record Warning(String subject, String message) {}
 
     /**
      * How the sink delivers.
@@ -59,6 +86,27 @@ public final class SinkSettings {
         return SinkReader.all(configuration);
     }
 
+    /** Returns the placeholders that the rule can never supply, and the Topic Filters that can never match. */
+    public List<String> warnings() {
+        return selection.warnings.stream().map(Warning::message).toList();
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Tests the sink on new connections, without writing. Completes with the problem, or the empty string. May block. */
+    public CompletionStage<String> test() {
+        if (!selection.warnings.isEmpty()) {
+            return CompletableFuture.completedFuture(warnings().get(0));
+        }
+        Destination destination = delivery.destination.get();
+        return destination
+                .check()
+                .whenComplete((result, bug) -> destination.close())
+                .thenApply(result -> result instanceof WriteResult.Retry failed ? failed.reason() : "");
+    }
+
     /** Returns whether the other settings were read from the same values. */
     boolean equalsConfigured(SinkSettings other) {
         return delivery.values.equals(other.delivery.values)
@@ -66,6 +114,8 @@ public final class SinkSettings {
                 && selection.rule.topicFilters().equals(other.selection.rule.topicFilters())
                 && selection.enabled == other.selection.enabled
                 && selection.queues == other.selection.queues
+                && selection.overflow == other.selection.overflow
+                && selection.deadLetterBytesMax == other.selection.deadLetterBytesMax
                 && selection.bytesMax == other.selection.bytesMax;
     }
 

@@ -25,7 +25,25 @@ public record SinkStatus(
         String problem,
         Counters counters,
         Backlog backlog,
-        @Nullable RuleFailure lastRuleFailure) {
+        @Nullable RuleFailure lastRuleFailure,
+        Findings findings) {
+
+    /**
+     * What may need an operator's attention.
+     *
+     * @param connecting whether the first check of the target is still in flight
+     * @param warnings the {@link SinkSettings#warnings}
+     */
+    public record Findings(
+            boolean connecting, boolean deadLettersFull, List<String> warnings, List<BlockedRow> blocked) {}
+
+    /**
+     * The first row of a queue, which keeps failing on its own.
+     *
+     * @param id names the row for {@link Sinks#skip}
+     * @param failure the row with its latest error, and the time of the queue's first
+     */
+    public record BlockedRow(String id, int attempts, DeadLetter failure) {}
 
     /**
      * What has happened on this node since it started, or since the sink was added. Sum them over the nodes.
@@ -37,6 +55,9 @@ public record SinkStatus(
      * @param delivered rows that the target has accepted
      * @param retried writes that failed temporarily
      * @param deadLettered rows that were moved to the dead-letter queue
+     * @param filtered messages for which the rule had no output
+     * @param rejected rows and failed messages whose publish a quota has rejected
+     * @param dropped rows and failed messages that the sink has dropped above a limit
      */
     public record Counters(
             long matched,
@@ -45,12 +66,15 @@ public record SinkStatus(
             long overLimit,
             long delivered,
             long retried,
-            long deadLettered) {}
+            long deadLettered,
+            long filtered,
+            long rejected,
+            long dropped) {}
 
     /**
      * The queues of the sink in the whole cluster, about a second old. Every node reports the same, so do not sum them.
      *
-     * @param bytes the size of the queued rows and the dead letters, as it counts towards the sink's limit
+     * @param bytes the size of the queued rows and the dead letters
      * @param lagMillis the age of the oldest queued row, or 0
      */
     public record Backlog(long queued, long bytes, long lagMillis, long deadLetters) {

@@ -9,6 +9,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.WriteResult;
+import io.covey.targets.WriteResult.Cause;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,12 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private static final int BUSY_ROWS = 16;
 
     private static final int BUSY_LINGER_FACTOR = 5;
-    private static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** A row is reported as blocking its queue after this many failed attempts. */
+    private static final int BLOCKED_ATTEMPTS = 3;
+
+    private static final long NONE = -1;
+    private static final String SKIPPED = "skipped by an operator: ";
 
     private final QueueId id;
     private final SinkSettings.Delivery settings;
@@ -51,6 +57,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private final Destination destination;
     private final SinkPort port;
     private final EventLoop loop;
+    private final BatchSize batchSize;
     private final QueueEntries entries = new QueueEntries();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable SinkQueueReader reader;
@@ -63,13 +70,16 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private boolean stopping;
     private boolean busy;
 
-    /** The number of consecutive failed writes. */
+    /** The number of failed attempts for the first entry, without those that have only narrowed a batch down. */
     private int attempts;
 
-    /** While a rejected batch is bisected: the size of the next write, and the number of entries under suspicion. */
-    private int batchLimit = UNLIMITED;
+    /** The time of the first failure since the target last accepted a row or the queue was empty. */
+    private volatile long failingSinceMillis = NONE;
 
-    private int suspects;
+    /** The rows that all workers of the sink on this node had delivered at this one's latest failure. */
+    private long deliveredAtFailure;
+
+    private long skippedPosition = NONE;
 
     private enum State {
         IDLE,
@@ -87,6 +97,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
         this.destination = destination;
         this.port = port;
         this.loop = port.loop();
+        this.batchSize = new BatchSize(destination.maxBatchRecords());
     }
 
     /**
@@ -126,6 +137,12 @@ final class SinkWorker implements SinkQueueReader.Listener {
         return ended;
     }
 
+    /** Returns whether all writes have failed since this time or earlier. Thread-safe. */
+    boolean isFailingSince(long millis) {
+        long since = failingSinceMillis;
+        return since != NONE && since <= millis;
+    }
+
     private SinkQueueReader reader() {
         return Objects.requireNonNull(reader, "the worker has not started");
     }
@@ -150,7 +167,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
         entries.add(sequence, message);
         if (state == State.IDLE) {
             linger();
-        } else if (state == State.LINGERING && entries.size() == destination.maxBatchRecords()) {
+        } else if (state == State.LINGERING && entries.size() == batchSize.next()) {
             loop.atEndOfTurn(this::writeIfLingering);
         }
     }
@@ -163,7 +180,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
 
     private void linger() {
         state = State.LINGERING;
-        if (destination.lingerMicros() == 0 || suspects > 0 || entries.size() >= destination.maxBatchRecords()) {
+        if (destination.lingerMicros() == 0 || batchSize.isBisecting() || entries.size() >= batchSize.next()) {
             loop.atEndOfTurn(this::writeIfLingering);
         } else {
             timer = loop.schedule(
@@ -189,11 +206,12 @@ final class SinkWorker implements SinkQueueReader.Listener {
             fill(batch);
         } catch (IllegalArgumentException unreadable) {
             if (batch.isEmpty()) {
-                deadLetter(1, String.valueOf(unreadable.getMessage()));
+                deadLetter(String.valueOf(unreadable.getMessage()));
                 return;
             }
         }
         busy = batch.size() >= BUSY_ROWS;
+        long beganMillis = loop.clusterMillis();
         CompletionStage<WriteResult> result;
         try {
             result = Objects.requireNonNull(writer).write(batch);
@@ -201,7 +219,8 @@ final class SinkWorker implements SinkQueueReader.Listener {
             result = CompletableFuture.failedFuture(bug);
         }
         var unused = result.whenComplete((outcome, bug) -> {
-            loop.submit(() -> written(batch.size(), bug == null ? outcome : internalError(bug)));
+            loop.submit(() -> written(
+                    batch.size(), loop.clusterMillis() - beganMillis, bug == null ? outcome : internalError(bug)));
             loop.wakeUp();
         });
     }
@@ -214,7 +233,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
     }
 
     private void fill(List<QueuedRow> batch) {
-        int max = Math.min(batchLimit, destination.maxBatchRecords());
+        int max = batchSize.next();
         long bytes = 0;
         for (QueueEntries.Entry entry : entries) {
             bytes += entry.message().payload().length;
@@ -225,13 +244,13 @@ final class SinkWorker implements SinkQueueReader.Listener {
         }
     }
 
-    private void written(int size, WriteResult result) {
+    private void written(int size, long millis, WriteResult result) {
         if (state == State.ENDED) {
             return;
         }
         if (result instanceof WriteResult.Retry retry) {
             delivered(retry.delivered());
-            failed(size - retry.delivered(), retry);
+            failed(size - retry.delivered(), millis, retry);
         } else if (result instanceof WriteResult.Rejected rejected) {
             delivered(rejected.delivered());
             rejected(size - rejected.delivered(), rejected);
@@ -239,6 +258,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
             LOG.info("the target of a sink has fenced a worker; queue={} reason={}", id, fenced.reason());
             end();
         } else {
+            batchSize.succeeded(size, millis);
             delivered(size);
             proceed();
         }
@@ -247,44 +267,97 @@ final class SinkWorker implements SinkQueueReader.Listener {
     private void delivered(int count) {
         if (count > 0) {
             monitor.delivered.add(count);
+            batchSize.delivered(count);
+            responded();
             remove(count);
+        }
+    }
+
+    private void responded() {
+        if (failingSinceMillis != NONE) {
+            failingSinceMillis = NONE;
+            monitor.clearProblem(id.index(), true);
         }
     }
 
     private void remove(int count) {
         entries.acknowledge(count, reader());
-        if (attempts > 0) {
-            attempts = 0;
-            monitor.clearProblem(id.index(), true);
-        }
-        suspects = Math.max(0, suspects - count);
-        batchLimit = suspects == 0 ? UNLIMITED : Math.min(batchLimit, suspects);
+        attempts = 0;
     }
 
     private void rejected(int remaining, WriteResult.Rejected rejected) {
         if (rejected.isolated() || remaining == 1) {
-            suspects = 0;
-            deadLetter(1, rejected.reason());
+            deadLetter(rejected.reason());
         } else {
-            suspects = remaining;
-            batchLimit = (remaining + 1) / 2;
+            batchSize.bisect(remaining);
             proceed();
         }
     }
 
-    private void failed(int remaining, WriteResult.Retry retry) {
-        countFailure(retry.reason());
+    private void failed(int remaining, long millis, WriteResult.Retry retry) {
+        Cause cause = causeOf(retry);
+        boolean isFirst = failingSinceMillis == NONE && !batchSize.isBisecting();
+        reportFailure(retry.reason());
         if (remaining == 0) {
             proceed();
-        } else if (settings.maxAttempts() > 0 && attempts >= settings.maxAttempts()) {
-            deadLetter(remaining, "failed " + attempts + " times: " + retry.reason());
-        } else {
+        } else if (entries.first().position() == skippedPosition) {
+            deadLetter(SKIPPED + retry.reason());
+        } else if (remaining > 1 && cause == Cause.TIMEOUT) {
+            batchSize.timedOut(remaining, millis);
             backOff(retry.delay(), this::write);
+        } else if (remaining > 1 && cause == Cause.BATCH) {
+            if (!isFirst) { // most errors pass, and a receiver can deduplicate only an unchanged batch
+                batchSize.bisect(remaining);
+            }
+            backOff(retry.delay(), this::write);
+        } else {
+            firstRowFailed(retry, cause != Cause.UNREACHABLE && cause != Cause.TARGET);
         }
     }
 
-    private void countFailure(String reason) {
-        attempts = Math.min(attempts + 1, UNLIMITED - 1);
+    /** An error that looks like an outage is in the rows if other queues have delivered since the last attempt. */
+    private Cause causeOf(WriteResult.Retry retry) {
+        long before = deliveredAtFailure;
+        deliveredAtFailure = monitor.delivered.sum();
+        boolean othersSucceed = attempts >= BLOCKED_ATTEMPTS && deliveredAtFailure > before;
+        return retry.cause() == Cause.TARGET && retry.delay().isZero() && othersSucceed ? Cause.BATCH : retry.cause();
+    }
+
+    private void firstRowFailed(WriteResult.Retry retry, boolean isolated) {
+        countAttempt();
+        if (settings.maxAttempts() > 0 && attempts >= settings.maxAttempts()) {
+            deadLetter("failed " + attempts + " times: " + retry.reason());
+            return;
+        }
+        if (isolated && attempts >= BLOCKED_ATTEMPTS) {
+            long position = entries.first().position();
+            DeadLetter row = DeadLetter.ofEntry(
+                    failingSinceMillis, retry.reason(), entries.first().message());
+            monitor.blocked(
+                    id.index(),
+                    new SinkStatus.BlockedRow(id.index() + "-" + position, attempts, row),
+                    () -> loop.submit(() -> skip(position, retry.reason())));
+        }
+        backOff(retry.delay(), this::write);
+    }
+
+    /** Makes a row a dead letter now, or when the write in flight has failed. */
+    private void skip(long position, String reason) {
+        skippedPosition = position;
+        if (state == State.BACKING_OFF && entries.first().position() == position) {
+            cancelTimer();
+            deadLetter(SKIPPED + reason);
+        }
+    }
+
+    private void countAttempt() {
+        attempts = Math.min(attempts + 1, Integer.MAX_VALUE - 1);
+    }
+
+    private void reportFailure(String reason) {
+        if (failingSinceMillis == NONE) {
+            failingSinceMillis = loop.clusterMillis();
+        }
         monitor.writeFailed(id.index(), reason, loop.clusterMillis());
     }
 
@@ -297,46 +370,53 @@ final class SinkWorker implements SinkQueueReader.Listener {
         long micros = new Backoff(
                         settings.retryMin().toMillis() * 1_000,
                         settings.retryMax().toMillis() * 1_000)
-                .delayWithJitter(attempts, loop.uniqueLong());
+                .delayWithJitter(Math.max(1, attempts), loop.uniqueLong());
         state = State.BACKING_OFF;
         timer = loop.schedule(Math.max(requested.toMillis() * 1_000, micros), retry);
     }
 
-    /** Moves the first entries to the dead-letter queue. No later entry is written before that is confirmed. */
-    private void deadLetter(int count, String reason) {
-        if (!monitor.admitsDeadLetters()) {
-            countFailure(
+    /** Moves the first entry to the dead-letter queue. No later entry is written before that is confirmed. */
+    private void deadLetter(String reason) {
+        if (monitor.deadLetterLimit.drops()) {
+            monitor.dropped(1, "dead-letter-bytes", loop.clusterMillis());
+            removeRejected();
+        } else if (!monitor.admitsDeadLetters()) {
+            countAttempt();
+            reportFailure(
                     "the dead letters have used up the disk budget; replay or purge them, or raise storage.max-size");
             backOff(Duration.ZERO, this::write); // the target may have been repaired by then
-            return;
+        } else {
+            state = State.WRITING;
+            String queue = QueueId.deadLettersOf(id.sink());
+            entries.copy(
+                    1,
+                    port,
+                    identity,
+                    entry -> new QueueEntries.Append(queue, List.of(DeadLetter.wrap(entry, reason))),
+                    (copied, rejection) -> deadLettered(reason, rejection));
         }
-        state = State.WRITING;
-        String queue = QueueId.deadLettersOf(id.sink());
-        entries.copy(
-                count,
-                port,
-                identity,
-                entry -> DeadLetter.wrap(entry, reason),
-                letter -> queue,
-                (copied, rejection) -> deadLettered(count, reason, copied, rejection));
     }
 
-    private void deadLettered(int count, String reason, int copied, @Nullable QuotaReason rejection) {
+    private void deadLettered(String reason, @Nullable QuotaReason rejection) {
         if (state == State.ENDED) {
             return;
         }
-        if (copied > 0) {
-            monitor.deadLettered(copied, entries.first().message().topic(), reason, loop.clusterMillis());
-            monitor.clearProblem(id.index(), false);
-            remove(copied);
-        }
         if (rejection == null) {
-            proceed();
+            monitor.deadLettered(entries.first().message(), reason, loop.clusterMillis());
+            removeRejected();
         } else {
-            countFailure("the dead-letter queue has exceeded a quota: "
+            countAttempt();
+            reportFailure("the dead-letter queue has exceeded a quota: "
                     + rejection.name().toLowerCase(Locale.ROOT));
-            backOff(Duration.ZERO, () -> deadLetter(count - copied, reason));
+            backOff(Duration.ZERO, () -> deadLetter(reason));
         }
+    }
+
+    private void removeRejected() {
+        monitor.clearProblem(id.index(), false);
+        batchSize.rejected();
+        remove(1);
+        proceed();
     }
 
     private void proceed() {
@@ -344,6 +424,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
             end();
         } else if (entries.size() == 0) {
             state = State.IDLE;
+            responded();
         } else {
             linger();
         }

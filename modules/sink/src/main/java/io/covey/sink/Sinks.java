@@ -2,23 +2,27 @@ package io.covey.sink;
 
 import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
+import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The sinks of one process: installs their rules in each incarnation of the node, runs their workers, and serves the
- * operator's requests. No method blocks. Thread-safe.
+ * operator's requests. Only {@link #checkChange} may block. Thread-safe.
  */
 public final class Sinks {
     /** The most dead letters that one request lists. */
@@ -58,9 +62,33 @@ public final class Sinks {
         Map<String, Sink> merged = new TreeMap<>();
         for (SinkSettings each : settings) {
             Sink before = sinks.get(each.name);
-            merged.put(each.name, new Sink(each, before == null ? new SinkMonitor(each.name) : before.monitor()));
+            if (before == null || !before.settings().warnings().equals(each.warnings())) {
+                each.warnings().forEach(LOG::warn);
+            }
+            SinkMonitor monitor = before == null ? new SinkMonitor(each.name) : before.monitor();
+            monitor.deadLetterLimit.configure(each.selection.overflow());
+            merged.put(each.name, new Sink(each, monitor));
         }
         return Collections.unmodifiableMap(merged);
+    }
+
+    /**
+     * Rejects a change that adds one of the {@link SinkSettings#warnings}. May read certificate files.
+     *
+     * @throws ConfigurationException with the first new warning
+     */
+    public void checkChange(Configuration now) {
+        Set<String> known = sinks.values().stream()
+                .flatMap(sink -> sink.settings().selection.warnings().stream())
+                .map(SinkSettings.Warning::subject)
+                .collect(Collectors.toSet());
+        for (SinkSettings sink : SinkSettings.all(now)) {
+            for (SinkSettings.Warning warning : sink.selection.warnings()) {
+                if (!known.contains(warning.subject())) {
+                    throw new ConfigurationException(warning.message());
+                }
+            }
+        }
     }
 
     /** Applies new settings. The rules apply to every publish that arrives after the call. */
@@ -148,6 +176,12 @@ public final class Sinks {
     public Map<String, SinkStatus.Backlog> orphans() {
         Supervisor running = supervisor;
         return running == null ? Map.of() : running.orphans();
+    }
+
+    /** Has a blocked row moved to the dead letters. Returns false if it does not block a worker of this node. */
+    public boolean skip(String name, String row) {
+        Sink sink = sinks.get(name);
+        return sink != null && sink.monitor().skip(row);
     }
 
     /** Returns the dead letters of a sink, for one request, or null if the sink is not configured. */

@@ -2,6 +2,7 @@ package io.covey.sink;
 
 import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
@@ -25,6 +26,7 @@ final class Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final int POLL_MICROS = 1_000_000;
     private static final int FAILOVER_POLLS = 1;
+    private static final int SAMPLE_POLLS = 30;
 
     /** A full sink accepts publishes again at this share of its limit. */
     private static final int RESUME_PERCENT = 90;
@@ -48,6 +50,7 @@ final class Supervisor {
     private volatile Map<String, SinkStatus.Backlog> orphans = Map.of();
     private boolean pollOnce = true;
     private boolean stopped;
+    private long ticks;
 
     Supervisor(Node node, Sinks.Environment environment) {
         this.node = node;
@@ -80,6 +83,7 @@ final class Supervisor {
                     stopping.put(name, group.stop());
                 }
             }
+            addGroups();
         });
     }
 
@@ -104,8 +108,7 @@ final class Supervisor {
 
     /** Starts a replay of dead letters, unless this node is running one for the sink. Thread-safe. */
     CompletableFuture<ReplayResult> replay(SinkSettings sink, long max) {
-        DeadLetterReplay replay =
-                new DeadLetterReplay(sink, max, port, environment.dataId().get());
+        DeadLetterReplay replay = new DeadLetterReplay(sink, max, port, environment);
         loop.submit(() -> {
             replays.values().removeIf(each -> each.result().isDone());
             if (stopped) {
@@ -124,6 +127,9 @@ final class Supervisor {
             return;
         }
         stopping.values().removeIf(CompletableFuture::isDone);
+        ticks++;
+        addGroups();
+        groups.values().forEach(group -> group.tick(members() > 1));
         measure();
         // Without sinks, one poll finds the queues that removed sinks have left.
         if (pollOnce || !sinks.isEmpty() || !orphans.isEmpty()) {
@@ -133,6 +139,26 @@ final class Supervisor {
             }
         }
         var unused = loop.schedule(POLL_MICROS, this::tick);
+    }
+
+    /** Gives each sink its group before it has rows, so that a wrong address shows immediately. */
+    private void addGroups() {
+        sinks.forEach((name, sink) -> {
+            if (!stopped && !sink.settings().delivery.paused() && !stopping.containsKey(name)) {
+                groups.computeIfAbsent(
+                                name,
+                                absent -> new WorkerGroup(
+                                        sink,
+                                        ports,
+                                        environment.blocking(),
+                                        environment.dataId().get()))
+                        .checkOnce();
+            }
+        });
+    }
+
+    private int members() {
+        return node.state().members().nodes().size();
     }
 
     private void poll(int partition) {
@@ -155,26 +181,28 @@ final class Supervisor {
         if (id == null || sink == null) {
             return;
         }
+        WorkerGroup group = groups.get(id.sink());
         if (id.index() == QueueId.DEAD_LETTERS) {
             DeadLetterReplay replay = replays.get(id.sink());
             if (replay != null) {
                 replay.reconcile(queue);
             }
-        } else if (!sink.settings().delivery.paused() && !stopping.containsKey(id.sink())) {
-            WorkerGroup group = groups.computeIfAbsent(
-                    id.sink(),
-                    name -> new WorkerGroup(
-                            sink,
-                            ports,
-                            environment.blocking(),
-                            environment.dataId().get()));
+        } else if (group != null) {
             SinkWorker worker = group.worker(id.index());
             if (worker != null) {
                 worker.reconcile(queue);
-            } else if (placement.shouldStart(queue.id(), Placement.rank(queue.id(), node.state()), !queue.open())) {
+            } else if (placement.shouldStart(queue.id(), rank(queue, group), !queue.open())) {
                 group.start(id, queue);
             }
         }
+    }
+
+    /** Returns this node's rank for a queue. A node that cannot reach the target ranks behind all that can. */
+    private int rank(Result.SinkQueueList.Queue queue, WorkerGroup group) {
+        int rank = Placement.rank(queue.id(), node.state());
+        boolean isUnverified = rank > 0 && !queue.open() && group.checkIfStale();
+        // Doubling keeps the order although the nodes poll at different times, so a general outage moves no queue.
+        return members() > 1 && (isUnverified || group.isUnreachable()) ? members() + 2 * rank : rank;
     }
 
     private void measure() {
@@ -186,18 +214,48 @@ final class Supervisor {
                 total,
                 environment.sharedBytesMax().getAsLong(),
                 environment.diskBytesMax().getAsLong());
+        SinkBudget ofBacklogs = budget.withUsed(total
+                - sinks.values().stream()
+                        .mapToLong(sink -> reservedBytes(sink, budget))
+                        .sum());
         for (Sink sink : sinks.values()) {
             SinkStatus.Backlog own = backlogs.getOrDefault(sink.settings().name, SinkStatus.Backlog.EMPTY);
             backlogs.remove(sink.settings().name);
-            long limit = budget.limit(sink.settings().selection.bytesMax(), own.bytes());
-            sink.monitor().admitDeadLetters(own.deadLetters() == 0 || budget.admitsDeadLetters(deadLetterBytes(sink)));
+            long bytes = own.bytes() - reservedBytes(sink, budget);
+            long limit = ofBacklogs.limit(sink.settings().selection.bytesMax(), bytes);
             long threshold = sink.monitor().isFull() ? limit / 100 * RESUME_PERCENT : limit;
-            sink.monitor().setBacklog(own, own.bytes() > threshold, limit);
+            sink.monitor().setBacklog(own, bytes > threshold, limit);
+            limitDeadLetters(sink, budget);
         }
         backlogs.values().removeIf(backlog -> backlog.queued() == 0 && backlog.deadLetters() == 0);
         orphans = Collections.unmodifiableMap(backlogs);
         loggedOrphans.retainAll(backlogs.keySet());
         backlogs.forEach(this::logOrphan);
+    }
+
+    /** Returns the bytes of a sink's dead letters that do not count towards any backlog. */
+    private long reservedBytes(Sink sink, SinkBudget budget) {
+        long bytes = deadLetterBytes(sink);
+        return bytes - budget.deadLetterExcess(sink.settings().selection.deadLetterBytesMax(), bytes);
+    }
+
+    private void limitDeadLetters(Sink sink, SinkBudget budget) {
+        long bytes = deadLetterBytes(sink);
+        SinkSettings.Selection selection = sink.settings().selection;
+        DeadLetterLimit limit = sink.monitor().deadLetterLimit;
+        boolean wasExceeded = limit.isExceeded();
+        sink.monitor().admitDeadLetters(budget.admitsDeadLetters(bytes));
+        limit.update(bytes, budget.deadLetterLimit(selection.deadLetterBytesMax()));
+        if (limit.isExceeded() && !limit.drops() && (!wasExceeded || ticks % SAMPLE_POLLS == 0)) {
+            String id = QueueId.deadLettersOf(sink.settings().name);
+            node.command(id, new MaintenanceCommand.ReadQueue(id, false, Sinks.LISTED_MAX), result -> {
+                if (result instanceof Result.QueueContents contents) {
+                    limit.sample(contents.first().stream()
+                            .map(entry -> DeadLetter.ofSink(entry.message()))
+                            .toList());
+                }
+            });
+        }
     }
 
     private long deadLetterBytes(Sink sink) {

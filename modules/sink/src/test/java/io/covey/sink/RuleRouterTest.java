@@ -57,6 +57,17 @@ class RuleRouterTest {
     @Test
     void aFailingRuleIsCountedWithItsMessageAndAffectsNoOther() {
         assertThat(publish("c", "not JSON")).isNull();
+        assertThat(rows)
+                .filteredOn(row -> row.queue().equals("$sink/hot/dead-letters"))
+                .map(row -> DeadLetter.ofSink(row.message()))
+                .singleElement()
+                .satisfies(letter -> {
+                    assertThat(letter.reason()).contains("the rule failed", "invalid JSON");
+                    assertThat(letter.content())
+                            .extracting(DeadLetter.Content::body)
+                            .isEqualTo("not JSON".getBytes(UTF_8));
+                });
+        rows.removeIf(row -> row.queue().equals("$sink/hot/dead-letters"));
         assertThat(bodies()).containsExactly("not JSON");
         SinkStatus status = hot.monitor().status(hot.settings());
         assertThat(status.counters().failed()).isEqualTo(Map.of("invalid_json", 1L));
@@ -117,5 +128,13 @@ class RuleRouterTest {
                 .isEqualTo(List.of("c", 7L, "{}"));
         assertThatThrownBy(() -> QueuedRow.decode(5, QueuedRow.withPayload(stored, new byte[] {2})))
                 .hasMessageContaining("unknown format version 2");
+    }
+
+    @Test
+    void fullDeadLettersDoNotKeepAMessageAtQos0FromOtherSinks() {
+        hot.monitor().deadLetterLimit.update(2, 1);
+        assertThat(publish("c", "not JSON")).isNull();
+        assertThat(bodies()).containsExactly("not JSON");
+        assertThat(hot.monitor().status(hot.settings()).counters().dropped()).isEqualTo(1);
     }
 }

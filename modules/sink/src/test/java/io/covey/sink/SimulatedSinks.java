@@ -32,6 +32,7 @@ final class SimulatedSinks implements SimulationAddOn {
     private @Nullable World world;
     private final List<DeadLetter> listed = new ArrayList<>();
     private long replayed;
+    private @Nullable Sinks firewalled;
 
     private enum Kind {
         EXACTLY_ONCE,
@@ -40,11 +41,17 @@ final class SimulatedSinks implements SimulationAddOn {
         AT_LEAST_ONCE,
         /** Rows become dead letters during outages, so their order is not checked. */
         LIMITED_ATTEMPTS,
+        /** The first incarnation never reaches the target, even after the faults. */
+        HANDED_OVER,
+        /** Poison rows block their queues until an operator skips them. */
+        SKIPPED,
+        /** The rule fails on some messages until it is repaired, and their replay passes the new rule. */
+        RULE_REPAIRED,
         /** The dead letters are purged instead of replayed. */
         PURGED;
 
         boolean isExactlyOnce() {
-            return this == EXACTLY_ONCE || this == REPUBLISHED;
+            return this != AT_LEAST_ONCE && this != LIMITED_ATTEMPTS && this != PURGED;
         }
     }
 
@@ -54,6 +61,7 @@ final class SimulatedSinks implements SimulationAddOn {
         private final List<String> filters;
         private final Kind kind;
         private final SimulatedTarget target;
+        private boolean repaired;
         private CompletableFuture<?> replay = CompletableFuture.completedFuture(0L);
 
         Checked(World world, String name, List<String> filters, Kind kind) {
@@ -61,14 +69,28 @@ final class SimulatedSinks implements SimulationAddOn {
             this.filters = filters;
             this.kind = kind;
             this.target = new SimulatedTarget(world, kind.isExactlyOnce());
+            if (kind == Kind.SKIPPED) {
+                target.blockOnPoison();
+            }
+        }
+
+        /** Returns whether a message becomes a dead letter before the repair. */
+        boolean rejects(String payload) {
+            return SimulatedTarget.isPoison(payload) || kind == Kind.RULE_REPAIRED && payload.contains("7");
+        }
+
+        private String sql() {
+            String failing = repaired ? "" : " WHERE NOT regex_match(payload, '7') OR 1 / 0 = 1";
+            return kind == Kind.RULE_REPAIRED ? "SELECT payload AS text FROM \"" + filters.get(0) + "\"" + failing : "";
         }
 
         boolean selects(Sent message) {
             return filters.stream().anyMatch(filter -> TopicFilters.matches(filter, message.topic()));
         }
 
-        Stream<SinkSettings> settings(boolean paused) {
-            Destination external = new ExternalDestination(target);
+        Stream<SinkSettings> settings(boolean paused, boolean firewalled) {
+            Destination external = new ExternalDestination(
+                    firewalled && kind == Kind.HANDED_OVER ? new UnreachableTarget(10, 4_096) : target);
             if (kind != Kind.REPUBLISHED) {
                 return Stream.of(settings(name, filters, external, paused));
             }
@@ -84,7 +106,15 @@ final class SimulatedSinks implements SimulationAddOn {
             return new SinkSettings(
                     sink,
                     "simulated",
-                    new SinkSettings.Selection(Rule.ofTopics(topics), "", true, kind.isExactlyOnce() ? 4 : 1, 0),
+                    new SinkSettings.Selection(
+                            sql().isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql()),
+                            sql(),
+                            true,
+                            kind.isExactlyOnce() ? 4 : 1,
+                            0,
+                            0,
+                            SinkSettings.Overflow.REJECT,
+                            List.of()),
                     new SinkSettings.Delivery(
                             () -> destination,
                             paused,
@@ -125,16 +155,38 @@ final class SimulatedSinks implements SimulationAddOn {
         checked.add(new Checked(of, "again", List.of("a/+", "w/#"), Kind.AT_LEAST_ONCE));
         checked.add(new Checked(of, "limited", List.of("b/1"), Kind.LIMITED_ATTEMPTS));
         checked.add(new Checked(of, "purged", List.of("a/2"), Kind.PURGED));
+        checked.add(new Checked(of, "firewalled", List.of("a/2"), Kind.HANDED_OVER));
+        checked.add(new Checked(of, "skipped", List.of("b/1"), Kind.SKIPPED));
+        checked.add(new Checked(of, "repaired", List.of("a/1"), Kind.RULE_REPAIRED));
+        skipBlockedRows();
     }
 
-    private List<SinkSettings> settings(boolean paused) {
-        return checked.stream().flatMap(sink -> sink.settings(paused)).toList();
+    private void skipBlockedRows() {
+        for (Sinks sinks : serving) {
+            for (SinkStatus.BlockedRow row :
+                    Objects.requireNonNull(sinks.status("skipped")).findings().blocked()) {
+                if (row.failure().reason().equals("poison")) {
+                    sinks.skip("skipped", row.id());
+                }
+            }
+        }
+        world().after(200_000, this::skipBlockedRows);
+    }
+
+    private void configure(Sinks sinks, boolean paused) {
+        sinks.configure(settings(paused, sinks.equals(firewalled)));
+    }
+
+    private List<SinkSettings> settings(boolean paused, boolean isFirewalled) {
+        return checked.stream()
+                .flatMap(sink -> sink.settings(paused, isFirewalled))
+                .toList();
     }
 
     @Override
     public Incarnation attach(Node node) {
         Sinks sinks = new Sinks(
-                settings(false),
+                settings(false, firewalled == null),
                 new Sinks.Environment(
                         "node",
                         Runnable::run,
@@ -142,6 +194,7 @@ final class SimulatedSinks implements SimulationAddOn {
                         () -> 1L << 40,
                         () -> 1L << 41,
                         world().random()::nextLong));
+        firewalled = firewalled == null ? sinks : firewalled;
         sinks.attach(node);
         return new Incarnation() {
             @Override
@@ -161,8 +214,8 @@ final class SimulatedSinks implements SimulationAddOn {
     private void pauseSometimes(Sinks sinks) {
         world().after(world().random().nextLong(1_000_000, 60_000_000), () -> {
             if (!world().isCalm()) {
-                sinks.configure(settings(true));
-                world().after(world().random().nextLong(1_000, 5_000_000), () -> sinks.configure(settings(false)));
+                configure(sinks, true);
+                world().after(world().random().nextLong(1_000, 5_000_000), () -> configure(sinks, false));
                 pauseSometimes(sinks);
             }
         });
@@ -193,7 +246,7 @@ final class SimulatedSinks implements SimulationAddOn {
             SinkStatus.Backlog backlog =
                     Objects.requireNonNull(newest().status(sink.name)).backlog();
             if (backlog.queued() == 0
-                    && (sink.kind == Kind.LIMITED_ATTEMPTS || missing.stream().allMatch(SimulatedTarget::isPoison))) {
+                    && (sink.kind == Kind.LIMITED_ATTEMPTS || missing.stream().allMatch(sink::rejects))) {
                 clearDeadLetters(sink, backlog);
             }
             if (!missing.isEmpty() || backlog.bytes() > 0) {
@@ -215,6 +268,8 @@ final class SimulatedSinks implements SimulationAddOn {
             });
         } else {
             sink.target.repair();
+            sink.repaired = true;
+            configure(newest(), false);
             sink.replay = deadLetters(sink.name).replay(100).thenAccept(result -> replayed += result.replayed());
         }
     }
@@ -253,7 +308,7 @@ final class SimulatedSinks implements SimulationAddOn {
             if (first
                     && message.ordered()
                     && sink.kind != Kind.LIMITED_ATTEMPTS
-                    && !SimulatedTarget.isPoison(payload)
+                    && !sink.rejects(payload)
                     && newest.merge(message.publisher() + " " + message.topic(), message.number(), Math::max)
                             > message.number()) {
                 throw new AssertionError("[message ordering] sink " + sink.name + " has too late: " + payload);

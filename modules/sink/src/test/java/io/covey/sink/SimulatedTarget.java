@@ -5,6 +5,7 @@ import io.covey.targets.SinkRecord;
 import io.covey.targets.SinkTarget;
 import io.covey.targets.SinkWriter;
 import io.covey.targets.WriteResult;
+import io.covey.targets.WriteResult.Cause;
 import io.covey.testkit.scenario.SimulationAddOn;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class SimulatedTarget implements SinkTarget {
     private final Map<String, Long> epochs = new HashMap<>();
     private long downUntilMicros;
     private boolean rejects = true;
+    private boolean blocks;
 
     SimulatedTarget(SimulationAddOn.World world, boolean transactional) {
         this.world = world;
@@ -46,6 +48,19 @@ final class SimulatedTarget implements SinkTarget {
 
     static boolean isPoison(String payload) {
         return Math.floorMod(payload.hashCode(), POISON_ONE_IN) == 0;
+    }
+
+    /** Fails on poison rows with an error that does not look permanent. */
+    void blockOnPoison() {
+        blocks = true;
+    }
+
+    @Override
+    public CompletionStage<WriteResult> check() {
+        return CompletableFuture.completedFuture(
+                world.nowMicros() < downUntilMicros
+                        ? new WriteResult.Retry(0, "down", Cause.UNREACHABLE)
+                        : WriteResult.DELIVERED);
     }
 
     /** Accepts the poison rows from now on. */
@@ -100,10 +115,11 @@ final class SimulatedTarget implements SinkTarget {
         if (world.nowMicros() < downUntilMicros) {
             world.after(
                     500,
-                    () -> result.complete(new WriteResult.Retry(0, "down", Duration.ofMillis(random.nextInt(300)))));
+                    () -> result.complete(new WriteResult.Retry(
+                            0, "down", Duration.ofMillis(random.nextInt(300)), Cause.UNREACHABLE)));
         } else if (isUnlucky(0.005)) {
             // A stalled write may take effect long after its timeout.
-            world.after(TIMEOUT_MICROS, () -> result.complete(new WriteResult.Retry(0, "timeout")));
+            world.after(TIMEOUT_MICROS, () -> result.complete(new WriteResult.Retry(0, "timeout", Cause.TIMEOUT)));
             world.after(random.nextLong(1_000_000, 9_000_000), () -> result.complete(store(queue, records)));
         } else {
             world.after(random.nextLong(100, 30_000), () -> respond(queue, records, result));
@@ -119,7 +135,7 @@ final class SimulatedTarget implements SinkTarget {
         int count = isUnlucky(0.02) ? random.nextInt(records.size()) : records.size();
         WriteResult outcome = store(queue, records.subList(0, count));
         if (isUnlucky(0.02)) {
-            result.complete(new WriteResult.Retry(0, "response lost"));
+            result.complete(new WriteResult.Retry(0, "response lost", Cause.BATCH));
         } else if (count < records.size() && outcome instanceof WriteResult.Delivered) {
             result.complete(new WriteResult.Retry(count, "connection reset"));
         } else {
@@ -137,7 +153,9 @@ final class SimulatedTarget implements SinkTarget {
             poison++;
         }
         if (poison < records.size() && transactional) {
-            return new WriteResult.Rejected(0, records.size() == 1, "poison");
+            return blocks
+                    ? new WriteResult.Retry(0, "poison", Cause.BATCH)
+                    : new WriteResult.Rejected(0, records.size() == 1, "poison");
         }
         for (SinkRecord record : records.subList(0, poison)) {
             if (record.position() > committed) {
@@ -153,7 +171,9 @@ final class SimulatedTarget implements SinkTarget {
     }
 
     private static String payload(SinkRecord record) {
-        return new String(record.row().body(), StandardCharsets.UTF_8);
+        return record.row().isPassThrough()
+                ? new String(record.row().body(), StandardCharsets.UTF_8)
+                : String.valueOf(record.row().get("text"));
     }
 
     @Override

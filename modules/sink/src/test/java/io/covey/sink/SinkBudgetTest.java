@@ -24,4 +24,13 @@ class SinkBudgetTest {
         assertThat(new SinkBudget(1, 801, 500, 1_000).admitsDeadLetters(101)).isFalse();
         assertThat(new SinkBudget(1, 801, 500, 1_000).admitsDeadLetters(100)).isTrue();
     }
+
+    @Test
+    void deadLettersCountTowardsTheBacklogOnlyBeyondTheirReserve() {
+        SinkBudget budget = new SinkBudget(2, 0, 1_600, 10_000);
+        assertThat(budget.deadLetterLimit(0)).isEqualTo(100);
+        assertThat(budget.deadLetterExcess(0, 200)).isZero();
+        assertThat(budget.deadLetterExcess(50, 200)).isEqualTo(50);
+        assertThat(budget.deadLetterExcess(9_000, 600)).isEqualTo(100);
+    }
 }

@@ -3,11 +3,13 @@ package io.covey.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,5 +63,34 @@ class SinkSettingsTest {
                 .isEqualTo(before);
         assertThat(read("s", REPUBLISH + "topics=a;paused=true").delivery.values())
                 .isNotEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"payload=${temp}, never has a value", "topics=$SYS/#, never matches", "topics=$delayed/#, never matches"
+    })
+    void whatCanNeverWorkIsAWarningButAChangeMustNotAddIt(String key, String message) {
+        assertThat(SinkSettings.all(republishing(key)).get(0).warnings())
+                .singleElement()
+                .asString()
+                .contains(message);
+        running(key).checkChange(republishing(key, "paused=true"));
+        assertThatThrownBy(() -> running().checkChange(republishing(key)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(message);
+    }
+
+    private static Configuration republishing(String... keys) {
+        return ConfigurationLoader.load(
+                null,
+                Map.of(),
+                Stream.concat(Stream.of("type=republish", "topic=out", "topics=a"), Stream.of(keys))
+                        .map(key -> "sinks.s." + key)
+                        .toList());
+    }
+
+    private static Sinks running(String... keys) {
+        return new Sinks(
+                SinkSettings.all(republishing(keys)),
+                new Sinks.Environment("a", Runnable::run, () -> "", () -> 0, () -> 0, () -> 0));
     }
 }

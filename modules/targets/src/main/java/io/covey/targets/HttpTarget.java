@@ -1,6 +1,7 @@
 package io.covey.targets;
 
 import io.covey.outbound.HttpEndpoint;
+import java.util.concurrent.CompletionStage;
 
 /** Sends records to one HTTP server, at least once. Each queue has one request in flight. */
 final class HttpTarget implements SinkTarget {
@@ -32,6 +33,17 @@ final class HttpTarget implements SinkTarget {
     @Override
     public SinkWriter open(QueueIdentity queue) {
         return new HttpWriter(settings, endpoint, threads, queue);
+    }
+
+    @Override
+    public CompletionStage<WriteResult> check() {
+        return endpoint.connect()
+                .handle((connected, failure) -> failure == null
+                        ? WriteResult.DELIVERED
+                        : new WriteResult.Retry(
+                                0,
+                                Reasons.line(settings.urlSecrets.maskIn(String.valueOf(failure.getMessage()))),
+                                WriteResult.Cause.UNREACHABLE));
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.covey.outbound.HttpEndpoint;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Property;
 import io.covey.protocol.Utf8;
+import io.covey.targets.WriteResult.Cause;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -32,7 +34,11 @@ final class HttpWriter implements SinkWriter {
     private volatile boolean closed;
 
     /** The body of one request, with the records from index {@code from} to before {@code to}. */
-    private record Batch(int from, int to, byte[] body) {}
+    private record Batch(int from, int to, byte[] body) {
+        Cause blame(Cause ofSeveral) {
+            return to - from == 1 ? Cause.RECORD : ofSeveral;
+        }
+    }
 
     HttpWriter(HttpTargetSettings settings, HttpEndpoint endpoint, TargetThreads threads, QueueIdentity queue) {
         this.settings = settings;
@@ -59,9 +65,8 @@ final class HttpWriter implements SinkWriter {
         try {
             Batch batch = encode(records, from);
             return endpoint.send(request(records, batch))
-                    .handle((response, failure) -> failure == null
-                            ? classify(response, records.get(from), batch)
-                            : new WriteResult.Retry(from, reason(String.valueOf(failure.getMessage()))))
+                    .handle((response, failure) ->
+                            failure == null ? classify(response, records.get(from), batch) : noResponse(failure, batch))
                     .thenCompose(result -> result instanceof WriteResult.Delivered
                             ? send(records, batch.to)
                             : completedFuture(result));
@@ -141,7 +146,22 @@ final class HttpWriter implements SinkWriter {
         if (settings.rejectStatuses.contains(status) || status == UNSUPPORTED_MEDIA_TYPE && hasTypeOfMessage(first)) {
             return new WriteResult.Rejected(batch.from, batch.to - batch.from == 1, reason);
         }
-        return new WriteResult.Retry(batch.from, reason, retryAfter(response.retryAfter(), Instant.now()));
+        return new WriteResult.Retry(
+                batch.from, reason, retryAfter(response.retryAfter(), Instant.now()), causeOf(status, batch));
+    }
+
+    private WriteResult noResponse(Throwable failure, Batch batch) {
+        Cause cause = failure instanceof ConnectException ? Cause.UNREACHABLE : batch.blame(Cause.TIMEOUT);
+        return new WriteResult.Retry(batch.from, reason(String.valueOf(failure.getMessage())), cause);
+    }
+
+    private Cause causeOf(int status, Batch batch) {
+        return switch (status) {
+            case 401, 407, 429, 503 -> Cause.TARGET;
+            case 403, 404, 405 -> settings.format.isBatched() ? Cause.TARGET : Cause.RECORD;
+            case 408, 504 -> batch.blame(Cause.TIMEOUT);
+            default -> batch.blame(Cause.BATCH);
+        };
     }
 
     private String reason(String text) {

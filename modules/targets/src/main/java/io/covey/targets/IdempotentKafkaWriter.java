@@ -1,7 +1,6 @@
 package io.covey.targets;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +29,14 @@ final class IdempotentKafkaWriter implements SinkWriter {
     private final TargetThreads threads;
     private final KafkaTarget target;
 
-    /** Sends of failed writes that need no repetition, by position. Only the write in flight uses this. */
-    private final Map<Long, KafkaSend> earlier = new HashMap<>();
+    /** Sends of failed writes that need no repetition, by position. The queue's next writer inherits them. */
+    private final Map<Long, KafkaSend> earlier;
 
     private volatile boolean closed;
 
-    IdempotentKafkaWriter(KafkaTargetSettings settings, TargetThreads threads, KafkaTarget target) {
+    IdempotentKafkaWriter(
+            KafkaTargetSettings settings, TargetThreads threads, KafkaTarget target, Map<Long, KafkaSend> earlier) {
+        this.earlier = earlier;
         this.settings = settings;
         this.threads = threads;
         this.target = target;
@@ -125,7 +126,7 @@ final class IdempotentKafkaWriter implements SinkWriter {
                     ? KafkaSend.firstRecordError(sends, settings.encoder)
                     : null;
             if (cause == null) {
-                return new WriteResult.Retry(delivered, settings.clients.reason(error));
+                return new WriteResult.Retry(delivered, settings.clients.reason(error), WriteResult.Cause.RECORD);
             }
             boolean isolated = error instanceof RecordTooLargeException || delivered == records.size() - 1;
             return new WriteResult.Rejected(delivered, isolated, settings.clients.reason(cause));

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -167,6 +168,14 @@ final class KafkaClients {
         properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** Creates a client that reads metadata. Unlike a producer, it does not create a missing topic. */
+    Admin admin() {
+        Map<String, Object> properties = common();
+        properties.putAll(passedThrough);
+        properties.put(CommonClientConfigs.CLIENT_ID_CONFIG, "covey-" + sink + "-check");
+        return Admin.create(properties);
     }
 
     private Map<String, Object> sharedProperties() {

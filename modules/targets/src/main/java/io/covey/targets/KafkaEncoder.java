@@ -50,6 +50,11 @@ final class KafkaEncoder {
         return TOPIC.matcher(name).matches();
     }
 
+    @Nullable
+    String constantTopic() {
+        return constantTopic;
+    }
+
     boolean hasConstantTopic() {
         return constantTopic != null;
     }

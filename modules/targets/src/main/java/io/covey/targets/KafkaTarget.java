@@ -1,8 +1,21 @@
 package io.covey.targets;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /** Writes records to Kafka, either through one idempotent producer or through a transactional one for each queue. */
@@ -13,8 +26,13 @@ final class KafkaTarget implements SinkTarget {
     /** These threads wait for each commit. */
     private static final int TRANSACTION_THREADS = 8;
 
+    private static final int CHECK_MILLIS_MAX = 10_000;
+
     private final KafkaTargetSettings settings;
     private final TargetThreads threads;
+
+    /** The sends that the last writer of each queue has left in the shared producer, by the queue's id. */
+    private final Map<String, Map<Long, KafkaSend>> unfinished = new ConcurrentHashMap<>();
 
     private @Nullable Producer<byte[], byte[]> shared;
     private String sharedPassword = "";
@@ -39,7 +57,42 @@ final class KafkaTarget implements SinkTarget {
     public SinkWriter open(QueueIdentity queue) {
         return settings.transactions
                 ? new TransactionalKafkaWriter(settings, threads, queue)
-                : new IdempotentKafkaWriter(settings, threads, this);
+                : new IdempotentKafkaWriter(
+                        settings,
+                        threads,
+                        this,
+                        unfinished.computeIfAbsent(queue.id() + "/" + queue.index(), id -> new ConcurrentHashMap<>()));
+    }
+
+    @Override
+    public CompletionStage<WriteResult> check() {
+        // During an outage, the writers occupy all pooled threads.
+        return CompletableFuture.supplyAsync(this::readMetadata, task -> TargetThreads.daemon(settings.sink, task)
+                .start());
+    }
+
+    private WriteResult readMetadata() {
+        int millis = Math.min(settings.timeoutMillis, CHECK_MILLIS_MAX);
+        String topic = settings.encoder.constantTopic();
+        settings.clients.security.reload();
+        try (Admin admin = settings.clients.admin()) {
+            KafkaFuture<?> metadata = topic == null
+                    ? admin.describeCluster(new DescribeClusterOptions().timeoutMs(millis))
+                            .nodes()
+                    : admin.describeTopics(List.of(topic), new DescribeTopicsOptions().timeoutMs(millis))
+                            .allTopicNames();
+            metadata.toCompletionStage().toCompletableFuture().join();
+            return WriteResult.DELIVERED;
+        } catch (CompletionException | KafkaException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            if (cause instanceof UnknownTopicOrPartitionException) {
+                return new WriteResult.Retry(0, "the topic " + topic + " does not exist yet");
+            }
+            Throwable shown = cause instanceof TimeoutException
+                    ? new TimeoutException("no broker responded within " + millis + " ms")
+                    : cause;
+            return new WriteResult.Retry(0, settings.clients.reason(shown), WriteResult.Cause.UNREACHABLE);
+        }
     }
 
     /** Returns the shared producer. Creates it if there is none, or if the password has changed. May block. */

@@ -3,6 +3,7 @@ package io.covey.targets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.rules.Template;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -192,8 +193,9 @@ final class LineProtocolTemplate {
         if (value instanceof Long whole) {
             return whole;
         }
-        if (value instanceof Double number && number == Math.rint(number) && Math.abs(number) < 0x1p63) {
-            return number.longValue();
+        BigInteger exact = TextTemplate.wholeNumber(value);
+        if (exact != null && exact.bitLength() < Long.SIZE) {
+            return exact.longValue();
         }
         throw new UnwritableRecordException(placeholder + " is not a 64-bit integer");
     }

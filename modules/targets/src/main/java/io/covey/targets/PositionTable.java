@@ -116,6 +116,11 @@ final class PositionTable {
         }
     }
 
+    /** Locks a row that all queues of the sink share, on all nodes, until the end of the transaction. */
+    void lockSink() throws SQLException {
+        new PositionTable(settings, connection, new QueueIdentity(queue.sink(), -1, "lock", 0)).register();
+    }
+
     /** Stores a position in the locked row. */
     void advance(long position) throws SQLException {
         try (PreparedStatement update =

@@ -4,6 +4,7 @@ import io.covey.protocol.Properties;
 import io.covey.rules.Row;
 import io.covey.rules.RuleException;
 import io.covey.rules.Template;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +15,23 @@ import org.jspecify.annotations.Nullable;
  * @param properties the message's MQTT properties
  */
 public record SinkRecord(long position, Row row, String topic, String clientId, long timestamp, Properties properties) {
+    private static final Set<String> BUILT_IN = Set.of("clientid", "topic", "timestamp", "timestamp_ns");
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** These bits of a position count the records of a queue. */
+    private static final long SEQUENCE_MASK = 0xFFFF;
+
+    /** Returns whether a placeholder has a value even if the rule does not select it. */
+    public static boolean isBuiltIn(Template.Placeholder placeholder) {
+        return BUILT_IN.contains(placeholder.path());
+    }
+
     /**
-     * Returns the value of a placeholder, as {@link Template.Placeholder#value} does. The client id, topic and
-     * timestamp are available even if the rule does not select them.
+     * Returns the value of a placeholder in the row, or else its {@linkplain #isBuiltIn built-in} value.
      *
-     * @throws UnwritableRecordException if the row's JSON exceeds a limit of rules
+     * @throws IllegalArgumentException if the value cannot be read, so that the record has to become a dead letter
      */
-    @Nullable
-    Object value(Template.Placeholder placeholder) {
+    public @Nullable Object value(Template.Placeholder placeholder) {
         try {
             Object value = placeholder.value(row);
             return value != null
@@ -30,6 +40,7 @@ public record SinkRecord(long position, Row row, String topic, String clientId, 
                         case "clientid" -> clientId;
                         case "topic" -> topic;
                         case "timestamp" -> timestamp;
+                        case "timestamp_ns" -> timestamp * NANOS_PER_MILLI + (position & SEQUENCE_MASK);
                         default -> null;
                     };
         } catch (RuleException e) {

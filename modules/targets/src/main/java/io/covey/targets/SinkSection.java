@@ -13,10 +13,12 @@ import io.covey.tls.ClientCertificate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The section {@code sinks.NAME} of a configuration. Its methods take keys that are not yet bound to a name. */
-record SinkSection(Configuration configuration, String name, String type) {
+record SinkSection(
+        Configuration configuration, String name, String type, BiFunction<Key<?>, Template, Template> binder) {
     <T> T get(Key<T> key) {
         return configuration.get(key.named(name));
     }
@@ -83,7 +85,7 @@ record SinkSection(Configuration configuration, String name, String type) {
     /** Parses a part of a key's value. */
     Template template(Key<?> key, String text) {
         try {
-            return Template.parse(text);
+            return binder.apply(key, Template.parse(text));
         } catch (RuleSyntaxException e) {
             throw notAllowed(key, text, "a valid template: " + e.getMessage());
         }

@@ -76,4 +76,14 @@ enum SqlDialect {
     static boolean isMissingTable(SQLException error) {
         return "42P01".equals(error.getSQLState()) || "42S02".equals(error.getSQLState());
     }
+
+    /** Returns whether an error is a deadlock or a serialization failure. */
+    static boolean isConflict(SQLException error) {
+        return "40P01".equals(error.getSQLState()) || "40001".equals(error.getSQLState());
+    }
+
+    /** Returns whether the database has cancelled a statement at its own time limit. */
+    static boolean isTimeout(SQLException error) {
+        return "57014".equals(error.getSQLState()) || "70100".equals(error.getSQLState());
+    }
 }

@@ -117,6 +117,13 @@ final class SqlStatement {
         return parameters;
     }
 
+    /** Returns the SQL for one record, with spaces instead of strings and comments. */
+    String withoutLiterals() {
+        return dialect.quotedOrComment
+                .matcher(text)
+                .replaceAll(token -> token.group().startsWith("`") ? "$0" : " ");
+    }
+
     /** Returns whether one statement can insert several records. */
     boolean isMultiRow() {
         return rowEnd > rowStart;

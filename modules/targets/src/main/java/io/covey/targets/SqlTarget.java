@@ -1,15 +1,26 @@
 package io.covey.targets;
 
 import io.covey.outbound.JdbcPool;
+import io.covey.targets.WriteResult.Cause;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Writes records to a database exactly once. The queues share a connection pool, and keep no state in memory. */
+/** Writes records to a database exactly once. The queues share a connection pool. */
 final class SqlTarget implements SinkTarget {
+    private static final Logger LOG = LoggerFactory.getLogger(SqlTarget.class);
+
+    /** How long the sink's transactions run one at a time after a deadlock. */
+    private static final int SERIAL_MINUTES = 10;
+
     private final SqlTargetSettings settings;
     private final JdbcPool pool;
     private final TargetThreads threads;
+    private final AtomicLong serialUntilNanos = new AtomicLong(System.nanoTime());
 
     SqlTarget(SqlTargetSettings settings) {
         this.settings = settings;
@@ -38,8 +49,41 @@ final class SqlTarget implements SinkTarget {
         pool.close();
     }
 
+    @Override
+    public CompletionStage<WriteResult> check() {
+        return threads.write(() -> {
+            try {
+                return pool.call(connection -> new SqlCheck(settings, connection).run());
+            } catch (SQLException failed) {
+                return retry(failed, Cause.TARGET);
+            }
+        });
+    }
+
+    private static WriteResult retry(SQLException error, Cause otherwise) {
+        String reason = Reasons.line(String.valueOf(error.getMessage()));
+        if (error instanceof JdbcPool.UnavailableException unavailable) {
+            return new WriteResult.Retry(0, reason, unavailable.isSlow() ? Cause.TIMEOUT : Cause.UNREACHABLE);
+        }
+        return new WriteResult.Retry(
+                0,
+                error.getSQLState() == null ? reason : reason + " (SQLSTATE " + error.getSQLState() + ")",
+                SqlDialect.isTimeout(error) ? Cause.TIMEOUT : otherwise);
+    }
+
+    private void serialize() {
+        long now = System.nanoTime();
+        if (serialUntilNanos.getAndSet(now + TimeUnit.MINUTES.toNanos(SERIAL_MINUTES)) - now <= 0) {
+            LOG.info(
+                    "transactions of a sink conflict, running one at a time; sink={} minutes={}",
+                    settings.sink,
+                    SERIAL_MINUTES);
+        }
+    }
+
     private final class Writer implements SinkWriter {
         private final QueueIdentity queue;
+        private final SqlTransaction.Progress progress = new SqlTransaction.Progress();
         private volatile boolean closed;
 
         Writer(QueueIdentity queue) {
@@ -53,10 +97,16 @@ final class SqlTarget implements SinkTarget {
         }
 
         private WriteResult commit(List<SinkRecord> records) {
+            boolean serial = serialUntilNanos.get() - System.nanoTime() > 0;
             try {
-                return pool.call(connection -> new SqlTransaction(settings, connection, queue).write(records));
+                return pool.call(
+                        connection -> new SqlTransaction(settings, connection, queue, progress).write(records, serial));
             } catch (SQLException failed) {
-                return new WriteResult.Retry(0, Reasons.line(String.valueOf(failed.getMessage())));
+                if (SqlDialect.isConflict(failed)) {
+                    serialize();
+                    return retry(failed, Cause.TARGET);
+                }
+                return retry(failed, progress.sentRecords ? Cause.BATCH : Cause.TARGET);
             }
         }
 

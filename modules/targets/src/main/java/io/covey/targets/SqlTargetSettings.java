@@ -4,7 +4,6 @@ import io.covey.config.SqlSinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.outbound.JdbcSettings;
 import io.covey.rules.Template;
-import java.util.Map;
 
 /** The validated configuration of a SQL sink. */
 final class SqlTargetSettings implements TargetFactory {
@@ -12,6 +11,7 @@ final class SqlTargetSettings implements TargetFactory {
     final JdbcSettings database;
     final SqlDialect dialect;
     final SqlStatement statement;
+    final AssignedColumns assigned;
     final String positionTable;
     final int batchRecords;
     final int batchBytes;
@@ -22,6 +22,7 @@ final class SqlTargetSettings implements TargetFactory {
         database = database(section);
         dialect = SqlDialect.of(database.url());
         statement = statement(section, dialect);
+        assigned = new AssignedColumns(statement.withoutLiterals());
         positionTable = section.get(SqlSinkKeys.POSITION_TABLE);
         if (!positionTable.matches("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*")) {
             throw section.notAllowed(SqlSinkKeys.POSITION_TABLE, "TABLE or SCHEMA.TABLE, without quotes");
@@ -44,8 +45,7 @@ final class SqlTargetSettings implements TargetFactory {
                 section.get(TargetKeys.PASSWORD),
                 section.get(SqlSinkKeys.CONNECTIONS),
                 section.timeoutMillis(),
-                // Without server-side prepared statements, PostgreSQL needs four times the CPU time for a row.
-                SqlDialect.of(url) == SqlDialect.POSTGRESQL ? Map.of("prepareThreshold", "1") : Map.of());
+                true);
     }
 
     private static SqlStatement statement(SinkSection section, SqlDialect dialect) {

@@ -1,19 +1,16 @@
 package io.covey.targets;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.covey.protocol.Utf8;
-import io.covey.rules.Template;
+import java.math.BigDecimal;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
-import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to commit a batch together with its queue position. It is idempotent, because it first locks the stored
@@ -23,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * with a boolean instead of a number would cause an error that looks like an invalid statement, and block its queue.
  */
 final class SqlTransaction {
+    private static final Logger LOG = LoggerFactory.getLogger(SqlTransaction.class);
+
     /** Longer statements are no faster. Powers of two keep the number of distinct statements small. */
     private static final int ROWS_MAX = 128;
 
@@ -34,9 +33,10 @@ final class SqlTransaction {
     private final SqlTargetSettings settings;
     private final Connection connection;
     private final QueueIdentity queue;
+    private final Progress progress;
     private final List<TextTemplate> parameters;
 
-    /** The parameters of all records so far: null, String, Boolean or byte[]. */
+    /** The parameters of all records so far: null, String, Boolean, BigDecimal or byte[]. */
     private final List<@Nullable Object> values = new ArrayList<>();
 
     private long valueBytes;
@@ -47,20 +47,35 @@ final class SqlTransaction {
      */
     private String typesComment = "";
 
-    SqlTransaction(SqlTargetSettings settings, Connection connection, QueueIdentity queue) {
+    /** What the transactions of one writer have done. */
+    static final class Progress {
+        /** Whether the latest transaction has got as far as its records. */
+        volatile boolean sentRecords;
+
+        private volatile long committedPosition = -1;
+    }
+
+    SqlTransaction(SqlTargetSettings settings, Connection connection, QueueIdentity queue, Progress progress) {
+        this.progress = progress;
         this.settings = settings;
         this.connection = connection;
         this.queue = queue;
         this.parameters = settings.statement.parameters();
     }
 
-    /** @throws SQLException for every error that no record has caused */
-    WriteResult write(List<SinkRecord> records) throws SQLException {
+    /**
+     * Writes the records, up to the first that has an unwritable value.
+     *
+     * @param serial whether to wait for the sink's other serial transactions
+     * @throws SQLException for every error that is not known to be permanent for a record
+     */
+    WriteResult write(List<SinkRecord> records, boolean serial) throws SQLException {
+        progress.sentRecords = false;
         connection.setAutoCommit(false);
         setWaitTimeout(Integer.toString(PositionTable.IDLE_SECONDS));
         WriteResult result;
         try {
-            result = lockAndWrite(records);
+            result = lockAndWrite(records, serial);
         } catch (SQLException failed) {
             try {
                 finish();
@@ -87,22 +102,24 @@ final class SqlTransaction {
         }
     }
 
-    private WriteResult lockAndWrite(List<SinkRecord> records) throws SQLException {
+    private WriteResult lockAndWrite(List<SinkRecord> records, boolean serial) throws SQLException {
         PositionTable positions = new PositionTable(settings, connection, queue);
         PositionTable.Locked stored = positions.lock();
         if (stored.epoch() > queue.epoch()) {
             return new WriteResult.Fenced("a worker with the epoch " + stored.epoch() + " has taken over the queue");
         }
+        reportLostCommits(stored.position());
         int from = 0;
         while (from < records.size() && records.get(from).position() <= stored.position()) {
             from++;
         }
-        boolean[] binary = describeParameters();
+        SqlParameters types = new SqlParameters(settings, connection);
+        typesComment = "/* " + Integer.toHexString(types.fingerprint()) + " */ ";
         WriteResult result = WriteResult.DELIVERED;
         int to = from;
         try {
             for (; to < records.size(); to++) {
-                addValues(records.get(to), binary);
+                addValues(records.get(to), types);
             }
         } catch (UnwritableRecordException unwritable) {
             result = unwritable.at(to);
@@ -110,61 +127,39 @@ final class SqlTransaction {
         if (to == from) {
             return result;
         }
-        positions.advance(records.get(to - 1).position());
+        long last = records.get(to - 1).position();
+        positions.advance(last);
+        if (serial) {
+            positions.lockSink();
+        }
         String error = valueBytes > stored.packetBytesMax()
                 ? "the values exceed the database's packet limit of " + stored.packetBytesMax() + " bytes"
-                : insertAndCommit(to - from);
+                : insertAndCommit(to - from, last);
         return error == null ? result : new WriteResult.Rejected(from, to - from == 1, Reasons.line(error));
     }
 
-    /**
-     * Returns which parameters are PostgreSQL's bytea, whose text form has escapes. The query also fails if the
-     * statement has an invalid constant, which would otherwise look like the error of each record.
-     */
-    private boolean[] describeParameters() throws SQLException {
-        boolean[] binary = new boolean[parameters.size()];
-        if (settings.dialect == SqlDialect.POSTGRESQL) {
-            try (PreparedStatement statement = connection.prepareStatement(settings.statement.sql(1))) {
-                ParameterMetaData types = statement.getParameterMetaData();
-                int hash = 0;
-                for (int i = 0; i < binary.length; i++) {
-                    binary[i] = types.getParameterType(i + 1) == Types.BINARY;
-                    hash = 31 * hash + types.getParameterTypeName(i + 1).hashCode();
-                }
-                typesComment = "/* " + Integer.toHexString(hash) + " */ ";
-            }
-        }
-        return binary;
-    }
-
-    private void addValues(SinkRecord record, boolean[] binary) {
-        for (int i = 0; i < binary.length; i++) {
-            TextTemplate parameter = parameters.get(i);
-            Object value = valueOf(parameter, record);
-            if (value == null || value instanceof Boolean && settings.dialect == SqlDialect.MYSQL) {
-                values.add(value);
-            } else if (binary[i] || value instanceof byte[] && settings.dialect == SqlDialect.MYSQL) {
-                byte[] bytes = TextTemplate.bytesOf(value);
-                values.add(bytes);
-                valueBytes += bytes.length;
-            } else if (value instanceof byte[]) {
-                throw new UnwritableRecordException(
-                        "parameter " + (i + 1) + " is not UTF-8, and its type is not bytea");
-            } else {
-                String text = Template.textOf(value);
-                values.add(text);
-                valueBytes += utf8Length(text);
-            }
-            valueBytes += PARAMETER_OVERHEAD_BYTES;
+    private void reportLostCommits(long storedPosition) {
+        if (storedPosition < progress.committedPosition) {
+            LOG.error(
+                    "the database has lost committed rows of a sink; sink={} queue={} position={} committed={};"
+                            + " use synchronous replication and synchronous commits",
+                    queue.sink(),
+                    queue.index(),
+                    storedPosition,
+                    progress.committedPosition);
+            progress.committedPosition = storedPosition;
         }
     }
 
-    private static @Nullable Object valueOf(TextTemplate parameter, SinkRecord record) {
-        if (parameter.parts().size() == 1) {
-            return record.value((Template.Placeholder) parameter.parts().get(0));
+    private void addValues(SinkRecord record, SqlParameters types) throws SQLException {
+        for (int i = 0; i < parameters.size(); i++) {
+            Object value = types.value(i, record);
+            values.add(value);
+            valueBytes += PARAMETER_OVERHEAD_BYTES
+                    + (value instanceof String text
+                            ? utf8Length(text)
+                            : value instanceof byte[] bytes ? bytes.length : 0);
         }
-        byte[] bytes = parameter.bytes(record);
-        return Utf8.isWellFormed(bytes) ? new String(bytes, UTF_8) : bytes;
     }
 
     private static int utf8Length(String text) {
@@ -177,7 +172,8 @@ final class SqlTransaction {
     }
 
     /** Returns the database's error if a record has caused it, and null after the commit. */
-    private @Nullable String insertAndCommit(int rows) throws SQLException {
+    private @Nullable String insertAndCommit(int rows, long lastPosition) throws SQLException {
+        progress.sentRecords = true;
         int rowsMax = settings.statement.isMultiRow()
                 ? Math.max(1, Math.min(ROWS_MAX, PARAMETERS_MAX / parameters.size()))
                 : 1;
@@ -189,6 +185,7 @@ final class SqlTransaction {
                 done += rowsEach * statements;
             }
             connection.commit(); // checks deferred constraints
+            progress.committedPosition = lastPosition;
             return null;
         } catch (SQLException failed) {
             SQLException cause = causeOf(failed);
@@ -217,6 +214,8 @@ final class SqlTransaction {
     private static void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
         if (value instanceof byte[] bytes) {
             statement.setBytes(index, bytes);
+        } else if (value instanceof BigDecimal number) {
+            statement.setBigDecimal(index, number);
         } else if (value instanceof Boolean flag) {
             statement.setBoolean(index, flag);
         } else {

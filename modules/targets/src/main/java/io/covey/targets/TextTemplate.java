@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.protocol.ByteWriter;
 import io.covey.rules.Template;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -79,5 +81,14 @@ record TextTemplate(List<Template.Part> parts) {
 
     static byte[] bytesOf(@Nullable Object value) {
         return value instanceof byte[] bytes ? bytes : Template.textOf(value).getBytes(UTF_8);
+    }
+
+    /** Returns a number such as 21.0 or 1e3 as an integer, and null for a fraction or another type. */
+    static @Nullable BigInteger wholeNumber(@Nullable Object value) {
+        if (!(value instanceof Number)) {
+            return null;
+        }
+        BigDecimal decimal = new BigDecimal(Template.textOf(value)).stripTrailingZeros();
+        return decimal.scale() <= 0 ? decimal.toBigInteger() : null;
     }
 }

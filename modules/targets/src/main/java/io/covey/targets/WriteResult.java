@@ -10,15 +10,33 @@ public sealed interface WriteResult {
     record Delivered() implements WriteResult {}
 
     /**
-     * The write failed for a reason that is not in the records, such as an outage or a wrong password.
+     * The write failed for a reason that may pass, such as an outage or a wrong password.
      *
      * @param delivered the number of leading records that the target has accepted
      * @param delay the minimum delay that the target has requested, or zero
      */
-    record Retry(int delivered, String reason, Duration delay) implements WriteResult {
+    record Retry(int delivered, String reason, Duration delay, Cause cause) implements WriteResult {
         public Retry(int delivered, String reason) {
-            this(delivered, reason, Duration.ZERO);
+            this(delivered, reason, Cause.TARGET);
         }
+
+        public Retry(int delivered, String reason, Cause cause) {
+            this(delivered, reason, Duration.ZERO, cause);
+        }
+    }
+
+    /** What may have caused a {@link Retry}. */
+    enum Cause {
+        /** This node has no connection to the target. */
+        UNREACHABLE,
+        /** The state of the target, whatever the records. */
+        TARGET,
+        /** The first record that was not delivered. */
+        RECORD,
+        /** Any record that was not delivered. */
+        BATCH,
+        /** The size of the batch: the target did not finish in time. */
+        TIMEOUT
     }
 
     /**

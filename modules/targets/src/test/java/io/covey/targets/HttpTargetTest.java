@@ -191,14 +191,28 @@ class HttpTargetTest {
 
     @ParameterizedTest
     @ValueSource(ints = {301, 307, 401, 403, 404, 405, 408, 409, 410, 415, 429, 500, 502, 503})
-    void retriesWhatTheRecordDidNotCause(int status) {
+    void retriesWhatMayPass(int status) {
         server.behavior = request ->
                 request.text().contains("2") ? new Reply(status, "no\nway", Map.of("Location", "/else")) : Webhook.OK;
         try (TestSink sink = sink()) {
             assertThat(sink.write(numbered(1, 3)))
-                    .isEqualTo(new Retry(1, "http://127.0.0.1:" + server.port() + ": status " + status + ": no way"));
+                    .isEqualTo(new Retry(
+                            1,
+                            "http://127.0.0.1:" + server.port() + ": status " + status + ": no way",
+                            List.of(401, 429, 503).contains(status)
+                                    ? WriteResult.Cause.TARGET
+                                    : WriteResult.Cause.RECORD));
         }
         assertThat(server.requests).hasSize(2);
+    }
+
+    @Test
+    void aCheckConnectsButSendsNoRequest() {
+        try (TestSink sink = sink()) {
+            assertThat(sink.check()).isEqualTo(DELIVERED);
+            assertThat(sink.write(numbered(1, 1))).isEqualTo(DELIVERED);
+        }
+        assertThat(server.requests).hasSize(1);
     }
 
     @ParameterizedTest

@@ -376,4 +376,13 @@ class KafkaTargetTest {
         }
         assertNumbered(2);
     }
+
+    @Test
+    void aCheckReportsAMissingTopic() throws Exception {
+        try (TestSink sink = sink()) {
+            assertThat(((WriteResult.Retry) sink.check()).reason()).contains("does not exist");
+            kafka.createTopic(topic, 1, Map.of());
+            Programs.eventually(() -> assertThat(sink.check()).isEqualTo(WriteResult.DELIVERED));
+        }
+    }
 }

@@ -107,6 +107,20 @@ class LineProtocolServersTest {
                 .containsExactlyInAnyOrderElementsOf(VALUES.stream()
                         .map(value -> JsonArray.of(TestSink.TIMESTAMP, value, value + "\\", 21.5, 3))
                         .toList());
+        assertThatABurstStaysApart();
+    }
+
+    private void assertThatABurstStaysApart() throws Exception {
+        try (TestSink sink = new TestSink(
+                "http", "url=" + origin + "/write?db=plant", "format=influxdb", "body=burst n=${n} ${timestamp_ns}")) {
+            assertThat(sink.check()).isEqualTo(WriteResult.DELIVERED);
+            assertThat(TestSink.deliver(sink.writer, TestSink.numbered(1, 1_000)))
+                    .isEmpty();
+            assertThat(TestSink.deliver(sink.writer, TestSink.numbered(500, 1_000)))
+                    .isEmpty();
+        }
+        assertThat(post("/query?db=plant&epoch=ms&q=SELECT+count(n)+FROM+burst"))
+                .contains("[[0,1000]]");
     }
 
     @Test

@@ -2,11 +2,14 @@ package io.covey.targets;
 
 import static io.covey.targets.TestSink.deliver;
 import static io.covey.targets.TestSink.message;
+import static io.covey.targets.TestSink.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class MariaDbTargetTest extends SqlTargetContract {
@@ -27,5 +30,29 @@ class MariaDbTargetTest extends SqlTargetContract {
             assertThat(deliver(sink.writer, records)).containsExactly(3L);
         }
         assertRows(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO t VALUES (concat('a,', ${n}), ${n}, ${at})",
+                "INSERT IGNORE plant.`t` (AT, `flags`) VALUES (${at}, '${n}')",
+                "REPLACE INTO t SET flags = ${n}, at = ${at}"
+            })
+    void bitsAndTimesAreConvertedForTheirColumns(String statement) throws Exception {
+        createTable("label text, flags bit(8), at datetime(3)");
+        try (TestSink sink = sink(
+                "statement=" + statement, "url=" + database.url(database.port) + "?initSql=SET time_zone='-03:00'")) {
+            assertThat(deliver(
+                            sink.writer,
+                            List.of(
+                                    record(1, "{'n':1,'at':'2026-03-01T11:00:00.250Z'}"),
+                                    record(2, "{'n':'x'}"),
+                                    record(3, "{'n':'255','at':'2026-03-01T11:00:00+02:00'}"),
+                                    record(4, "{'n':1,'at':'2026-13-01T11:00:00Z'}"))))
+                    .containsExactly(2L, 4L);
+        }
+        assertThat(database.rows("SELECT flags + 0, CAST(at AS CHAR) FROM t ORDER BY 1"))
+                .containsExactly("1|2026-03-01 08:00:00.250", "255|2026-03-01 06:00:00.000");
     }
 }

@@ -7,6 +7,7 @@ import static io.covey.targets.TestSink.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.targets.WriteResult.Retry;
+import io.covey.testkit.LoopbackPorts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,5 +69,74 @@ class PostgresTargetTest extends SqlTargetContract {
             assertThat(sink.write(numbered(1, 3))).isEqualTo(WriteResult.DELIVERED);
         }
         assertRows(3);
+    }
+
+    @Test
+    void aJsonArrayFitsAnArrayColumn() throws Exception {
+        createTable("grid bigint[], words text[]");
+        String words = "[\"a,b\",\"NULL\",null,\"\\\"}\\\\\"]";
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${payload.grid}, ${payload.words})")) {
+            assertThat(deliver(
+                            sink.writer,
+                            List.of(
+                                    message(1, "c", "{\"grid\":[[1,2.0],[3,null]],\"words\":" + words + "}"),
+                                    message(2, "c", "{\"grid\":[1.5]}"))))
+                    .containsExactly(2L);
+        }
+        assertThat(database.rows("SELECT grid, to_json(words) FROM t")).containsExactly("{{1,2},{3,NULL}}|" + words);
+    }
+
+    @Test
+    void anUnlistedErrorIsBlamedOnTheBatchOnlyIfTheStatementIsValid() throws Exception {
+        database.run("CREATE PROCEDURE fail(v integer) LANGUAGE plpgsql AS $$ BEGIN RAISE SQLSTATE 'XX000'; END $$");
+        try (TestSink valid = sink("statement=CALL fail(${n})");
+                TestSink invalid = sink("statement=CALL absent(${n})")) {
+            assertThat(((Retry) valid.write(numbered(1, 2))).cause()).isEqualTo(WriteResult.Cause.BATCH);
+            assertThat(((Retry) invalid.write(numbered(1, 2))).cause()).isEqualTo(WriteResult.Cause.TARGET);
+        }
+    }
+
+    @Test
+    void statementsAreNamedOnlyWithoutAPooler() throws Exception {
+        createTable("sink text, n integer, named bigint");
+        String insert = "statement=INSERT INTO t VALUES ('%s', ${n}, (SELECT count(*) FROM pg_prepared_statements))";
+        int port = LoopbackPorts.free(1)[0];
+        Process pooler = database.startPgBouncer(port);
+        try (TestSink a = sink(insert.formatted("a"), "url=" + database.url(port));
+                TestSink b = sink(insert.formatted("b"), "url=" + database.url(port));
+                TestSink direct = sink(insert.formatted("direct"))) {
+            assertThat(a.check()).isEqualTo(WriteResult.DELIVERED);
+            for (int n = 1; n < 100; n += 10) {
+                for (TestSink sink : List.of(a, b, direct)) {
+                    assertThat(sink.write(numbered(n, n + 9))).isEqualTo(WriteResult.DELIVERED);
+                }
+            }
+        } finally {
+            Programs.kill(pooler);
+        }
+        assertThat(database.rows("SELECT sink, sum(n), max(named) > 0 FROM t GROUP BY 1 ORDER BY 1"))
+                .containsExactly("a|5050|f", "b|5050|f", "direct|5050|t");
+    }
+
+    @Test
+    void followsAFailoverToTheStandby() throws Exception {
+        TestDatabase standby = new TestDatabase(database);
+        try (TestSink sink =
+                sink("url=jdbc:postgresql://127.0.0.1:" + standby.port + ",127.0.0.1:" + database.port + "/plant")) {
+            assertThat(sink.write(numbered(1, 5))).isEqualTo(WriteResult.DELIVERED);
+            Programs.eventually(
+                    () -> assertThat(standby.rows("SELECT n FROM t")).hasSize(5));
+            database.crash();
+            try {
+                assertThat(((Retry) sink.write(numbered(4, 9))).cause()).isEqualTo(WriteResult.Cause.UNREACHABLE);
+                standby.run("SELECT pg_promote()");
+                assertThat(deliver(sink.writer, numbered(4, 9))).isEmpty();
+                assertThat(standby.rows("SELECT count(*), sum(n) FROM t")).containsExactly("9|45");
+            } finally {
+                database.start();
+            }
+        } finally {
+            standby.crash();
+        }
     }
 }

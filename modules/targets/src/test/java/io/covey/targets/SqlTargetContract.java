@@ -111,7 +111,8 @@ abstract class SqlTargetContract {
         String device = "x'); DROP TABLE t; -- \\ ? 温😀";
         try (TestSink sink = sink("statement=INSERT INTO t VALUES (${clientid}, 'it''s ${payload.temp}?',"
                 + " '${payload.temp}', ${payload.ok}, ${payload.tags}); ")) {
-            assertThat(sink.write(message(1, device, "{\"temp\":21.5,\"ok\":true,\"tags\":[1]}"), message(2, "b", "?")))
+            assertThat(sink.write(
+                            message(1, device, "{\"temp\":21.5,\"ok\":true,\"tags\":[1]}"), message(2, "b", "{}")))
                     .isEqualTo(DELIVERED);
         }
         assertThat(database.rows("SELECT * FROM t ORDER BY device DESC"))
@@ -332,5 +333,80 @@ abstract class SqlTargetContract {
             assertThat(deliver(sink.writer, numbered(1, 4))).isEmpty();
         }
         assertRows(4);
+    }
+
+    @Test
+    void aMalformedPayloadIsRepairedOrRejectedButNeverNull() throws Exception {
+        List<SinkRecord> records = List.of(
+                message(1, "c", "{\"n\":1}\0"),
+                message(2, "c", "{\"n\":9,\"hum\":NaN}"),
+                message(3, "c", "\uFEFF{\"n\":2}"),
+                message(4, "c", "{\"n\":9,\"unit\":\"°C\"}".getBytes(ISO_8859_1), Properties.EMPTY),
+                message(5, "c", "{\"n\":3.}"),
+                message(6, "c", ""));
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${payload.n})")) {
+            assertThat(deliver(sink.writer, records)).containsExactly(2L, 4L, 6L);
+        }
+        assertRows(3);
+    }
+
+    @Test
+    void valuesArriveExactly() throws SQLException {
+        createTable("amount decimal(38, 18), n bigint, big bigint, word json, digits json, flag json");
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${a}, ${n}, ${big}, ${word}, ${digits}, ${flag})")) {
+            assertThat(sink.write(record(
+                            1,
+                            "{'a':12345678901234567.123456789012345678,'n':21.0,'big':9007199254740993.0,"
+                                    + "'word':'on','digits':'7','flag':true}")))
+                    .isEqualTo(DELIVERED);
+        }
+        assertThat(database.rows("SELECT * FROM t"))
+                .containsExactly("12345678901234567.123456789012345678|21|9007199254740993|\"on\"|\"7\"|true");
+    }
+
+    @Test
+    void aCheckFindsErrorsWithoutWriting() throws Exception {
+        database.createUser("reader");
+        database.run("GRANT SELECT ON t TO reader");
+        try (TestSink valid = sink();
+                TestSink column = sink("statement=INSERT INTO t (m) VALUES (${n})");
+                TestSink denied = sink("user-name=reader");
+                TestSink password = sink("password=wrong")) {
+            assertThat(valid.check()).isEqualTo(DELIVERED);
+            assertThat(((Retry) column.check()).reason()).contains("column");
+            assertThat(((Retry) denied.check()).reason()).contains("denied").doesNotContain("covey_sink_positions");
+            assertThat(((Retry) password.check()).cause()).isEqualTo(WriteResult.Cause.UNREACHABLE);
+        }
+        assertRows(0);
+        assertThat(database.rows("SELECT 1 FROM information_schema.tables WHERE table_name = 'covey_sink_positions'"))
+                .isEmpty();
+    }
+
+    @Test
+    void upsertsOfTwoNodesStopDeadlocking() throws Exception {
+        createTable("k integer PRIMARY KEY, n integer");
+        String upsert = "statement=INSERT INTO t VALUES (${k}, 1) "
+                + choose("ON CONFLICT (k) DO UPDATE SET", "ON DUPLICATE KEY UPDATE") + " n = t.n + 1";
+        try (TestSink first = sink(upsert);
+                TestSink second = sink(upsert)) {
+            CompletableFuture<Integer> ascending = CompletableFuture.supplyAsync(() -> countRetries(first, 1));
+            assertThat(countRetries(second, -1) + ascending.join()).isLessThan(8);
+        }
+        assertThat(database.rows("SELECT DISTINCT n FROM t")).containsExactly("60");
+    }
+
+    /** Writes 30 batches that each have the keys from -100 to 100. */
+    private static int countRetries(TestSink sink, int direction) {
+        int retries = 0;
+        for (int batch = 1; batch <= 30; batch++) {
+            long base = batch * 1_000L;
+            List<SinkRecord> records = IntStream.rangeClosed(-100, 100)
+                    .mapToObj(k -> record(base + k, "{'k':" + direction * k + "}"))
+                    .toList();
+            while (!sink.write(records).equals(DELIVERED) && retries < 30) {
+                retries++;
+            }
+        }
+        return retries;
     }
 }

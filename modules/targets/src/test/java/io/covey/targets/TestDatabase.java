@@ -2,6 +2,8 @@ package io.covey.targets;
 
 import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,14 +43,61 @@ final class TestDatabase {
         run(postgres ? "GRANT ALL ON SCHEMA public TO covey" : "GRANT ALL ON plant.* TO covey");
     }
 
-    private List<String> initializePostgres() throws IOException, InterruptedException {
-        String bin = Programs.run(List.of("sh", "-c", "ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1"))
+    /** Starts a streaming standby of a PostgreSQL server. */
+    TestDatabase(TestDatabase primary) throws Exception {
+        this.postgres = true;
+        this.directory = primary.directory;
+        this.account = primary.account;
+        String data = directory + "/standby";
+        Programs.run(asAccount(
+                postgresPrograms() + "/pg_basebackup",
+                "-RN",
+                "-cfast",
+                "-D" + data,
+                "-dpostgresql://root@127.0.0.1:" + primary.port));
+        command = postgresCommand(data);
+        start();
+    }
+
+    /** Starts a pooler in transaction mode, whose clients all share one server connection. */
+    Process startPgBouncer(int listenPort) throws IOException, InterruptedException {
+        Programs.require("/usr/sbin/pgbouncer");
+        Path file = Files.writeString(
+                directory.resolve("pgbouncer.ini"),
+                """
+                [databases]
+                plant = host=127.0.0.1 port=%d user=covey password=%s pool_size=1
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = any
+                pool_mode = transaction
+                """
+                        .formatted(port, PASSWORD, listenPort));
+        Process pooler = Programs.start(asAccount("/usr/sbin/pgbouncer", file.toString()), directory.resolve("log"));
+        Programs.eventually(() -> new Socket(InetAddress.getLoopbackAddress(), listenPort).close());
+        return pooler;
+    }
+
+    private static String postgresPrograms() throws IOException, InterruptedException {
+        return Programs.run(List.of("sh", "-c", "ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1"))
                 .strip();
+    }
+
+    private List<String> initializePostgres() throws IOException, InterruptedException {
+        String bin = postgresPrograms();
         String data = directory + "/data";
         Programs.run(asAccount(bin + "/initdb", "-D", data, "-U", "root", "--no-sync", "-E", "UTF8", "--locale=C"));
         Files.writeString(
-                Path.of(data, "pg_hba.conf"), "host all root 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 md5\n");
-        return asAccount(bin + "/postgres", "-D", data, "-k", "", "-h", "127.0.0.1", "-p", "" + port, "-F");
+                Path.of(data, "pg_hba.conf"),
+                "host all,replication root 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 md5\n");
+        return postgresCommand(data);
+    }
+
+    private List<String> postgresCommand(String data) throws IOException, InterruptedException {
+        return asAccount(
+                postgresPrograms() + "/postgres", "-D", data, "-k", "", "-h", "127.0.0.1", "-p", "" + port, "-F");
     }
 
     private List<String> initializeMariaDb() throws IOException, InterruptedException {

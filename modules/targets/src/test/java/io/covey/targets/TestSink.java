@@ -43,7 +43,8 @@ final class TestSink implements AutoCloseable {
         List<String> assignments = Stream.concat(Stream.of("type=" + type, "topics=#"), Stream.of(keys))
                 .map(key -> "sinks.test." + key)
                 .toList();
-        return TargetFactory.read(ConfigurationLoader.load(null, environment, assignments), "test", type);
+        return TargetFactory.read(
+                ConfigurationLoader.load(null, environment, assignments), "test", type, (key, template) -> template);
     }
 
     static String[] concat(List<String> first, String... more) {
@@ -54,6 +55,10 @@ final class TestSink implements AutoCloseable {
         SinkWriter opened = target.open(new QueueIdentity("test", index, id, BASE + epoch));
         writers.add(opened);
         return opened;
+    }
+
+    WriteResult check() {
+        return target.check().toCompletableFuture().join();
     }
 
     WriteResult write(SinkRecord... records) {

@@ -63,9 +63,9 @@ public final class SinkAppends implements FanOut.Sinks {
             full = state.storageFull() ? QuotaReason.STORAGE : full;
             if (full != null && publication.owner.isRejectable()) {
                 publication.reject(full);
-                trace(publication, rows, full);
+                report(publication, rows, full);
             } else if (exhausted && publication.owner.dropForSinks(publication)) {
-                trace(publication, rows, full);
+                report(publication, rows, full);
             } else if (rows.size() == 1) {
                 congested = submit(publication, partitionOf(rows.get(0)), List.of(rows.get(0)));
             } else {
@@ -100,13 +100,18 @@ public final class SinkAppends implements FanOut.Sinks {
         publication.addDestination();
         publication.owner.sentTo(publication, partition);
         append(partition, some, publication.origin(), rejection -> {
-            trace(publication, some, rejection);
+            report(publication, some, rejection);
             publication.confirmed(rejection);
         });
         return lanes.lane(partition).congestion();
     }
 
-    private void trace(Publication publication, List<Command.AppendToSinks.Row> some, @Nullable QuotaReason rejection) {
+    private void report(
+            Publication publication, List<Command.AppendToSinks.Row> some, @Nullable QuotaReason rejection) {
+        SinkRouter rules = rejection == null ? null : router;
+        if (rules != null) {
+            some.forEach(row -> rules.rejected(SinkQueues.sinkOf(row.queue())));
+        }
         Tracer tracer = tracing.get();
         if (tracer == null) {
             return;

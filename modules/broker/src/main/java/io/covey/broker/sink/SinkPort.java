@@ -108,12 +108,14 @@ public final class SinkPort {
         return reader;
     }
 
-    /** Appends a message to a queue. The callback receives the quota that rejected it, or null. */
+    /** Appends messages to a queue atomically. The callback receives the quota that rejected them, or null. */
     public void append(
-            String queue, Message message, DeduplicationId origin, Consumer<@Nullable QuotaReason> confirmed) {
+            String queue, List<Message> messages, DeduplicationId origin, Consumer<@Nullable QuotaReason> confirmed) {
         sinkAppends.append(
                 lanes.partitionOfClient(queue),
-                List.of(new Command.AppendToSinks.Row(queue, message)),
+                messages.stream()
+                        .map(message -> new Command.AppendToSinks.Row(queue, message))
+                        .toList(),
                 origin,
                 confirmed);
     }

@@ -26,4 +26,7 @@ public interface SinkRouter {
      */
     @Nullable
     QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer);
+
+    /** Counts a row of this sink that a quota has kept from its queue. */
+    default void rejected(String sink) {}
 }

@@ -14,7 +14,7 @@ public interface SinkTracer {
         NO_OUTPUT,
         /** The sink has republished the message before, and skips it. */
         LOOP,
-        /** The rule has failed, and the sink skips the message. */
+        /** The rule has failed, and the message becomes a dead letter. */
         RULE_FAILED,
         /** The sink's queue and its backups have the rows. */
         QUEUED,

@@ -3,8 +3,11 @@ package io.covey.cli.operator;
 import static io.covey.cli.terminal.Terminal.printable;
 
 import io.covey.api.ConfigurationApi.SettingsChanged;
+import io.covey.api.ConnectionTestApi.TestRequest;
+import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.SinksApi;
+import io.covey.api.SinksApi.BlockedRow;
 import io.covey.api.SinksApi.RuleError;
 import io.covey.api.SinksApi.SinkDetails;
 import io.covey.api.SinksApi.SinkList;
@@ -17,6 +20,7 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,21 +46,44 @@ public final class SinksCommand extends AdminCommand {
     @Option(names = "--resume", description = "resume delivery on all nodes")
     boolean resume;
 
+    @Option(names = "--test", description = "test the connection and the statement from one node, without writing")
+    boolean test;
+
+    @Option(names = "--skip", paramLabel = "ROW", description = "move a row that blocks its queue to the dead letters")
+    @Nullable
+    String skip;
+
     @Mixin
     DeadLetterOptions deadLetters = new DeadLetterOptions();
 
     @Override
     public Integer call() throws InterruptedException {
-        long actions = deadLetters.countActions() + (pause ? 1 : 0) + (resume ? 1 : 0);
+        long actions = deadLetters.countActions()
+                + (pause ? 1 : 0)
+                + (resume ? 1 : 0)
+                + (test ? 1 : 0)
+                + (skip == null ? 0 : 1);
         if (actions > 1 || (actions == 1 && name == null)) {
-            throw new ConfigurationException(
-                    "expected the name of a sink and one of --pause, --resume, --dead-letters, --replay and --purge");
+            throw new ConfigurationException("expected the name of a sink and one of --pause, --resume, --test, --skip,"
+                    + " --dead-letters, --replay and --purge");
         }
         if (name == null) {
             return list(client().send(SinksApi.LIST));
         }
         if (pause || resume) {
             return reportPause(client().send(pause ? SinksApi.PAUSE : SinksApi.RESUME, new SinkPath(name)));
+        }
+        if (test) {
+            ApiResponse<TestResult> response = client().send(SinksApi.TEST, new TestRequest(name, Map.of()));
+            TestResult result = response.value();
+            System.out.println(json() ? response.text() : printable(result.node() + ": " + result.message()));
+            return result.ok() ? 0 : 1;
+        }
+        if (skip != null) {
+            ApiResponse<SinksApi.Skipping> response =
+                    client().send(SinksApi.SKIP, new SinksApi.SkipRequest(name, skip));
+            System.out.println(json() ? response.text() : "moving row " + skip + " to the dead letters");
+            return 0;
         }
         if (actions == 0) {
             return show(client().send(SinksApi.SHOW, new SinkPath(name)));
@@ -76,12 +103,15 @@ public final class SinksCommand extends AdminCommand {
                 .column("QUEUED", row -> row.backlog().queued())
                 .column("LAG SECONDS", row -> row.backlog().lagSeconds())
                 .column("DEAD LETTERS", row -> row.backlog().deadLetters())
+                .column("FILTERED", row -> row.counts().filtered())
+                .column("REJECTED", row -> row.counts().rejected())
+                .column("DROPPED", row -> row.counts().dropped())
                 .column("PROBLEM", SinkSummary::problem);
     }
 
     private int list(ApiResponse<SinkList> response) {
         print(response, table(response.value().sinks()));
-        response.value().sinks().forEach(SinksCommand::warnIfPartlyConfigured);
+        response.value().sinks().forEach(SinksCommand::printWarnings);
         List<SinkQueue> removed = response.value().removed();
         if (!json() && !removed.isEmpty()) {
             System.out.println();
@@ -96,7 +126,12 @@ public final class SinksCommand extends AdminCommand {
         return reportMissing(response.value().missing());
     }
 
-    private static void warnIfPartlyConfigured(SinkSummary sink) {
+    private static void printWarnings(SinkSummary sink) {
+        sink.warnings().forEach(warning -> System.err.println("covey: " + printable(warning)));
+        if (sink.deadLettersFull()) {
+            System.err.println("covey: the dead letters of sink "
+                    + sink.backlog().name() + " exceed their limit; replay or purge them");
+        }
         for (String each : sink.notConfiguredOn()) {
             System.err.println("covey: sink " + sink.backlog().name() + " is not configured on node " + each
                     + ", so it misses the messages published there");
@@ -123,10 +158,26 @@ public final class SinksCommand extends AdminCommand {
                     .column("RETRIED", row -> row.counts().retried())
                     .column("PROBLEM", SinkNode::problem)
                     .print();
+            printBlocked(response.value().blocked());
             printFailure(response.value().lastRuleFailure());
         }
-        warnIfPartlyConfigured(sink);
+        printWarnings(sink);
         return reportMissing(response.value().missing());
+    }
+
+    private static void printBlocked(List<BlockedRow> rows) {
+        if (!rows.isEmpty()) {
+            System.out.println();
+            System.out.println("Rows that block their queues; fix the cause, or use --skip ROW:");
+            new Table<>(rows)
+                    .column("ROW", BlockedRow::row)
+                    .column("ATTEMPTS", BlockedRow::attempts)
+                    .column("CLIENT", row -> row.failure().clientId())
+                    .column("TOPIC", row -> row.failure().topic())
+                    .column("PAYLOAD", row -> row.failure().payload())
+                    .column("ERROR", row -> row.failure().reason())
+                    .print();
+        }
     }
 
     private static void printFailure(@Nullable RuleError failure) {

@@ -9,6 +9,7 @@ import io.covey.api.SinksApi.SinkQueue;
 import io.covey.api.SinksApi.SinkSummary;
 import io.covey.api.binding.ApiJson;
 import io.covey.management.admin.OverrideRoutes;
+import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -30,11 +31,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that show the sinks of the cluster and pause them. */
+/** The routes that show the sinks of the cluster, pause them, and skip their blocked rows. */
 public final class SinkRoutes implements Routes {
     private static final String NAME = "name";
     private static final String NODE = "node";
     private static final String SINKS = "sinks";
+    private static final String SKIP = "sink-skip";
+    private static final String ROW = "row";
+    private static final String FOUND = "found";
     private static final int NOT_FOUND = 404;
 
     private final RunningBroker broker;
@@ -56,11 +60,18 @@ public final class SinkRoutes implements Routes {
         this.sinks = sinks;
         this.settings = settings;
         clusterRpc.on(SINKS, (request, reply) -> reply.accept(report(request.getString(NAME))));
+        clusterRpc.on(
+                SKIP,
+                (request, reply) -> reply.accept(
+                        new JsonObject().put(FOUND, sinks.skip(request.getString(NAME), request.getString(ROW)))));
     }
 
     @Override
     public void mount(Router router) {
-        ApiRouter api = new ApiRouter(router).on(SinksApi.LIST, this::list).on(SinksApi.SHOW, this::show);
+        ApiRouter api = new ApiRouter(router)
+                .on(SinksApi.LIST, this::list)
+                .on(SinksApi.SHOW, this::show)
+                .on(SinksApi.SKIP, this::skip);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
             api.on(SinksApi.PAUSE, (path, reply) -> changeable.change(reply, paused(path.name(), true)))
@@ -148,6 +159,23 @@ public final class SinkRoutes implements Routes {
                 reply.error(NOT_FOUND, "no responding node has a sink named '" + name + "'");
             } else {
                 reply.send(SinkViews.detail(reports, nodes(replies), missing(replies)));
+            }
+        });
+    }
+
+    private void skip(SinksApi.SkipRequest request, Reply<SinksApi.Skipping> reply) {
+        AuditLog.setWhat(reply.context(), "skips row " + request.row());
+        clusterRpc.ask(SKIP, new JsonObject().put(NAME, request.name()).put(ROW, request.row()), replies -> {
+            for (JsonObject each : replies.all()) {
+                if (each.getBoolean(FOUND, false)) {
+                    reply.send(new SinksApi.Skipping(each.getString(NODE)));
+                    return;
+                }
+            }
+            if (replies.silent().isEmpty()) {
+                reply.error(NOT_FOUND, "the row '" + request.row() + "' blocks no queue of the sink " + request.name());
+            } else {
+                reply.error(RunningBroker.UNAVAILABLE, "nodes did not respond: " + String.join(", ", replies.silent()));
             }
         });
     }

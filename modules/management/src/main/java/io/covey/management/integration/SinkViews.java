@@ -2,6 +2,7 @@ package io.covey.management.integration;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.Missing;
+import io.covey.api.SinksApi.BlockedRow;
 import io.covey.api.SinksApi.RuleError;
 import io.covey.api.SinksApi.SinkCounts;
 import io.covey.api.SinksApi.SinkDetails;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the state of sinks, and merges what the nodes report about one sink. */
 final class SinkViews {
+    private static final int PAYLOAD_BYTES_MAX = 1_024;
 
     /** One node's view of a sink, as nodes exchange it. */
     record SinkReport(
@@ -32,7 +34,11 @@ final class SinkViews {
             boolean enabled,
             boolean full,
             Map<String, Long> failedByReason,
-            @OmitIfNull @Nullable RuleError lastRuleFailure) {}
+            @OmitIfNull @Nullable RuleError lastRuleFailure,
+            boolean connecting,
+            boolean deadLettersFull,
+            List<String> warnings,
+            List<BlockedRow> blocked) {}
 
     private SinkViews() {}
 
@@ -47,7 +53,10 @@ final class SinkViews {
                 counters.overLimit(),
                 counters.delivered(),
                 counters.retried(),
-                counters.deadLettered());
+                counters.deadLettered(),
+                counters.filtered(),
+                counters.rejected(),
+                counters.dropped());
         SinkStatus.RuleFailure failure = status.lastRuleFailure();
         return new SinkReport(
                 backlog(status.name(), status.backlog()),
@@ -58,7 +67,20 @@ final class SinkViews {
                 status.enabled(),
                 status.full(),
                 counters.failed(),
-                withFailure && failure != null ? ruleError(failure, clusterMillis) : null);
+                withFailure && failure != null ? ruleError(failure, clusterMillis) : null,
+                status.findings().connecting(),
+                status.findings().deadLettersFull(),
+                status.findings().warnings(),
+                withFailure ? blocked(status, clusterMillis) : List.of());
+    }
+
+    private static List<BlockedRow> blocked(SinkStatus status, long clusterMillis) {
+        return status.findings().blocked().stream()
+                .map(row -> new BlockedRow(
+                        row.id(),
+                        row.attempts(),
+                        DeadLetterRoutes.view(row.failure(), PAYLOAD_BYTES_MAX, clusterMillis)))
+                .toList();
     }
 
     private static RuleError ruleError(SinkStatus.RuleFailure failure, long clusterMillis) {
@@ -107,7 +129,12 @@ final class SinkViews {
                 problem,
                 parts.stream().map(SinkNode::counts).reduce(SinkCounts::plus).orElseThrow(),
                 reasons,
-                nodes.stream().filter(node -> !configured.contains(node)).toList());
+                nodes.stream().filter(node -> !configured.contains(node)).toList(),
+                reports.stream().anyMatch(SinkReport::deadLettersFull),
+                reports.stream()
+                        .flatMap(each -> each.warnings().stream())
+                        .distinct()
+                        .toList());
     }
 
     private static String state(List<SinkReport> reports, String problem) {
@@ -121,6 +148,9 @@ final class SinkViews {
         if (!problem.isEmpty()) {
             return "retrying";
         }
+        if (reports.stream().anyMatch(SinkReport::connecting)) {
+            return "connecting";
+        }
         return reports.stream().anyMatch(SinkReport::enabled) ? "running" : "disabled";
     }
 
@@ -132,6 +162,10 @@ final class SinkViews {
                 .max(Comparator.comparing(RuleError::at))
                 .orElse(null);
         return new SinkDetails(
-                merge(reports, nodes), reports.stream().map(SinkReport::part).toList(), latest, missing);
+                merge(reports, nodes),
+                reports.stream().map(SinkReport::part).toList(),
+                latest,
+                reports.stream().flatMap(each -> each.blocked().stream()).toList(),
+                missing);
     }
 }

@@ -27,9 +27,10 @@ class SinkJsonTest {
                 full,
                 8,
                 problem,
-                new SinkStatus.Counters(5, Map.of("invalid_json", 2L), 3, 0, 1, 0, 0),
+                new SinkStatus.Counters(5, Map.of("invalid_json", 2L), 3, 0, 1, 0, 0, 0, 0, 0),
                 new SinkStatus.Backlog(7, 700, 1_500, 1),
-                new SinkStatus.RuleFailure(failedAt, "from-" + node, "t", "x", "not JSON"));
+                new SinkStatus.RuleFailure(failedAt, "from-" + node, "t", "x", "not JSON"),
+                new SinkStatus.Findings(false, false, List.of(), List.of()));
         return ApiJson.toJson(SinkViews.report(node, status, true, 0));
     }
 

@@ -91,6 +91,11 @@ public final class NodeSinks {
             metrics.put(Metric.SINK_DELIVERED, name, counters.delivered());
             metrics.put(Metric.SINK_RETRIES, name, counters.retried());
             metrics.put(Metric.SINK_DEAD_LETTERED, name, counters.deadLettered());
+            metrics.put(Metric.SINK_FILTERED, name, counters.filtered());
+            metrics.put(Metric.SINK_REJECTED, name, counters.rejected());
+            metrics.put(Metric.SINK_DROPPED, name, counters.dropped());
+            metrics.put(Metric.SINK_BLOCKED, name, status.findings().blocked().size());
+            metrics.put(Metric.SINK_DEAD_LETTERS_FULL, name, status.findings().deadLettersFull() ? 1 : 0);
             SinkStatus.Backlog backlog = status.backlog();
             metrics.put(Metric.SINK_QUEUED, name, backlog.queued());
             metrics.put(Metric.SINK_QUEUED_BYTES, name, backlog.bytes());

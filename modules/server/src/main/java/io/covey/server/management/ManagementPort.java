@@ -38,6 +38,7 @@ import io.covey.management.integration.DeadLetterRoutes;
 import io.covey.management.integration.MissingSinks;
 import io.covey.management.integration.RuleRoutes;
 import io.covey.management.integration.SinkRoutes;
+import io.covey.management.integration.SinkTestRoutes;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.SubscriptionRoutes;
@@ -260,6 +261,7 @@ public final class ManagementPort {
         OverrideRoutes overrides = null;
         if (changed != null) {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
+            all.add(new SinkTestRoutes(settings.nodeName(), changed));
             overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
                     overrides, new AclRoutes(administration.state(), administration.chain(), changed), unreplicated));

@@ -54,6 +54,9 @@ public final class Reload implements Runnable, RunningSettings {
         /** Validates the sinks and returns the action that applies them, or throws a {@link ConfigurationException}. */
         Runnable prepareSinks(Configuration now);
 
+        /** Throws a {@link ConfigurationException} for a new error in a sink that is only a warning at startup. */
+        default void checkSinkChange(Configuration now) {}
+
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
@@ -95,6 +98,7 @@ public final class Reload implements Runnable, RunningSettings {
         try {
             target.reloadUsers();
             Configuration now = load(stored, changes, Set.of());
+            target.checkSinkChange(now);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
             List<String> later = restartRequired(now);
@@ -177,6 +181,7 @@ public final class Reload implements Runnable, RunningSettings {
         all.putAll(values);
         Configuration now = load(stored, all, values.keySet());
         requireChangeable(values.keySet());
+        target.checkSinkChange(now);
         apply(now, false);
         changes = all;
         LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
@@ -195,6 +200,9 @@ public final class Reload implements Runnable, RunningSettings {
         remaining.keySet().removeAll(changed);
         Configuration now = load(values, remaining, requested);
         requireChangeable(values.keySet());
+        if (!requested.isEmpty()) {
+            target.checkSinkChange(now);
+        }
         apply(now, false);
         stored = Map.copyOf(values);
         changes = remaining;
