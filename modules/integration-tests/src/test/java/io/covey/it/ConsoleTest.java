@@ -213,11 +213,16 @@ class ConsoleTest {
         browser.type("Name", "copy");
         browser.find("dialog option[value=republish]").click();
         browser.type("Topics", "source/#");
+        browser.type("Target topic", "${typo}");
+        browser.named("Test connection").click();
+        browser.awaitText("never has a value");
         browser.type("Target topic", "first");
         submitAndClose();
         browser.named("copy").click();
         browser.named("Edit").click();
         browser.type("Target topic", "second");
+        browser.named("Test connection").click();
+        browser.awaitText("The test passed");
         submitAndClose();
 
         try (Probe probe = cluster.probe(2, Mqtt.V5)) {

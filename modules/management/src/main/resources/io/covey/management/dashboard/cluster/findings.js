@@ -134,8 +134,8 @@ function ofBridge(bridge) {
 }
 
 /**
- * @param {{name: string, state: string, problem: string, deadLetters: number, notConfiguredOn: string[]}} sink an entry of
- *     GET /api/v1/sinks
+ * @param {{name: string, state: string, problem: string, deadLetters: number, notConfiguredOn: string[],
+ *     warnings: string[], deadLettersFull: boolean}} sink an entry of GET /api/v1/sinks
  * @returns {object[]} its findings
  */
 function ofSink(sink) {
@@ -153,8 +153,13 @@ function ofSink(sink) {
     found.push({key: `sink nodes ${sink.name}`, kind: 'warning', title: t('findings.sinkPartlyConfigured', {name}),
       text: t('sinks.notConfiguredOn', {nodes: sink.notConfiguredOn.join(', ')}), ...page});
   }
+  if (sink.warnings.length > 0) {
+    found.push({key: `sink warning ${sink.name}`, kind: 'warning', title: t('findings.sinkMisconfigured', {name}),
+      text: html`<${Said} text=${sink.warnings[0]} />`, ...page});
+  }
   if (sink.deadLetters > 0) {
-    found.push({key: `sink dead letters ${sink.name}`, kind: 'warning',
+    found.push({key: `sink dead letters ${sink.name}`, kind: sink.deadLettersFull ? 'bad' : 'warning',
+      text: sink.deadLettersFull ? t('sinks.deadLettersFull') : undefined,
       title: t('findings.sinkDeadLetters', {name, n: sink.deadLetters}), ...page, link: t('common.deadLetters')});
   }
   return found;

@@ -3,7 +3,7 @@ import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
 import {number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Said, Table, Title, address} from '../common/parts.js';
-import {AddSection, EditSection} from './section-form.js';
+import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
 
 const INPUTS = [
   {key: 'address', label: t('bridges.remoteBroker'), required: true, example: 'broker.example:1883'},
@@ -11,6 +11,7 @@ const INPUTS = [
   {key: 'user-name', label: t('common.user')},
   {key: 'password', label: t('bridges.password'), kind: 'secret'},
   {key: 'tls', label: 'TLS', kind: 'switch'},
+  ...CERTIFICATE_INPUTS,
 ];
 
 export function Bridges({mayChange}) {

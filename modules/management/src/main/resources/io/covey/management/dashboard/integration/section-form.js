@@ -2,7 +2,7 @@
 import {html, useState} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {t} from '../i18n/text.js';
-import {Answered, Field, address} from '../common/parts.js';
+import {Answered, Failure, Field, Notice, Said, address, useWork} from '../common/parts.js';
 import {Change, linesOf, write} from '../common/change.js';
 
 /**
@@ -16,9 +16,18 @@ import {Change, linesOf, write} from '../common/change.js';
  * @property {string} [example]
  * @property {unknown} [hint]
  * @typedef {{key: string, value: string, overridden: boolean}} Setting
+ * @typedef {Record<string, string>} Fields
  */
 
 const MASK = '****';
+
+/** @type {Input[]} */
+export const CERTIFICATE_INPUTS = [
+  {key: 'ca-file', label: t('section.caFile'), example: '/etc/covey/ca.pem', hint: t('section.fileHint')},
+  {key: 'certificate-file', label: t('section.certificateFile')},
+  {key: 'key-file', label: t('section.keyFile')},
+  {key: 'key-password', label: t('section.keyPassword'), kind: 'secret'},
+];
 
 /**
  * @param {Input} input
@@ -64,24 +73,48 @@ function Inputs({inputs, values}) {
 }
 
 /**
- * Overrides the keys whose inputs differ from the current values, so that the others keep following the file.
+ * Returns the keys whose inputs differ from the current values, so that the others keep following the file.
  *
  * @param {string} section such as bridges.cloud
  * @param {Input[]} inputs
  * @param {Record<string, string>} values the current values
  * @param {Record<string, string>} fields the form's values
  */
-function save(section, inputs, values, fields) {
+function changesOf(section, inputs, values, fields) {
   const changes = applicable(inputs, fields.type ?? values.type).flatMap((input) => {
     const unset = input.kind === 'switch' ? 'false' : '';
     const entered = (fields[input.key] ?? unset).replaceAll('\r\n', '\n');
     return entered === shown(input, values[input.key] ?? unset) ? []
       : [[`${section}.${input.key}`, input.kind === 'lines' ? linesOf(entered).join('; ') : entered]];
   });
-  if (changes.length === 0) {
+  return Object.fromEntries(changes);
+}
+
+/** @param {Record<string, string>} changes */
+function save(changes) {
+  if (Object.keys(changes).length === 0) {
     throw new Error(String(t('section.nothingChanged')));
   }
-  return write('PATCH', 'configuration', Object.fromEntries(changes));
+  return write('PATCH', 'configuration', changes);
+}
+
+/**
+ * Tests the unsaved values of the enclosing form.
+ *
+ * @param {{sectionOf: (fields: Fields) => string, inputs: Input[], values: Fields}} properties
+ */
+function TestButton({sectionOf, inputs, values}) {
+  const work = useWork((/** @type {Fields} */ fields) => {
+    const section = sectionOf(fields);
+    return write('POST', `${section.replace('.', '/')}/test`, changesOf(section, inputs, values, fields));
+  });
+  /** @param {{currentTarget: {form: HTMLFormElement}}} event */
+  const test = ({currentTarget: {form}}) => form.reportValidity() && work.run(Object.fromEntries(new FormData(form)));
+  return html`<div><button type="button" disabled=${work.busy} onClick=${test}>${t('section.test')}</button></div>
+    ${work.failure && html`<${Failure} failure=${work.failure} />`}
+    ${work.result && html`<${Notice} live kind=${work.result.ok ? 'good' : 'bad'}
+      title=${work.result.ok ? t('section.testPassed', {node: work.result.node}) : t('section.testFailed', {node: work.result.node})}>
+      <${Said} whole text=${work.result.message} /><//>`}`;
 }
 
 /**
@@ -95,16 +128,19 @@ function settingsOf(settings, section) {
 /** @param {{kind: string, text: unknown, inputs: Input[], done: () => void}} properties kind is bridges or sinks */
 export function AddSection({kind, text, inputs, done}) {
   /** @param {Record<string, string>} fields */
+  const sectionOf = (fields) => `${kind}.${fields.name}`;
+  /** @param {Record<string, string>} fields */
   async function send(fields) {
-    const section = `${kind}.${fields.name}`;
+    const section = sectionOf(fields);
     if (settingsOf((await ask('configuration')).settings, section).length > 0) {
       throw new Error(String(t('section.exists', {name: fields.name})));
     }
-    return save(section, inputs, {}, fields);
+    return save(changesOf(section, inputs, {}, fields));
   }
   return html`<${Change} text=${text} kind="main" send=${send} done=${done}>
     <${Field} label=${t('bridges.name')} hint=${t('section.nameHint')}><input name="name" required pattern="[a-z0-9][a-z0-9\\-]*" spellcheck=${false} /><//>
-    <${Inputs} inputs=${inputs} values=${{}} /><//>`;
+    <${Inputs} inputs=${inputs} values=${{}} />
+    <${TestButton} sectionOf=${sectionOf} inputs=${inputs} values=${{}} /><//>`;
 }
 
 /** @param {{section: string, inputs: Input[], loaded: Record<string, string>}} properties loaded receives the current values */
@@ -114,6 +150,7 @@ function CurrentInputs({section, inputs, loaded}) {
   function show({settings}) {
     settingsOf(settings, section).forEach(({key, value}) => Object.assign(loaded, {[key.slice(section.length + 1)]: value}));
     return html`<${Inputs} inputs=${inputs} values=${loaded} />
+      <${TestButton} sectionOf=${() => section} inputs=${inputs} values=${loaded} />
       <a href=${address('configuration', {search: `${section}.`})}>${t('section.allSettings')}</a>`;
   }
   return html`<${Answered} from=${found}>${show}<//>`;
@@ -124,7 +161,7 @@ export function EditSection({section, inputs, done, removed = done}) {
   const [loaded] = useState({});
   const editable = [...inputs.filter((input) => input.key !== 'type'), {key: 'enabled', label: t('section.enabled'), kind: /** @type {const} */ ('switch')}];
   /** @param {Record<string, string>} fields */
-  const send = (fields) => save(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields);
+  const send = (fields) => save(changesOf(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields));
   return html`<${Change} text=${t('section.edit')} title=${section} send=${send} done=${done}>
       <${CurrentInputs} section=${section} inputs=${editable} loaded=${loaded} /><//>
     <${Change} text=${t('section.remove')} confirm=${t('section.remove')} title=${section} kind="small danger" done=${removed}

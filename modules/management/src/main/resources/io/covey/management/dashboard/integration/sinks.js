@@ -5,14 +5,16 @@ import {bytes, duration, number, t} from '../i18n/text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
-import {AddSection, EditSection} from './section-form.js';
+import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
 
 /**
  * @typedef {{name: string, queued: number, bytes: number, lagSeconds: number, deadLetters: number}} Backlog
  * @typedef {{at: string, clientId: string, topic: string, payload: string, error: string}} RuleFailure
  * @typedef {Backlog & {type: string, state: string, problem: string, sql: string, topics: string[], matched: number,
- *     failed: number, delivered: number, notConfiguredOn: string[], lastRuleFailure?: RuleFailure}} Sink
+ *     failed: number, delivered: number, filtered: number, rejected: number, dropped: number, warnings: string[],
+ *      deadLettersFull: boolean, blocked: BlockedRow[], notConfiguredOn: string[], lastRuleFailure?: RuleFailure}} Sink
  * @typedef {{failedAt: string, reason: string, clientId?: string, topic?: string}} DeadLetter
+ * @typedef {DeadLetter & {row: string}} BlockedRow
  */
 
 const REFRESH_SECONDS = 5;
@@ -20,6 +22,7 @@ const DEAD_LETTERS_SHOWN = 20;
 
 /** @type {Record<string, unknown[]>} the badge kind and the text of each state */
 const STATES = {
+  connecting: ['info', t('sinks.connecting')],
   running: ['good', t('sinks.running')],
   retrying: ['warning', t('sinks.retrying')],
   paused: ['info', t('sinks.paused')],
@@ -41,6 +44,9 @@ const INPUTS = [
   {key: 'user-name', label: t('common.user'), types: ['http', 'sql', 'kafka']},
   {key: 'password', label: t('bridges.password'), kind: 'secret', types: ['http', 'sql', 'kafka']},
   {key: 'tls', label: 'TLS', kind: 'switch', types: ['kafka']},
+  {key: 'authorization', label: t('sinks.authorization'), kind: 'secret', types: ['http'], example: 'Bearer TOKEN'},
+  {key: 'headers', label: t('sinks.headers'), kind: 'lines', types: ['http'], example: 'X-Site: north'},
+  ...CERTIFICATE_INPUTS.map((input) => ({...input, types: ['http', 'kafka']})),
 ];
 
 /** @param {{sink: Sink}} properties */
@@ -48,6 +54,9 @@ function State({sink}) {
   const [kind, text] = STATES[sink.state] ?? ['', sink.state];
   return html`<${Badge} kind=${kind}>${text}<//>
     ${sink.problem && html`<div><${Said} text=${sink.problem} /></div>`}
+    ${sink.warnings.map((warning) => html`<div><${Said} text=${warning} /></div>`)}
+    ${sink.deadLettersFull && html`<div>${t('sinks.deadLettersFull')}</div>`}
+    ${sink.rejected + sink.dropped > 0 && html`<div class="faint small">${t('sinks.notQueued', {rejected: sink.rejected, dropped: sink.dropped})}</div>`}
     ${sink.notConfiguredOn.length > 0 && html`<div>${t('sinks.notConfiguredOn', {nodes: sink.notConfiguredOn.join(', ')})}</div>`}`;
 }
 
@@ -57,6 +66,7 @@ const COLUMNS = [
     <div class="faint small">${sink.type}</div>`],
   [t('common.state'), (sink) => html`<${State} sink=${sink} />`],
   [t('sinks.matched'), (sink) => number(sink.matched), 'number'],
+  [t('sinks.filtered'), (sink) => number(sink.filtered), 'number'],
   [t('sinks.failed'), (sink) => number(sink.failed), 'number'],
   [t('sinks.delivered'), (sink) => number(sink.delivered), 'number'],
   [t('common.queue'), (sink) => number(sink.queued), 'number'],
@@ -136,6 +146,16 @@ function DeadLetters({path, count, mayChange}) {
     <${Answered} from=${found}>${show}<//><//>`;
 }
 
+/** @param {{path: string, rows: BlockedRow[], mayChange: boolean, done: () => void}} properties */
+function BlockedRows({path, rows, mayChange, done}) {
+  const work = useWork((/** @type {string} */ row) => ask(`${path}/skip?row=${row}`, {method: 'POST'}).finally(done));
+  /** @param {BlockedRow} blocked */
+  const skip = (blocked) => html`<button class="small" disabled=${work.busy} onClick=${() => work.run(blocked.row)}>${t('sinks.skip')}</button>`;
+  return html`<${Card} title=${t('sinks.blocked')}>
+    ${work.failure && html`<${Failure} failure=${work.failure} />`}
+    <${Table} label=${t('sinks.blocked')} rows=${rows} columns=${[...DEAD_LETTER_COLUMNS, ...mayChange ? [[t('sinks.action'), skip]] : []]} /><//>`;
+}
+
 /** @param {{failure: RuleFailure}} properties */
 function LastFailure({failure}) {
   return html`<${Card} title=${t('sinks.lastFailure')}>
@@ -164,6 +184,7 @@ function SinkDetail({name, mayChange}) {
       ${work.result && html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')}>${!work.result.stored && t('sinks.untilRestart')}<//>`}
       <${Table} label=${name} rows=${[sink]} columns=${COLUMNS} />
       <pre>${sink.sql || sink.topics.join('\n')}</pre><//>
+    ${sink.blocked.length > 0 && html`<${BlockedRows} path=${path} rows=${sink.blocked} mayChange=${mayChange} done=${found.reload} />`}
     ${sink.lastRuleFailure && html`<${LastFailure} failure=${sink.lastRuleFailure} />`}
     <${DeadLetters} path=${`${path}/dead-letters`} count=${sink.deadLetters} mayChange=${mayChange} />
     ${mayChange && sink.sql && html`<${RuleTester} sql=${sink.sql} message=${sink.lastRuleFailure ?? undefined} />`}`;
