@@ -57,7 +57,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql pgbouncer
       - name: Soak for an hour with a random seed
         run: |
           seed=$(shuf -i 1000000-2000000000 -n 1)

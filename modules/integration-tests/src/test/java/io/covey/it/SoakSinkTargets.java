@@ -1,5 +1,6 @@
 package io.covey.it;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -12,18 +13,18 @@ final class SoakSinkTargets {
 
     private static final String RULE = "SELECT payload AS p FROM \"sinks/#\"";
 
-    private final DatabaseServer database;
+    private final SoakDatabase database;
     private final Webhook webhook = new Webhook();
+    private boolean pooled;
     private volatile boolean up;
 
     /** Creates the database in a directory that PostgreSQL's own user can reach. */
     SoakSinkTargets(Path directory) throws Exception {
-        database = new DatabaseServer(DatabaseServer.Product.POSTGRESQL, directory);
+        database = new SoakDatabase(directory);
     }
 
     void createTable() throws Exception {
-        database.run("CREATE USER covey SUPERUSER PASSWORD 'secret'; ALTER USER covey SET log_statement = 'none';"
-                + " CREATE TABLE messages (id bigserial, p text)");
+        database.query("CREATE TABLE messages (id bigserial, p text); CREATE TABLE readings (seq bigint)");
     }
 
     List<String> settings() {
@@ -32,8 +33,12 @@ final class SoakSinkTargets {
                 "sinks.table.sql=" + RULE,
                 "sinks.table.url=" + database.url(),
                 "sinks.table.user-name=covey",
-                "sinks.table.password=secret",
                 "sinks.table.statement=INSERT INTO messages (p) VALUES (${p})",
+                "sinks.readings.type=sql",
+                "sinks.readings.sql=" + SoakSinkActions.rule("seq"),
+                "sinks.readings.url=" + database.url(),
+                "sinks.readings.user-name=covey",
+                "sinks.readings.statement=" + SoakSinkActions.statement("seq"),
                 "sinks.hook.sql=" + RULE,
                 "sinks.hook.url=" + webhook.url(),
                 "sinks.hook.format=ndjson");
@@ -50,7 +55,22 @@ final class SoakSinkTargets {
     synchronized void stop() throws Exception {
         up = false;
         webhook.stop();
-        database.end();
+        database.stop();
+    }
+
+    synchronized void failOver() throws Exception {
+        start();
+        database.failOver();
+    }
+
+    /** Returns the URL of the pooler and that of the servers in turn. */
+    String nextUrl() {
+        pooled = !pooled;
+        return pooled ? database.poolerUrl() : database.url();
+    }
+
+    synchronized String query(String sql) throws IOException, InterruptedException {
+        return database.query(sql).strip();
     }
 
     boolean isUp() {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 @NullMarked
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SoakTest {
-    private static final String STEPS =
-            "kill-bridge,redeploy,revoke,acl,offline,restart,kill-all,restore,return,resubscribe";
+    private static final String STEPS = "pgbouncer,malformed-readings,"
+            + "kill-bridge,redeploy,revoke,acl,offline,restart,kill-all,restore,return,resubscribe";
 
     @Test
     void aBacklogSurvivesOrdinaryOperations() throws Exception { // [durable before ack, exactly once, message ordering]
