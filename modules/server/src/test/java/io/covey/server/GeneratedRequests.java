@@ -45,6 +45,7 @@ final class GeneratedRequests {
             "$SYS/x",
             "$share/g/#",
             "$share/",
+            "$share/g/a",
             "$queue/",
             "$delayed/1/a",
             "$delayed/x",

@@ -118,6 +118,11 @@ final class ManagedNode implements Environment, AutoCloseable {
 
     /** Connects a client with the password "secret" and a retained will on {@code status/USER}. */
     void connectWithWill(String user) throws IOException {
+        assertThat(tryConnectWithWill(user)).containsExactly(0x20, 2, 0, 0);
+    }
+
+    /** Like {@link #connectWithWill}, but returns the CONNACK, which may be a refusal. */
+    byte[] tryConnectWithWill(String user) throws IOException {
         Connect.Will will =
                 new Connect.Will("status/" + user, new byte[] {'0'}, QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
         ByteWriter out = new ByteWriter(128);
@@ -125,7 +130,7 @@ final class ManagedNode implements Environment, AutoCloseable {
                 new Connect(
                         ProtocolVersion.V3_1_1,
                         false,
-                        true,
+                        false,
                         0,
                         Properties.EMPTY,
                         user,
@@ -137,7 +142,7 @@ final class ManagedNode implements Environment, AutoCloseable {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         clients.add(socket);
         socket.getOutputStream().write(out.toByteArray());
-        assertThat(socket.getInputStream().readNBytes(4)).containsExactly(0x20, 2, 0, 0);
+        return socket.getInputStream().readNBytes(4);
     }
 
     @Override

@@ -34,9 +34,12 @@ class RestRequestsTest {
         Map<String, String> failures = new TreeMap<>();
         try (ManagedNode node =
                 new ManagedNode(data, "sinks.ann.type=republish", "sinks.ann.topics=a/#", "sinks.ann.topic=b")) {
-            node.connectWithWill("ann");
+
             for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
                 for (Endpoint<?, ?> endpoint : RestApi.endpoints()) {
+                    if (endpoint.path().contains("{clientId}")) {
+                        reconnect(node);
+                    }
                     String failure = send(
                             node,
                             endpoint,
@@ -53,6 +56,15 @@ class RestRequestsTest {
                     .hasSizeGreaterThan(RestApi.endpoints().size() * 2 / 3);
             assertThat(node.isReady()).isTrue();
         }
+    }
+
+    /** Gives the requests a client to act on, which earlier ones may have removed or locked out. */
+    private static void reconnect(ManagedNode node) throws IOException, InterruptedException {
+        for (String obstacle :
+                List.of("bans?type=client&value=ann", "bans?type=user&value=ann", "configuration?key=access.rules")) {
+            node.send("DELETE", "/api/v1/" + obstacle, "");
+        }
+        node.tryConnectWithWill("ann");
     }
 
     /** Returns the request and its response if that is an internal error, and otherwise the empty string. */
@@ -129,6 +141,8 @@ class RestRequestsTest {
             assertThat(node.api("POST", "bridges/hub/test", "").encode())
                     .contains("\"ok\":false", "port: Connection refused; check the address");
             assertThat(node.await("/api/v1/bridges", "not connected to")).doesNotContain("error(");
+            assertThat(node.await("/api/v1/explain?client=$bridge/hub", "advice_bridge_down"))
+                    .doesNotContain("is connected");
             assertThat(node.api("GET", "bridges", "")
                             .getJsonArray("bridges")
                             .getJsonObject(0)

@@ -25,6 +25,7 @@ import io.covey.api.DiagnosisApi.Step;
 import io.covey.api.MessagesApi;
 import io.covey.api.SessionsApi.QueueStatus;
 import io.covey.api.SessionsApi.SubscriptionView;
+import io.covey.bucket.model.SessionKind;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
@@ -110,7 +111,7 @@ public final class ClientCommands {
                     response,
                     new Table<>(response.value().clients())
                             .column("CLIENT ID", ClientSummary::clientId)
-                            .column("STATE", row -> clientState(row.state()))
+                            .column("STATE", ClientCommands::stateOf)
                             .column("USER", row -> row.contact().user())
                             .column("ADDRESS", row -> row.contact().address())
                             .column("PROTOCOL", row -> row.contact().protocol())
@@ -172,7 +173,7 @@ public final class ClientCommands {
         private static void show(Client client) {
             ClientContact contact = client.summary().contact();
             String otherwise = contact.contactKnown() ? "-" : "unknown: no node has a record of it";
-            printField("state", clientState(client.summary().state()));
+            printField("state", stateOf(client.summary()));
             printField("user", Objects.toString(contact.user(), otherwise));
             printField("address", Objects.toString(contact.address(), otherwise));
             printField("listener", Objects.toString(contact.listener(), otherwise));
@@ -353,5 +354,11 @@ public final class ClientCommands {
             case "end" -> "deleted the session of " + clientId;
             default -> clientId + " is disconnected";
         };
+    }
+
+    /** The session of a bridge is open even while the bridge cannot reach its remote broker. */
+    private static String stateOf(ClientSummary client) {
+        boolean bridge = SessionKind.of(client.clientId()) == SessionKind.BRIDGE;
+        return bridge && client.state().equals("connected") ? "bridge" : OperatorCommand.clientState(client.state());
     }
 }

@@ -8,6 +8,7 @@ import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.GroupQueuesQuery;
+import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.observability.ClientMessage;
 import io.covey.observability.MessageId;
@@ -228,7 +229,9 @@ final class Diagnosis {
     private void explainConnection(SessionReport session) {
         addTakeovers();
         LiveConnection live = session.live();
-        if (live != null) {
+        if (isDisconnectedBridge(live)) {
+            add(Finding.BRIDGE_DOWN, "waiting", Integer.toString(session.waiting()));
+        } else if (live != null) {
             HistoryEvent connected = newest("connected");
             add(Finding.CONNECTED, "node", connected == null ? "?" : connected.node(), "address", live.remoteAddress());
         } else if (session.session().owner() != null) {
@@ -236,6 +239,17 @@ final class Diagnosis {
         } else {
             addRefusal();
             addOffline(Finding.AWAY, "");
+        }
+    }
+
+    /** A bridge keeps its local session open, but takes messages only while it is connected to its remote broker. */
+    private boolean isDisconnectedBridge(@Nullable LiveConnection live) {
+        return live != null && !live.view().writable() && SessionKind.of(facts.client) == SessionKind.BRIDGE;
+    }
+
+    private void addNotReading(@Nullable LiveConnection live, String waiting) {
+        if (!isDisconnectedBridge(live)) {
+            add(Finding.NOT_READING, "waiting", waiting);
         }
     }
 
@@ -264,12 +278,12 @@ final class Diagnosis {
         String inFlight = live == null ? "0" : Integer.toString(live.view().inFlight());
         switch (session.state()) {
             case STUCK -> add(Finding.STUCK, "waiting", waiting);
-            case NOT_WRITABLE -> add(Finding.NOT_READING, "waiting", waiting);
+            case NOT_WRITABLE -> addNotReading(live, waiting);
             case WINDOW_FULL -> add(Finding.WINDOW_FULL, "waiting", waiting, "inFlight", inFlight);
             case SENDING -> add(Finding.SENDING, "waiting", waiting);
             default -> {
                 if (live != null && !live.view().writable()) {
-                    add(Finding.NOT_READING, "waiting", waiting);
+                    addNotReading(live, waiting);
                 } else if (live != null && live.view().inFlight() > 0) {
                     add(Finding.UNACKNOWLEDGED, "inFlight", inFlight);
                 }

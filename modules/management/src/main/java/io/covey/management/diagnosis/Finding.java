@@ -48,6 +48,10 @@ public enum Finding {
             Result.PROBLEM,
             "A subscription of {client} was rejected at {at}: {why}. Occurrences: {times}.",
             "{remedy}."),
+    BRIDGE_DOWN(
+            Result.PROBLEM,
+            "{client} is a bridge that is not connected to its remote broker. Queued messages: {waiting}.",
+            "The list of bridges shows the cause: run covey bridges."),
     NOT_SUBSCRIBED(
             Result.PROBLEM,
             "{client} has no subscriptions.",

@@ -23,7 +23,7 @@ function Connection({client}) {
   const connection = client.connection ?? {};
   return html`<${Card} title=${t('client.connection')}>
     <${Facts} facts=${[
-      [t('common.state'), html`<${State} state=${client.state} />`],
+      [t('common.state'), html`<${State} state=${client.state} id=${client.clientId} />`],
       [t('client.delivery'), told('sending', client.sending.state, client.sending.reason)],
       [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],

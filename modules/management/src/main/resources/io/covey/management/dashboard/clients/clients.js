@@ -21,7 +21,11 @@ const ORDERS = [['id', t('common.clientId')], ['-id', t('clients.byIdDescending'
   ['-dropped', t('clients.byDropped')], ['offline', t('clients.byOffline')]];
 const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped'];
 
-export function State({state}) {
+export function State({state, id = ''}) {
+  // The session of a bridge is open even while the bridge cannot reach its remote broker.
+  if (state === 'connected' && id.startsWith('$bridge/')) {
+    return html`<a href=${address('bridges')}>${t('clients.bridge')}</a>`;
+  }
   return state === 'connected' ? html`<${Badge} kind="good">${t('common.connected')}<//>` : html`<${Badge}>${t('clients.offline')}<//>`;
 }
 
@@ -71,7 +75,7 @@ function Found({clients, order, set, selected, select}) {
   return html`<${Table} label=${t('common.clients')} rows=${clients} keyOf=${(client) => client.clientId} empty=${t('clients.noClientMatches')} columns=${[
     ...(select ? [checkboxes(clients, selected, select)] : []),
     sorted(t('common.clientId'), (client) => html`<${ClientLink} id=${client.clientId} />`, '', 'id', '-id'),
-    [t('common.state'), (client) => html`<${State} state=${client.state} />`],
+    [t('common.state'), (client) => html`<${State} state=${client.state} id=${client.clientId} />`],
     sorted(t('clients.since'), (client) => html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`, '', 'offline'),
     [t('common.user'), (client) => client.user ? html`<${Said} text=${client.user} max=${24} />` : '–', 'short'],
     [t('common.address'), (client) => client.address ?? '–', 'short'],

@@ -24,7 +24,7 @@ export const SUBSCRIPTION_TABS = [
 /** @type {[unknown, (subscription: Subscription) => unknown][]} */
 export const SUBSCRIPTION_COLUMNS = [
   [t('common.clientId'), (one) => html`<${ClientLink} id=${one.clientId} />`],
-  [t('common.state'), (one) => html`<${State} state=${one.state} />`],
+  [t('common.state'), (one) => html`<${State} state=${one.state} id=${one.clientId} />`],
   [t('common.topicFilter'), (one) => html`<${Said} text=${one.filter} />`],
   ['QoS', (one) => one.qos],
   [t('receivers.sharedGroup'), (one) => one.share ? html`<${Said} text=${one.share} />` : '–'],
