@@ -7,6 +7,7 @@ import io.covey.benchmarks.workload.BacklogCommand;
 import io.covey.benchmarks.workload.BridgeCommand;
 import io.covey.benchmarks.workload.ConnectCommand;
 import io.covey.benchmarks.workload.DenseCommand;
+import io.covey.benchmarks.workload.FleetCommand;
 import io.covey.benchmarks.workload.IdleCommand;
 import io.covey.benchmarks.workload.OfflineCommand;
 import io.covey.benchmarks.workload.ReconnectStormCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
         synopsisSubcommandLabel = "COMMAND",
         description = "Load-tests an MQTT broker, verifies delivery, and reports throughput, latency and CPU time.",
         subcommands = {
+            FleetCommand.class,
             DenseCommand.class,
             TransientCommand.class,
             BridgeCommand.class,

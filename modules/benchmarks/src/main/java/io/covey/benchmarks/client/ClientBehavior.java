@@ -1,6 +1,7 @@
 package io.covey.benchmarks.client;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** The behaviour of a connected client. Called on the connection's loop. */
 public interface ClientBehavior {
@@ -13,6 +14,11 @@ public interface ClientBehavior {
     /** Returns the Receive Maximum for an MQTT 5 CONNECT. */
     default int receiveMaximum() {
         return 65_535;
+    }
+
+    /** Returns the topic of a retained Will Message, or null for none. */
+    default @Nullable String willTopic() {
+        return null;
     }
 
     /** Called when the client is connected and, if it has a filter, subscribed. */

@@ -205,7 +205,8 @@ public final class Connection implements PacketHandler {
                 spec.kept(),
                 role.keepAliveSeconds(),
                 spec.version(),
-                role.receiveMaximum()));
+                role.receiveMaximum(),
+                role.willTopic()));
     }
 
     private void write(byte[] packet) {
@@ -247,7 +248,8 @@ public final class Connection implements PacketHandler {
         in.get(incomplete);
     }
 
-    private void close(String why) {
+    /** Closes the socket without a DISCONNECT. */
+    public void close(String why) {
         if (state == State.CLOSED) {
             return;
         }

@@ -113,7 +113,7 @@ public final class LoopGroup implements AutoCloseable {
     }
 
     /** @throws DriverFailure on timeout */
-    void await(String what, int timeoutSeconds, BooleanSupplier condition) throws InterruptedException {
+    public void await(String what, int timeoutSeconds, BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (!condition.getAsBoolean()) {
             requireLoops();

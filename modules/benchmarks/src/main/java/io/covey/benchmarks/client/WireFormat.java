@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the few packets that the driver sends, for MQTT 3.1.1 (version 4) and 5.0 (version 5). It is deliberately
@@ -29,6 +30,7 @@ public final class WireFormat {
 
     private static final int SESSION_EXPIRY_INTERVAL = 0x11;
     private static final int RECEIVE_MAXIMUM = 0x21;
+    private static final int RETAINED_QOS_1_WILL = 0x2C;
 
     /** Long enough for any run, yet short enough that a leftover session expires. */
     private static final int SESSION_EXPIRY_SECONDS = 3_600;
@@ -42,15 +44,21 @@ public final class WireFormat {
      * @param kept whether the session outlives the connection; in 3.1.1 it does unless {@code clean} is set
      */
     public static byte[] connect(String clientId, boolean clean, boolean kept, int keepAliveSeconds, int version) {
-        return connect(clientId, clean, kept, keepAliveSeconds, version, 65_535);
+        return connect(clientId, clean, kept, keepAliveSeconds, version, 65_535, null);
     }
 
     static byte[] connect(
-            String clientId, boolean clean, boolean kept, int keepAliveSeconds, int version, int receiveMaximum) {
+            String clientId,
+            boolean clean,
+            boolean kept,
+            int keepAliveSeconds,
+            int version,
+            int receiveMaximum,
+            @Nullable String willTopic) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         writeString(body, "MQTT");
         body.write(version);
-        body.write(clean ? 2 : 0);
+        body.write((clean ? 2 : 0) | (willTopic == null ? 0 : RETAINED_QOS_1_WILL));
         writeShort(body, keepAliveSeconds);
         if (version == 5) {
             body.write(kept ? 8 : 3);
@@ -63,6 +71,13 @@ public final class WireFormat {
             writeShort(body, receiveMaximum);
         }
         writeString(body, clientId);
+        if (willTopic != null) {
+            if (version == 5) {
+                body.write(0); // no Will Properties
+            }
+            writeString(body, willTopic);
+            writeString(body, "offline");
+        }
         return packet(CONNECT << 4, body);
     }
 

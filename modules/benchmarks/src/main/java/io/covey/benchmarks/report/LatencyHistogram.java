@@ -52,7 +52,7 @@ public final class LatencyHistogram {
      *
      * @param share the quantile, above 0 and at most 1
      */
-    long quantileNanos(double share) {
+    public long quantileNanos(double share) {
         if (!(share > 0 && share <= 1)) {
             throw new IllegalArgumentException("share " + share);
         }

@@ -1,0 +1,91 @@
+package io.covey.benchmarks.fleet;
+
+import io.covey.benchmarks.client.EventLoop;
+import io.covey.benchmarks.report.TargetOptions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The devices, or the consumers, with their timers and statistics. Confined to their event loop. */
+final class Population implements EventLoop.Ticker {
+    private static final long TICK_NANOS = 2_000_000;
+
+    /** Lets the loop read responses during a reconnect storm. */
+    private static final int DIALS_PER_TICK = 100;
+
+    final EventLoop loop;
+    final TargetOptions target;
+    final SplittableRandom random = new SplittableRandom(1);
+    Interval current = new Interval();
+
+    /** The time between the messages of a device, or 0 once publishing has stopped. */
+    long periodNanos;
+
+    /** The messages that a device sends in each period. */
+    int burst;
+
+    private final List<FleetClient> clients = new ArrayList<>();
+
+    /** Each client's next timer. Scanning an array is cheaper than a priority queue at these sizes. */
+    private final long[] dueNanos;
+
+    private long tickedNanos = System.nanoTime();
+    private int next;
+    private int connected;
+    private volatile long allConnectedNanos;
+
+    Population(EventLoop loop, TargetOptions target, int size) {
+        this.loop = loop;
+        this.target = target;
+        this.dueNanos = new long[size];
+        Arrays.fill(dueNanos, tickedNanos);
+    }
+
+    /** Starts connecting the clients, which must be in the order of their indexes. Thread-safe. */
+    void start(List<? extends FleetClient> all) {
+        loop.submit(() -> {
+            clients.addAll(all);
+            loop.add(this);
+        });
+    }
+
+    void wakeAt(int index, long nanos) {
+        dueNanos[index] = nanos;
+    }
+
+    @Override
+    public long tick(long nowNanos) {
+        if (nowNanos - tickedNanos >= TICK_NANOS) {
+            tickedNanos = nowNanos;
+            int dials = 0;
+            for (int i = 0; i < dueNanos.length && dials < DIALS_PER_TICK; i++) {
+                if (nowNanos - dueNanos[next] >= 0 && clients.get(next).onTimer(nowNanos)) {
+                    dials++;
+                }
+                next = next + 1 == dueNanos.length ? 0 : next + 1;
+            }
+        }
+        return tickedNanos + TICK_NANOS;
+    }
+
+    void addConnected(int change) {
+        connected += change;
+        if (connected == dueNanos.length && allConnectedNanos == 0) {
+            allConnectedNanos = System.nanoTime();
+        }
+    }
+
+    /** Returns when all clients were first connected, or 0 if they have not been. Thread-safe. */
+    long allConnectedNanos() {
+        return allConnectedNanos;
+    }
+
+    /** Returns the current interval, and begins the next. */
+    Interval takeInterval() {
+        Interval finished = current;
+        finished.connected = connected;
+        current = new Interval();
+        return finished;
+    }
+}
