@@ -169,6 +169,13 @@ public final class MqttKeys {
             .reloadable()
             .integer(10_000, 1, 10_000_000);
 
+    public static final Key<Duration> ADMISSION_TIMEOUT = KEYS.define("mqtt.admission-timeout")
+            .describe("how long a new connection may wait in a reconnect storm before it is refused with Server"
+                    + " Busy; keep it below the clients' connect timeout")
+            .tuning()
+            .reloadable()
+            .duration(Unit.SECONDS, 8, 1, 3600);
+
     public static final Key<Long> OUTPUT_BYTES = KEYS.define("mqtt.output-bytes")
             .describe("maximum size of all output buffered on this node for slow consumers; above it, the"
                     + " clients that have been stalled longest are disconnected; 0: a quarter of the heap, at"

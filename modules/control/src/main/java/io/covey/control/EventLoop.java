@@ -28,6 +28,14 @@ public interface EventLoop {
      */
     boolean isBusy();
 
+    /** Returns how long commands should linger at the current load, or 0 to send them in this iteration. */
+    default int lingerMicros(int configuredMicros) {
+        return isBusy() ? configuredMicros : 0;
+    }
+
+    /** Reports how long a lane will need for its queued commands, so that the loop can throttle new work. */
+    default void reportBacklog(long micros) {}
+
     /** Wakes the loop if it is pausing to batch more tasks. Thread-safe. */
     default void wakeUp() {}
 

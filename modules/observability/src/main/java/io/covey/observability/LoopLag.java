@@ -1,6 +1,7 @@
 package io.covey.observability;
 
 import io.covey.control.EventLoop;
+import java.util.function.DoubleSupplier;
 
 /**
  * Measures event loop lag: how late the loop's timers fire. Every client on the loop is delayed by at least that much.
@@ -20,6 +21,11 @@ public final class LoopLag {
         LoopLag lag = new LoopLag(loop);
         metrics.meters().register(Metric.EVENT_LOOP_LAG_SECONDS, lag.lags, Integer.toString(index));
         loop.submit(lag::next);
+    }
+
+    /** Exports the total time for which an event loop has been overloaded. */
+    public static void watchOverload(DoubleSupplier seconds, int index, BrokerMetrics metrics) {
+        metrics.meters().register(Metric.EVENT_LOOP_OVERLOAD_SECONDS, seconds, Integer.toString(index));
     }
 
     private void next() {

@@ -531,6 +531,12 @@ public enum Metric {
             "delay of an event loop's timers; sampled once a second",
             "Above 0.1: CPU saturation, long GC pauses or a frozen process.",
             "loop"),
+    EVENT_LOOP_OVERLOAD_SECONDS(
+            Kind.COUNTER,
+            "covey_event_loop_overload_seconds_total",
+            "time for which an event loop lagged and throttled new connections and publishers",
+            "A rate near 1: the load exceeds the node's CPU. Add CPU, or add nodes and rebalance.",
+            "loop"),
 
     STORAGE_LOG_BYTES(
             Kind.GAUGE,

@@ -1,8 +1,10 @@
 package io.covey.wire;
 
 import io.covey.wire.channel.ConnectionGate;
+import io.covey.wire.loop.LoopLoad;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.epoll.EpollSocketChannel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -11,21 +13,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
- * Passes a listener's accepted connections to the event loops, a few per loop iteration. In a reconnect storm thousands
+ * Passes a listener's accepted connections to the event loops, as fast as {@link LoopLoad} allows. In a reconnect storm thousands
  * of clients arrive together, and setting them all up in one iteration would delay the clients that are already
  * connected.
+ *
+ * <p>Nothing is spent on a client that has given up waiting, and one that has waited for the admission timeout is
+ * refused. Otherwise a long queue would serve only clients that are gone.
  *
  * <p>A connection also waits while too many others are half-open (have not sent CONNECT). In a reconnect storm they
  * send it soon, so no client is refused. If a peer holds idle connections open, connections that wait too long are
  * closed.
  *
- * <p>Confined to the acceptor thread, except for {@link #left} and {@link #hasTimedOut}, which are thread-safe.
+ * <p>Confined to the acceptor thread, except for {@link #left} and {@link #verdict}, which are thread-safe.
  */
 final class AcceptThrottle {
     /** The maximum number of pending handovers per event loop. */
-    static final int PER_LOOP = 16;
+    static final int PER_LOOP = LoopLoad.ADMISSIONS_MAX;
+
+    /** The additional handovers for refusals, which are cheap. */
+    private static final int REFUSALS_MAX = 64;
+
+    /** A client that closes sooner may have sent its messages without waiting for CONNACK, so it is served. */
+    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** TCP_ESTABLISHED in Linux's {@code tcp_info}. */
+    private static final int ESTABLISHED = 1;
 
     /** The longest time that a connection waits for a half-open slot. Equal to the default CONNECT timeout. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -34,14 +49,15 @@ final class AcceptThrottle {
     private static final int POLL_MILLIS = 10;
 
     private final ConnectionGate gate;
-    private final int pendingMax;
+    private final List<LoopLoad> loops;
+    private final Consumer<Channel> abandoned;
     private final AtomicInteger pending = new AtomicInteger();
 
     /**
-     * Whether each connection in {@link #pending} has timed out. A channel attribute would use memory for the
+     * The verdict on each connection in {@link #pending}. A channel attribute would use memory for the
      * connection's whole life.
      */
-    private final Map<Channel, Boolean> timedOut = new ConcurrentHashMap<>();
+    private final Map<Channel, Verdict> verdicts = new ConcurrentHashMap<>();
 
     private final ArrayDeque<WaitingConnection> waiting = new ArrayDeque<>();
 
@@ -57,10 +73,20 @@ final class AcceptThrottle {
 
     private record WaitingConnection(ChannelHandlerContext accepting, Channel connection, long sinceNanos) {}
 
-    /** @param loops the number of event loops that serve connections */
-    AcceptThrottle(int loops, ConnectionGate gate) {
+    /** What the event loop must do with a connection. */
+    enum Verdict {
+        ADMIT,
+        /** Close it: it timed out waiting for a half-open slot. */
+        HALF_OPEN,
+        /** Refuse it: it timed out waiting for an event loop. */
+        BUSY
+    }
+
+    /** @param abandoned closes a waiting connection whose client has given up */
+    AcceptThrottle(List<LoopLoad> loops, ConnectionGate gate, Consumer<Channel> abandoned) {
         this.gate = gate;
-        pendingMax = PER_LOOP * loops;
+        this.loops = loops;
+        this.abandoned = abandoned;
     }
 
     /**
@@ -73,19 +99,40 @@ final class AcceptThrottle {
 
     private void resume() {
         hasWaiting = true;
-        while (!waiting.isEmpty() && pending.get() < pendingMax) {
+        int pendingMax = 0;
+        for (LoopLoad loop : loops) {
+            pendingMax += loop.admissions();
+        }
+        while (!waiting.isEmpty()) {
             WaitingConnection next = waiting.element();
-            boolean mustWait = !gate.admitsHalfOpen(pending.get());
-            if (mustWait && gate.nanos() - next.sinceNanos < TIMEOUT_NANOS) {
-                schedulePoll(next.accepting);
+            long waitedNanos = gate.nanos() - next.sinceNanos;
+            Verdict verdict = waitedNanos < gate.admissionTimeoutNanos() ? Verdict.ADMIT : Verdict.BUSY;
+            if (pending.get() >= pendingMax + (verdict == Verdict.BUSY ? REFUSALS_MAX : 0)) {
                 break;
             }
+            if (!gate.admitsHalfOpen(pending.get())) {
+                if (waitedNanos < TIMEOUT_NANOS) {
+                    schedulePoll(next.accepting);
+                    break;
+                }
+                verdict = Verdict.HALF_OPEN;
+            }
             waiting.remove();
-            pending.incrementAndGet();
-            timedOut.put(next.connection, mustWait);
-            next.accepting.fireChannelRead(next.connection);
+            if (waitedNanos >= ABANDONED_NANOS && isClosedByPeer(next.connection)) {
+                abandoned.accept(next.connection);
+            } else {
+                pending.incrementAndGet();
+                verdicts.put(next.connection, verdict);
+                next.accepting.fireChannelRead(next.connection);
+            }
         }
         hasWaiting = !waiting.isEmpty();
+    }
+
+    /** Only the native transport can find this out without reading. */
+    private static boolean isClosedByPeer(Channel connection) {
+        return connection instanceof EpollSocketChannel socket
+                && socket.tcpInfo().state() != ESTABLISHED;
     }
 
     private void schedulePoll(ChannelHandlerContext accepting) {
@@ -103,14 +150,13 @@ final class AcceptThrottle {
         }
     }
 
-    /** Returns whether a connection timed out waiting for a half-open slot and must be closed. */
-    boolean hasTimedOut(Channel connection) {
-        return timedOut.getOrDefault(connection, false);
+    Verdict verdict(Channel connection) {
+        return verdicts.getOrDefault(connection, Verdict.ADMIT);
     }
 
     /** Releases a connection's handover slot, after its event loop has set it up or after it was closed. Idempotent. */
     void left(Channel connection) {
-        if (timedOut.remove(connection) == null) {
+        if (verdicts.remove(connection) == null) {
             return;
         }
         pending.decrementAndGet();

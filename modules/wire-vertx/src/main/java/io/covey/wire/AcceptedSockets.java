@@ -13,7 +13,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -59,9 +59,10 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
     /** Whether accepted sockets inherit the {@link TcpKeepAlive} options. All server sockets use the same transport. */
     private volatile boolean keepAliveInherited;
 
-    /** @param loops the number of event loops that serve connections */
-    AcceptedSockets(ListenerSettings settings, ConnectionGate gate, int loops) {
-        acceptThrottle = new AcceptThrottle(loops, gate);
+    /** @param loops the event loops that serve connections */
+    AcceptedSockets(ListenerSettings settings, ConnectionGate gate, List<VertxEventLoop> loops) {
+        acceptThrottle =
+                new AcceptThrottle(loops.stream().map(VertxEventLoop::load).toList(), gate, this::abandoned);
         this.listener = settings.name();
         this.direct = settings.proxies().isEmpty();
         this.forwarded = settings.forwarded();
@@ -76,8 +77,10 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         Channel socket = context.channel();
         listening.add(socket);
         keepAliveInherited = TcpKeepAlive.enableOnListener(socket);
-        MaxMessagesRecvByteBufAllocator turns = socket.config().getRecvByteBufAllocator();
+        DefaultMaxMessagesRecvByteBufAllocator turns = socket.config().getRecvByteBufAllocator();
         turns.maxMessagesPerRead(PER_TURN);
+        // The epoll transport takes each accept for a partial read, and would stop after it.
+        turns.respectMaybeMoreData(false);
     }
 
     /**
@@ -110,13 +113,20 @@ final class AcceptedSockets extends ChannelInboundHandlerAdapter {
         acceptThrottle.left(connection.channel());
     }
 
-    /** Returns whether a connection timed out waiting for a half-open slot. */
-    boolean hasTimedOut(Channel connection) {
-        return acceptThrottle.hasTimedOut(connection);
+    AcceptThrottle.Verdict verdict(Channel connection) {
+        return acceptThrottle.verdict(connection);
+    }
+
+    /** Closes a waiting connection. Only a registered channel notifies the listeners that release its limits. */
+    private void abandoned(Channel connection) {
+        gate.refused(listener, ConnectionGate.Refusal.ABANDONED);
+        connection.config().setAutoRead(false);
+        connection.parent().eventLoop().register(connection).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Records that an event loop sets up the connection in its current iteration. */
     void taken(VertxEventLoop loop, Channel connection) {
+        loop.load().admitted();
         loop.atEndOfTurn(() -> acceptThrottle.left(connection));
     }
 

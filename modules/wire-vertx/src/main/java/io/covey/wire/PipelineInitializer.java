@@ -66,7 +66,7 @@ final class PipelineInitializer {
         this.gate = gate;
         this.loops = loops.stream().collect(Collectors.toUnmodifiableMap(VertxEventLoop::eventLoop, loop -> loop));
         ownConnections = new ConnectionGroup(loops.get(0).eventLoop());
-        sockets = new AcceptedSockets(settings, gate, loops.size());
+        sockets = new AcceptedSockets(settings, gate, loops);
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : new TlsHandlers(secured, settings);
         waterMark = new WriteBufferWaterMark(
@@ -138,13 +138,19 @@ final class PipelineInitializer {
                 Objects.requireNonNull(loops.get(channel.eventLoop()), "the event loop belongs to no shard");
         ChannelPipeline pipeline = channel.pipeline();
         sockets.taken(loop, channel);
-        if (!admit(channel)) {
+        AcceptThrottle.Verdict verdict = sockets.verdict(channel);
+        if (!admit(verdict)) {
             refused.incrementAndGet();
             CloseThrottle.closeNow(channel);
             return;
         }
         channel.config().setWriteBufferWaterMark(waterMark);
         MqttChannel mqtt = new MqttChannel(channel, loop, settings, acceptor, gate);
+        if (verdict == AcceptThrottle.Verdict.BUSY) {
+            refused.incrementAndGet();
+            gate.refused(settings.name(), ConnectionGate.Refusal.BUSY);
+            mqtt.refuseAsBusy();
+        }
         channel.closeFuture().addListener(closed -> {
             connections.decrementAndGet();
             gate.left(mqtt.isHalfOpen());
@@ -191,8 +197,12 @@ final class PipelineInitializer {
         }
     }
 
-    private boolean admit(Channel channel) {
-        if (sockets.hasTimedOut(channel)) {
+    private boolean admit(AcceptThrottle.Verdict verdict) {
+        if (verdict == AcceptThrottle.Verdict.BUSY && tls != null) { // a CONNACK would cost a handshake
+            gate.refused(settings.name(), ConnectionGate.Refusal.BUSY);
+            return false;
+        }
+        if (verdict == AcceptThrottle.Verdict.HALF_OPEN) {
             gate.refused(settings.name(), ConnectionGate.Refusal.HALF_OPEN);
             return false;
         }

@@ -286,7 +286,12 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         assert result.results().size() == batch.commands().size() : "expected one result per command";
         silentSinceMicros = NEVER;
         inFlight = null;
-        events.batchConfirmed(batch.commands().size(), loop.monotonicMicros() - sentAtMicros);
+        long micros = loop.monotonicMicros() - sentAtMicros;
+        events.batchConfirmed(batch.commands().size(), micros);
+        int fullBatches = commands.size() / settings.batching().commandsMax();
+        if (fullBatches > 0 && attempts == 1) { // a failover is no overload
+            loop.reportBacklog(fullBatches * micros);
+        }
         answering = true;
         effects.beforeResults(partition, result);
         effects.afterResults(partition, result, answer(result.results()));

@@ -22,7 +22,8 @@ final class LaneTicker {
      * one node share a message. Otherwise the command is sent at the end of the loop iteration.
      */
     long urgentDueMicros(long nowMicros) {
-        return lingerMicros == 0 || !loop.isBusy() ? nowMicros : (nowMicros / lingerMicros + 1) * lingerMicros;
+        int linger = loop.lingerMicros(lingerMicros);
+        return linger == 0 ? nowMicros : (nowMicros / linger + 1) * linger;
     }
 
     /** Polls the lane at the next tick. All lanes share one timer. */

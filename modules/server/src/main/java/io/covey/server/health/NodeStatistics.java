@@ -77,6 +77,7 @@ public final class NodeStatistics {
             metrics.addTraffic(
                     traffic::packetsReceived, traffic::packetsSent, traffic::bytesReceived, traffic::bytesSent);
             LoopLag.watch(deployed.loops().get(shard), shard, metrics);
+            LoopLag.watchOverload(deployed.eventLoops().get(shard).load()::overloadSeconds, shard, metrics);
         }
     }
 

@@ -138,6 +138,8 @@ public final class LimitReader {
                 .connectionsMax(orUnlimited(configuration.get(MqttKeys.CONNECTIONS)))
                 .perSecondMax(orUnlimited(configuration.get(MqttKeys.CONNECTION_RATE)))
                 .halfOpenMax(configuration.get(MqttKeys.HALF_OPEN_CONNECTIONS))
+                .admissionTimeoutSeconds(
+                        (int) configuration.get(MqttKeys.ADMISSION_TIMEOUT).toSeconds())
                 .outputBytesMax(outputLimit(configuration))
                 .inputBytesMax(inputLimit(configuration))
                 .sendTimeoutSeconds(configuration.seconds(MqttKeys.SEND_TIMEOUT))

@@ -23,6 +23,8 @@ final class ConnectInspector {
     /** The client id that the listener has set, kept for the CONNACK if the client sent an empty client id. */
     private String assignedId = "";
 
+    private boolean busy;
+
     ConnectInspector(MqttChannel mqtt, ListenerSettings settings, ConnectionGate gate) {
         this.mqtt = mqtt;
         this.settings = settings;
@@ -38,6 +40,11 @@ final class ConnectInspector {
         if (!(packet instanceof Connect connect)) {
             return packet;
         }
+        if (busy) {
+            mqtt.send(new ConnAck(false, ReasonCode.SERVER_BUSY, Properties.EMPTY));
+            mqtt.close();
+            return null;
+        }
         Connect named = withCertificateIdentity(connect);
         if (named != null && settings.userNameAsClientId()) {
             named = withUserNameAsClientId(named);
@@ -46,6 +53,10 @@ final class ConnectInspector {
             assignedId = named.clientId();
         }
         return named;
+    }
+
+    void refuseAsBusy() {
+        busy = true;
     }
 
     /** Replaces the client id. The session is opened only after the authenticator has verified the user name. */

@@ -43,6 +43,7 @@ public final class ConnectionGate {
     private volatile AtomicLong publishBytes = new AtomicLong();
     private final Map<VertxEventLoop, SlowConsumerMonitor> slowConsumerMonitor = new ConcurrentHashMap<>();
     private final Map<VertxEventLoop, PartialPacketTracker> unfinishedPackets = new ConcurrentHashMap<>();
+    private final Map<VertxEventLoop, OverloadThrottle> overloadThrottles = new ConcurrentHashMap<>();
 
     /**
      * The rate limiter's virtual time. Each connection advances it by one second divided by the rate limit, up to one
@@ -62,6 +63,10 @@ public final class ConnectionGate {
         RATE,
         /** The connection timed out while too many others were half-open (had not sent CONNECT). */
         HALF_OPEN,
+        /** The connection timed out waiting for an event loop. */
+        BUSY,
+        /** The client closed the connection while it was waiting for an event loop. */
+        ABANDONED,
         /** The client's address has reached its connection limit. */
         ADDRESS_CONNECTIONS,
         /** The client's address has exceeded its connection rate limit. */
@@ -85,6 +90,7 @@ public final class ConnectionGate {
      *     disconnected
      * @param sendTimeoutSeconds a client that reads none of its buffered bytes for this long is disconnected
      * @param publishBytesMax bytes of large publishes in flight; above it, the node stops reading large packets
+     * @param admissionTimeoutSeconds a new connection that waits this long for an event loop is refused
      */
     public record Limits(
             int connectionsMax,
@@ -93,7 +99,8 @@ public final class ConnectionGate {
             long outputBytesMax,
             long inputBytesMax,
             int sendTimeoutSeconds,
-            long publishBytesMax) {
+            long publishBytesMax,
+            int admissionTimeoutSeconds) {
         /** Creates limits that do not bound large publishes in flight. */
         public Limits(
                 int connectionsMax,
@@ -109,7 +116,8 @@ public final class ConnectionGate {
                     outputBytesMax,
                     inputBytesMax,
                     sendTimeoutSeconds,
-                    Long.MAX_VALUE);
+                    Long.MAX_VALUE,
+                    Integer.MAX_VALUE);
         }
 
         /** No limits. */
@@ -144,6 +152,7 @@ public final class ConnectionGate {
             private long inputBytesMax = Long.MAX_VALUE;
             private int sendTimeoutSeconds = Integer.MAX_VALUE;
             private long publishBytesMax = Long.MAX_VALUE;
+            private int admissionTimeoutSeconds = Integer.MAX_VALUE;
 
             private Builder() {}
 
@@ -182,6 +191,11 @@ public final class ConnectionGate {
                 return this;
             }
 
+            public Builder admissionTimeoutSeconds(int value) {
+                admissionTimeoutSeconds = value;
+                return this;
+            }
+
             public Limits build() {
                 return new Limits(
                         connectionsMax,
@@ -190,7 +204,8 @@ public final class ConnectionGate {
                         outputBytesMax,
                         inputBytesMax,
                         sendTimeoutSeconds,
-                        publishBytesMax);
+                        publishBytesMax,
+                        admissionTimeoutSeconds);
             }
         }
     }
@@ -417,6 +432,15 @@ public final class ConnectionGate {
     /** Returns the slow consumer monitor of an event loop. */
     SlowConsumerMonitor slowConsumerMonitor(VertxEventLoop loop) {
         return slowConsumerMonitor.computeIfAbsent(loop, each -> new SlowConsumerMonitor(each, this));
+    }
+
+    OverloadThrottle overloadThrottle(VertxEventLoop loop) {
+        return overloadThrottles.computeIfAbsent(loop, OverloadThrottle::new);
+    }
+
+    /** Returns how long a new connection may wait for an event loop. */
+    public long admissionTimeoutNanos() {
+        return limits.admissionTimeoutSeconds * NANOS_PER_SECOND;
     }
 
     public long nanos() {

@@ -5,6 +5,7 @@ import io.covey.broker.spi.ClientInput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.PacketType;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,6 +92,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     private final ReceiveBuffer receiveBuffer;
     private final SendBuffer sendBuffer;
     private final SlowConsumerMonitor slowConsumerMonitor;
+    private final OverloadPause overloadPause;
     /** Null after CONNACK has been sent. */
     private @Nullable ConnectInspector connectInspector;
 
@@ -158,6 +161,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         this.gate = gate;
         remote = channel.remoteAddress(); // cached, since a closed socket no longer reports its address
         slowConsumerMonitor = gate.slowConsumerMonitor(loop);
+        overloadPause = new OverloadPause(gate.overloadThrottle(loop), this);
         connectInspector = new ConnectInspector(this, settings, gate);
         ListenerSettings.Limits limits = settings.limits();
         packetBytesMax = gate.packetBytesMax(settings);
@@ -245,6 +249,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                     client.packet(named);
                 }
                 releaseReservation();
+                overloadPause.received(packet);
                 if (publishRate != null && packet instanceof Publish publish) {
                     slowDown(client, publishRate.publish(publish, gate.nanos()));
                 }
@@ -252,6 +257,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         } finally {
             decoding = false;
             releaseReservation();
+        }
+        if (overloadPause.finishRead(receiveBuffer.bytes())) {
+            updateAutoRead();
         }
         if (phase != Phase.OPEN) {
             receiveBuffer.release();
@@ -388,7 +396,13 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     }
 
     private boolean mayRead() {
-        return phase == Phase.OPEN && readingWanted && !backPressured && !heldUntilAnswered && !tooFast && !throttled;
+        return phase == Phase.OPEN
+                && readingWanted
+                && !backPressured
+                && !heldUntilAnswered
+                && !tooFast
+                && !throttled
+                && !overloadPause.isPaused();
     }
 
     @Override
@@ -399,7 +413,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         }
     }
 
-    private void updateAutoRead() {
+    void updateAutoRead() {
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
         boolean on = phase != Phase.OPEN || mayRead();
@@ -418,6 +432,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             sendBuffer.add(answering == null ? packet : answering.answered((ConnAck) packet), version());
             sent();
             if (answering != null) {
+                overloadPause.keepAlive((int) ((ConnAck) packet).properties().number(Property.SERVER_KEEP_ALIVE, 0));
                 answered();
             }
         }
@@ -427,6 +442,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         if (maySend()) {
             sendBuffer.add(delivery, packetId, dup, topicAlias, version());
+            if (packetId != 0) {
+                overloadPause.delivered();
+            }
             sent();
         }
     }
@@ -661,6 +679,11 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /** Returns the number of buffered bytes of an incomplete packet. */
     int heldBytes() {
         return receiveBuffer.heldBytes();
+    }
+
+    /** Makes the connection respond to its CONNECT with Server Busy. */
+    public void refuseAsBusy() {
+        Objects.requireNonNull(connectInspector).refuseAsBusy();
     }
 
     /** Returns whether the client has not sent a packet yet. */

@@ -4,8 +4,9 @@ package io.covey.wire.loop;
  * Decides how long a busy event loop pauses between iterations, so that more events accumulate and share batches,
  * flushes and thread wake-ups. This is like interrupt moderation in network cards. Confined to the event loop.
  *
- * <p>The loop pauses only while at least {@link #CONNECTIONS_MIN} connections are active, so a few request-response
- * clients see no added latency. A loop whose iteration fills the whole interval never pauses.
+ * <p>The loop pauses only while at least {@link #CONNECTIONS_MIN} connections are active, or with
+ * {@link SporadicTraffic}, so a few request-response clients see no added latency. A loop whose iteration fills the
+ * whole interval never pauses.
  */
 final class LoopPacer {
     /** The length of the time slices in which active connections are counted. */
@@ -14,7 +15,11 @@ final class LoopPacer {
     /** If fewer connections were active in a slice, the loop does not pause in the next slice. */
     static final int CONNECTIONS_MIN = 24;
 
+    /** A connection is idle after this many slices without activity. */
+    private static final int IDLE_SLICES = 12;
+
     private final long intervalNanos;
+    private final SporadicTraffic sporadic;
     private long sliceEndsNanos;
     private int slice = 1;
     private int connections;
@@ -27,6 +32,7 @@ final class LoopPacer {
      */
     LoopPacer(long intervalNanos, long nowNanos) {
         this.intervalNanos = intervalNanos;
+        sporadic = new SporadicTraffic(nowNanos);
         sliceEndsNanos = nowNanos + SLICE_NANOS;
         lastTurnEndedNanos = nowNanos;
     }
@@ -39,6 +45,9 @@ final class LoopPacer {
     int count(int countedIn) {
         if (countedIn != slice) {
             connections++;
+            if (countedIn != 0 && slice - countedIn > IDLE_SLICES && intervalNanos > 0) {
+                sporadic.arrived();
+            }
         }
         return slice;
     }
@@ -46,6 +55,15 @@ final class LoopPacer {
     /** Returns whether many connections were active in the previous slice. */
     boolean isCrowded() {
         return crowded;
+    }
+
+    /** Returns how long commands should linger, or 0. */
+    int lingerMicros(int configuredMicros) {
+        return configuredMicros * stretch();
+    }
+
+    private int stretch() {
+        return Math.max(sporadic.stretch(), crowded ? 1 : 0);
     }
 
     /** Returns how long the loop should pause after this iteration, in nanoseconds, or 0. */
@@ -57,8 +75,9 @@ final class LoopPacer {
             slice = slice == Integer.MAX_VALUE ? 1 : slice + 1;
             sliceEndsNanos = nowNanos + SLICE_NANOS;
         }
-        long due = lastTurnEndedNanos + intervalNanos;
-        if (!crowded || due - nowNanos <= 0) {
+        sporadic.advance(nowNanos);
+        long due = lastTurnEndedNanos + intervalNanos * stretch();
+        if (due - nowNanos <= 0) {
             lastTurnEndedNanos = nowNanos;
             return 0;
         }

@@ -46,6 +46,7 @@ public final class VertxEventLoop implements EventLoop {
     private final LoopTraffic traffic = new LoopTraffic();
     private final CloseThrottle closeThrottle = new CloseThrottle(this);
     private final LoopPacer pacing;
+    private final LoopLoad load = new LoopLoad(System.nanoTime());
     private final Runnable turnEnd = this::endTurn;
     private boolean turnEndAwaited;
 
@@ -82,6 +83,16 @@ public final class VertxEventLoop implements EventLoop {
 
     public LoopTraffic traffic() {
         return traffic;
+    }
+
+    public LoopLoad load() {
+        return load;
+    }
+
+    /** Returns whether the current iteration has run for too long. */
+    public boolean isIterationOverdue() {
+        awaitTurnEnd();
+        return load.isIterationOverdue(System.nanoTime());
     }
 
     public CloseThrottle closeThrottle() {
@@ -121,6 +132,7 @@ public final class VertxEventLoop implements EventLoop {
     private void awaitTurnEnd() {
         if (!turnEndAwaited) {
             turnEndAwaited = true;
+            load.iterationStarted(System.nanoTime());
             eventLoop.executeAfterEventLoopIteration(turnEnd);
         }
     }
@@ -134,13 +146,16 @@ public final class VertxEventLoop implements EventLoop {
         }
         forgetSharedPayload();
         turnEndAwaited = !(ending.isEmpty() && unflushed.isEmpty());
+        long now = System.nanoTime();
+        load.iterationEnded(now);
         if (turnEndAwaited) {
+            load.iterationStarted(now);
             // Defer the rest to the next iteration. Netty would otherwise keep running end-of-iteration tasks without
             // polling the sockets.
             eventLoop.execute(() -> eventLoop.executeAfterEventLoopIteration(turnEnd));
             return;
         }
-        long pauseNanos = pacing.pauseNanos(System.nanoTime());
+        long pauseNanos = pacing.pauseNanos(now);
         if (pauseNanos > 0) {
             resting = Thread.currentThread();
             if (!restEnds) {
@@ -265,6 +280,17 @@ public final class VertxEventLoop implements EventLoop {
     @Override
     public boolean isBusy() {
         return pacing.isCrowded();
+    }
+
+    @Override
+    public void reportBacklog(long micros) {
+        awaitTurnEnd();
+        load.reportBacklog(micros * NANOS_PER_MICRO);
+    }
+
+    @Override
+    public int lingerMicros(int configuredMicros) {
+        return pacing.lingerMicros(configuredMicros);
     }
 
     @Override
