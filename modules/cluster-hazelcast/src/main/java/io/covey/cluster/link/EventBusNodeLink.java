@@ -45,6 +45,9 @@ public final class EventBusNodeLink implements NodeLink {
     /** A warning is logged after this long without a frame from a member. */
     private static final long SILENCE_MILLIS = 10_000;
 
+    /** A link makes progress if it has written a frame within this time. */
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final int REASON_CHARS_MAX = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.EventBusNodeLink");
@@ -221,6 +224,7 @@ public final class EventBusNodeLink implements NodeLink {
         private final MessageProducer<SplicedBytes> largeProducer;
         private final PendingFrame pending;
         private boolean flushComes;
+        private volatile long writtenNanos = System.nanoTime();
 
         private volatile long heardNanos = System.nanoTime();
         private boolean silent;
@@ -229,8 +233,8 @@ public final class EventBusNodeLink implements NodeLink {
         /** The highest frame number received from this node. Confined to the link's event loop. */
         private long newest;
 
-        /** The node's member, once it has been found. This and the next two fields are confined to the event loop. */
-        private @Nullable Member member;
+        /** The node's member, once it has been found. Only the event loop writes this and the next two fields. */
+        private volatile @Nullable Member member;
 
         /** The tunnel has one frame in flight, because Hazelcast would not keep several in order. */
         private boolean isTunnelBusy;
@@ -249,11 +253,28 @@ public final class EventBusNodeLink implements NodeLink {
         }
 
         synchronized void add(ShardAddress target, NodeMessage message) {
-            if (pending.add(target.shard(), message)) {
+            Member known = member;
+            if (PendingFrame.renewsLease(message) && known != null && isSlow()) {
+                overtake(known, target, message);
+            } else if (pending.add(target.shard(), message)) {
                 flushSoon();
             } else {
                 dropped.increment();
             }
+        }
+
+        /** A link that writes nothing is broken, not slow. Its node cannot serve, and must lose its lease. */
+        private boolean isSlow() {
+            return pending.isCongested() && System.nanoTime() - writtenNanos < PROGRESS_NANOS;
+        }
+
+        /** Sends a lease message ahead of the queued data. The lease protocol tolerates reordering and loss. */
+        private void overtake(Member known, ShardAddress target, NodeMessage message) {
+            PendingFrame single = new PendingFrame(node, host::incarnation);
+            single.add(target.shard(), message);
+            var unused = tunnel.sendUrgently(
+                            known.getAddress(), single.take().bytes().getBytes())
+                    .thenAccept(delivered -> dropped.add(delivered ? 0 : 1));
         }
 
         synchronized void greet() {
@@ -271,12 +292,13 @@ public final class EventBusNodeLink implements NodeLink {
             if (member == null) {
                 member = tunnel.member(nodeId);
             }
-            if (member == null || !tunnel.isNeededFor(member)) {
+            Member known = member;
+            if (known == null || !tunnel.isNeededFor(known)) {
                 sendOnEventBus();
             } else if (isTunnelBusy) {
                 isFlushDeferred = true;
             } else {
-                sendInTunnel(member);
+                sendInTunnel(known);
             }
         }
 
@@ -303,7 +325,12 @@ public final class EventBusNodeLink implements NodeLink {
             long payloadBytes = taken.payloadBytes();
             int length = taken.length();
             try {
-                write(taken).onComplete(done -> written(length, payloadBytes));
+                write(taken).onComplete(done -> {
+                    if (done.succeeded()) {
+                        writtenNanos = System.nanoTime();
+                    }
+                    written(length, payloadBytes);
+                });
             } catch (RuntimeException connectionEnds) {
                 // Vert.x throws if the connection is closing, and never completes the write.
                 dropped.increment();

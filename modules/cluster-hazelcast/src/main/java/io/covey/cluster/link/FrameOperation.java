@@ -9,15 +9,22 @@ import java.util.Objects;
 
 /** Carries one frame of the node link through a {@link FrameTunnel}. Responds whether the link has accepted it. */
 public final class FrameOperation extends MemberQuery {
+    private final boolean urgent;
     private byte[] frame;
 
     /** For deserialization. */
     public FrameOperation() {
-        this(new byte[0]);
+        this(new byte[0], false);
     }
 
-    FrameOperation(byte[] frame) {
+    FrameOperation(byte[] frame, boolean urgent) {
         this.frame = frame;
+        this.urgent = urgent;
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return urgent;
     }
 
     @Override

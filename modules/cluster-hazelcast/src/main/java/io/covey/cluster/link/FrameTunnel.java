@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the frames of the node link over Hazelcast's connection while a rolling restart turns encryption on or off.
  * An event bus uses TLS for all its connections or for none, so a permissive node and one that requires encryption
- * cannot reach each other's. Their Hazelcast connection is encrypted. Thread-safe.
+ * cannot reach each other's. Their Hazelcast connection is encrypted. Lease renewals also use the tunnel while the
+ * event bus is congested. Thread-safe.
  */
 public final class FrameTunnel {
     /** Member attribute: whether the member's event bus uses the certificates that derive from the cluster secret. */
@@ -62,7 +63,16 @@ public final class FrameTunnel {
 
     /** Sends a frame, without retries. The result is whether it was delivered. */
     CompletableFuture<Boolean> send(Address member, byte[] frame) {
-        return grid.invokeOnce(member, new FrameOperation(frame))
+        return invoke(member, new FrameOperation(frame, false));
+    }
+
+    /** Like {@link #send}, but the frame overtakes the batches that are queued on the connection. */
+    CompletableFuture<Boolean> sendUrgently(Address member, byte[] frame) {
+        return invoke(member, new FrameOperation(frame, true));
+    }
+
+    private CompletableFuture<Boolean> invoke(Address member, FrameOperation operation) {
+        return grid.invokeOnce(member, operation)
                 .handle((response, failure) -> failure == null && Boolean.TRUE.equals(grid.toObject(response)));
     }
 }

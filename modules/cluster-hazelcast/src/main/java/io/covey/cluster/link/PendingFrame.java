@@ -1,6 +1,7 @@
 package io.covey.cluster.link;
 
 import io.covey.broker.link.NodeMessageCodec;
+import io.covey.control.ControlMessage;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class PendingFrame {
     /** How many bytes of large payloads may wait, and how many other bytes. A single message may exceed it. */
     static final int WAITING_BYTES_MAX = 16 << 20;
+
+    /** The additional bytes that only lease renewals may use. */
+    private static final int LEASE_BYTES_MAX = 64 << 10;
+
+    /** A link of 100 Mbit/s needs about 0.1 s for this many bytes. */
+    private static final int CONGESTED_BYTES = 1 << 20;
 
     private static final int CAPACITY = 4 << 10;
     private static final int KEPT_CAPACITY_MAX = 1 << 20;
@@ -88,7 +95,8 @@ public final class PendingFrame {
 
     /** Adds a message. Returns false, and drops it, if too many bytes wait. */
     public boolean add(int shard, NodeMessage message) {
-        if (gathered.writer().size() + unwrittenBytes > WAITING_BYTES_MAX) {
+        if (gathered.writer().size() + unwrittenBytes
+                > WAITING_BYTES_MAX + (renewsLease(message) ? LEASE_BYTES_MAX : 0)) {
             return false;
         }
         List<byte[]> payloads = NodeMessageCodec.largePayloads(message);
@@ -97,6 +105,15 @@ public final class PendingFrame {
         }
         NodeMessageCodec.write(shard, message, gathered.writer());
         return true;
+    }
+
+    static boolean renewsLease(NodeMessage message) {
+        return message instanceof ControlMessage.LeaseRequest || message instanceof ControlMessage.LeaseGrant;
+    }
+
+    /** Returns whether a new message would wait behind many bytes. */
+    boolean isCongested() {
+        return gathered.length() + unwrittenBytes + unwrittenPayloadBytes > CONGESTED_BYTES;
     }
 
     private boolean admit(List<byte[]> payloads) {

@@ -6,14 +6,20 @@ import io.covey.broker.link.ShardMessage;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterSettings.Secret;
 import io.covey.cluster.TestMember;
+import io.covey.control.ControlMessage;
+import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
 import io.covey.grid.MemberEncryption.Mode;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.routing.ShardAddress;
+import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +75,40 @@ class LargeFramesTest {
             to.await(() -> payloadsAt(to).size() == sent.size());
             assertThat(payloadsAt(to)).containsExactlyElementsOf(sent);
         } finally {
+            members.forEach(TestMember::close);
+        }
+    }
+
+    @Test
+    void aLeaseRenewalOvertakesQueuedData() {
+        List<TestMember> members = TestMember.startAll(TestMember.settings(2, 2, 1));
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        try {
+            TestMember from = members.get(0);
+            TestMember to = members.get(1);
+            to.await(() -> {
+                from.node.link().send(to.shard(), new ShardMessage.TakeoverResponse("probe", 1, 0));
+                return !to.received.isEmpty();
+            });
+            for (var loop : ((VertxInternal) from.node.vertx()).nettyEventLoopGroup()) {
+                CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+                loop.execute(() -> {
+                    blocked.complete(true);
+                    released.join();
+                });
+                blocked.join();
+            }
+            for (int i = 0; i < 2_000; i++) { // more than the link buffers
+                from.node.link().send(to.shard(), hint(new byte[10_000]));
+            }
+            NodeMessage renewal = new ControlMessage.LeaseRequest(from.incarnation, 1, 1, List.of());
+
+            from.node.link().send(new ShardAddress(to.incarnation, NodeLink.CONTROL), renewal);
+
+            to.await(() -> to.received.stream().anyMatch(each -> each.message().equals(renewal)));
+            assertThat(payloadsAt(to)).isEmpty();
+        } finally {
+            released.complete(true);
             members.forEach(TestMember::close);
         }
     }
