@@ -158,6 +158,19 @@ public final class ClusterStorage {
         }
     }
 
+    /** Returns the member ids that {@link #recordLastQuorum} has stored on disk. */
+    public List<String> lastQuorum() {
+        String members = directory == null ? "" : directory.lastQuorum();
+        return members.isEmpty() ? List.of() : List.of(members.split(","));
+    }
+
+    /** Records on disk the members of the quorum in which this node votes. Blocks. */
+    public void recordLastQuorum(List<String> members) {
+        if (directory != null) {
+            directory.recordLastQuorum(String.join(",", members));
+        }
+    }
+
     /** Returns the size that {@link #recordAgreed} last recorded, or 0. */
     public long agreed() {
         return directory == null ? 0 : directory.agreed();

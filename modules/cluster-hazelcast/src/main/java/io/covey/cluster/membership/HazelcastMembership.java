@@ -38,6 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
 
     private volatile int agreedNodes;
 
+    private volatile Consumer<List<UUID>> beforeView = members -> {};
     private boolean formed;
     private int polls;
     private int[] owned = {};
@@ -122,6 +124,11 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
                 listener.agreedSize(nodes);
             }
         });
+    }
+
+    /** Sets a callback that receives the member ids of each poll before the node acts on them. */
+    public void beforeEachView(Consumer<List<UUID>> callback) {
+        beforeView = callback;
     }
 
     /** Starts watching the members. Call once, from any thread. */
@@ -350,6 +357,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
                 serving.put(incarnation, member.getUuid());
             }
         }
+        beforeView.accept(listed);
         changed(present, ids, listVersion, listed);
     }
 

@@ -605,7 +605,7 @@ public final class ClusterNode {
         replicaWatch.start();
         stopSafetyWatch.start();
         staleFileCleaner.start();
-        recovery.start();
+        recovery.start(formation.tookPart());
     }
 
     /**

@@ -74,7 +74,7 @@ public final class Formation implements Runnable {
     private final PartitionHost host;
     private final ReplicaInventories inventories;
     private final RecoveryPoints points;
-    private boolean inventoryPublished;
+    private volatile boolean inventoryPublished;
     private byte @Nullable [] done;
     private final LogThrottle statusLog = new LogThrottle(TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS));
     private long changedNanos;
@@ -123,6 +123,11 @@ public final class Formation implements Runnable {
         }
         marks.putIfAbsent(TIME_AHEAD, host.timeAhead());
         marks.putIfAbsent(ClusterMaps.FORMATION, ClusterMaps.FORMED);
+    }
+
+    /** Returns whether this member was present before the cluster was formed. Thread-safe. */
+    public boolean tookPart() {
+        return inventoryPublished;
     }
 
     /** Stops {@link #run}. */

@@ -83,12 +83,14 @@ public final class LostPartitionRecovery {
     private final PeriodicTask loop = new PeriodicTask("covey-lost-buckets", this::periodMillis, this::runOnce);
     private final RecoveredReplicas recovered;
     private final RecoveryPoints points;
+    private final Voters voters;
     private final Runnable counting;
     private final BooleanSupplier sameFormation;
     /** The number of split-brain merges that this member has started. */
     private final AtomicInteger merges = new AtomicInteger();
 
     private volatile boolean merging;
+    private volatile boolean founder;
     private volatile long memberJoinedNanos = System.nanoTime();
     private volatile long memberLeftNanos = System.nanoTime();
     /** The value of {@link #merges} when the owners last had all of this member's recovered replicas. */
@@ -122,6 +124,8 @@ public final class LostPartitionRecovery {
         this.counting = counting;
         this.hazelcast = buckets.member();
         this.points = new RecoveryPoints(hazelcast);
+        this.voters = new Voters(hazelcast, settings, storage);
+        membership.beforeEachView(this::recordQuorum);
         this.buckets = buckets;
         this.membership = membership;
         this.settings = settings;
@@ -133,10 +137,18 @@ public final class LostPartitionRecovery {
                 new ReplicaInventories(hazelcast, INVENTORY_PREFIX, member -> String.valueOf(member.getUuid()));
     }
 
-    /** Starts the recovery thread. Call when the cluster is formed. */
-    public void start() {
+    /**
+     * Starts the recovery thread. Call when the cluster is formed.
+     *
+     * @param founded whether this member took part in the formation, which has compared the replicas of all disks
+     */
+    public void start(boolean founded) {
+        founder = founded;
         int merge = merges.get();
-        if (!merging && recovered.isEmpty()) {
+        int agreed = membership.agreedNodes();
+        boolean exempt =
+                founded && merge == 0 || agreed > 0 && !voters.rule(agreed).applies();
+        if (!merging && recovered.isEmpty() && exempt) {
             countsAfter(merge);
         }
         hazelcast.getCluster().addMembershipListener(new MembershipAdapter() {
@@ -253,6 +265,9 @@ public final class LostPartitionRecovery {
         UUID self = hazelcast.getCluster().getLocalMember().getUuid();
         boolean leads = leads();
         reportDeparted();
+        if (broughtAfter == merge) {
+            voters.publish(self, true); // each time, because a split brain can lose entries
+        }
         if (!leads && counts() && self.equals(publishedAs) && recovered.isEmpty()) {
             lost = 0;
             return;
@@ -271,7 +286,7 @@ public final class LostPartitionRecovery {
         recovered.releaseExcept(needed);
         if (found.behind().isEmpty()) {
             behind = false;
-            countsAfter(merge);
+            voteIfSafe(self, merge);
         } else {
             waitsFor(found.behind());
         }
@@ -287,8 +302,40 @@ public final class LostPartitionRecovery {
         }
     }
 
+    private void voteIfSafe(UUID self, int merge) {
+        if (broughtAfter == merge) {
+            return;
+        }
+        String reason = founder && merge == 0 ? "" : voters.waitReason(self);
+        if (merges.get() != merge) {
+            return;
+        }
+        if (reason.isEmpty()) {
+            countsAfter(merge);
+            voters.publish(self, true);
+            voters.prune();
+        } else {
+            status = reason;
+            if (System.nanoTime() - memberJoinedNanos >= REPORT_DELAY_NANOS
+                    && statusLog.tryAcquire(System.nanoTime())) {
+                LOG.warn("{}", reason);
+            }
+        }
+    }
+
+    private void recordQuorum(List<UUID> members) {
+        if (counts()) {
+            voters.record(members, membership.agreedNodes());
+        }
+    }
+
     private void countsAfter(int merge) {
         if (broughtAfter != merge) {
+            voters.record(
+                    hazelcast.getCluster().getMembers().stream()
+                            .map(Member::getUuid)
+                            .toList(),
+                    membership.agreedNodes());
             broughtAfter = merge;
             counting.run();
         }

@@ -173,6 +173,31 @@ class LostBucketsTest {
         assertThat(members).allSatisfy(each -> assertThat(filesOf(each)).doesNotContain("quarantine"));
     }
 
+    @Test // [durable before ack]
+    void onlyANodeThatKnowsTheSurvivorsRestoresTheirQuorum() {
+        startAll(5);
+        members.forEach(each -> each.await(() -> each.agreedNodes == 5));
+        TestMember replaced = members.get(4);
+        TestMember restarted = members.get(2);
+        for (int i = 4; i >= 2; i--) {
+            crash(List.of(members.get(i)));
+            atRest();
+        }
+
+        TestMember returned = startAgain(restarted);
+        assertThat(returned.node.waitsFor()).isEmpty();
+        atRest();
+        crash(List.of(returned));
+        atRest();
+        TestMember empty = new TestMember(replaced.settings);
+        started.add(empty);
+        empty.await(() -> empty.node.waitsFor().contains("until 4 nodes are present; 3 are"));
+        assertThat(empty.formed).isNotDone();
+
+        startAgain(restarted);
+        empty.awaitFormed();
+    }
+
     @Test
     void aNodeThatWasDrainedIsNotWaitedFor() throws InterruptedException {
         startAll(4);

@@ -24,6 +24,7 @@ import java.util.Map;
  * @param left whether the node was drained and has not rejoined since
  * @param clockAhead the offset of the system clock from the cluster time, in milliseconds
  * @param format the {@link FormatVersion} that the node writes
+ * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
  */
 public record NodeIdentity(
         String node,
@@ -33,7 +34,8 @@ public record NodeIdentity(
         long agreed,
         boolean left,
         long clockAhead,
-        int format) {
+        int format,
+        String lastQuorum) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
@@ -43,34 +45,39 @@ public record NodeIdentity(
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT);
+        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "");
     }
 
     public NodeIdentity formedAs(String newFormation) {
-        return new NodeIdentity(node, cluster, partitions, newFormation, agreed, left, clockAhead, format);
+        return new NodeIdentity(node, cluster, partitions, newFormation, agreed, left, clockAhead, format, lastQuorum);
     }
 
     public NodeIdentity agreedOn(long size) {
-        return new NodeIdentity(node, cluster, partitions, formation, size, left, clockAhead, format);
+        return new NodeIdentity(node, cluster, partitions, formation, size, left, clockAhead, format, lastQuorum);
     }
 
     public NodeIdentity withDrained(boolean drained) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, drained, clockAhead, format);
+        return new NodeIdentity(node, cluster, partitions, formation, agreed, drained, clockAhead, format, lastQuorum);
     }
 
     public NodeIdentity withClockAhead(long millis) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, millis, format);
+        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum);
     }
 
     public NodeIdentity withFormat(int version) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, clockAhead, version);
+        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, clockAhead, version, lastQuorum);
+    }
+
+    public NodeIdentity withLastQuorum(String members) {
+        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, clockAhead, format, members);
     }
 
     public void write(Disk disk) throws IOException {
         String text = HEAD + (format == UNMARKED_FORMAT ? 1 : format) + "\nnode=" + node + "\ncluster=" + cluster
                 + "\npartitions="
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
-                + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead) + "\n";
+                + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
+                + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum) + "\n";
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String sum = String.format("crc32c=%08x%n", LogFormat.crc(bytes, 0, bytes.length));
         byte[] file = new ByteWriter(bytes.length + 32)
@@ -120,7 +127,8 @@ public record NodeIdentity(
                 Long.parseLong(values.getOrDefault("agreed", "0")),
                 Boolean.parseBoolean(values.get("left")),
                 Long.parseLong(values.getOrDefault("clock-ahead", "0")),
-                format);
+                format,
+                values.getOrDefault("last-quorum", ""));
     }
 
     private static int readFormat(Disk disk, String version) {

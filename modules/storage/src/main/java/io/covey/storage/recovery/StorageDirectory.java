@@ -430,6 +430,16 @@ public final class StorageDirectory {
         }
     }
 
+    /** Returns {@link NodeIdentity#lastQuorum}. */
+    public String lastQuorum() {
+        return identity.lastQuorum();
+    }
+
+    /** Persists {@link NodeIdentity#lastQuorum}, and blocks until it is synced. */
+    public void recordLastQuorum(String members) {
+        changeIdentity(before -> before.withLastQuorum(members));
+    }
+
     /**
      * Persists the random id of the cluster formation, or of a standalone node's data, and blocks until it is synced.
      */

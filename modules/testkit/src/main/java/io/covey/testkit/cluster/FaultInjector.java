@@ -13,6 +13,9 @@ public final class FaultInjector {
     private static final long STOP_MICROS_MAX = 30_000_000;
     private static final long POLL_MICROS = 20_000;
     private static final long UPGRADE_POLL_MICROS = 330_000;
+
+    /** Two splits take up most of a run, so they are its first fault. */
+    private static final long TWO_SPLITS_AT_MILLIS = 2_000;
     /** The maximum delay of a slow backup. It exceeds the owner's timeout, so some batches have an unknown outcome. */
     private static final long SLOW_MILLIS_MAX = 1_300;
 
@@ -52,6 +55,10 @@ public final class FaultInjector {
         }
         if (scenario.spill() != null) {
             damageDisks();
+        }
+        if (scenario.hasTwoSplits()) {
+            quietAfter(TWO_SPLITS_AT_MILLIS + 1);
+            events.after(TWO_SPLITS_AT_MILLIS * 1000, () -> splitTwice((int) events.between(0, hosts.count() - 1)));
         }
         poll();
     }
@@ -129,6 +136,7 @@ public final class FaultInjector {
             BackupRestore.run(hosts);
         } else if (hosts.grid().isPlacedByZones() && events.chance(0.5)) {
             failZone(scenario.zoneOf(host));
+
         } else if (scenario.has(Scenario.Feature.SPLITS) && events.chance(0.3)) {
             split();
         } else if (scenario.has(Scenario.Feature.ROLLING_STOPS) && events.chance(0.3)) {
@@ -280,6 +288,23 @@ public final class FaultInjector {
         note.accept(events.nowMillis() + " ms: network partition into " + Arrays.toString(sides) + " for " + millis
                 + " ms");
         network.split(sides);
+        healAfter(millis);
+    }
+
+    /** Isolates two hosts while the others continue. A third host is then isolated too, and later reaches those two. */
+    private void splitTwice(int first) {
+        long millis = 0;
+        for (int sideOfThird : new int[] {0, 2, 1}) {
+            int[] sides = new int[hosts.count()];
+            sides[first] = 1;
+            sides[(first + 2) % sides.length] = 1;
+            sides[(first + 1) % sides.length] = sideOfThird;
+            events.after(millis * 1000, () -> {
+                note.accept(events.nowMillis() + " ms: network partition into " + Arrays.toString(sides));
+                network.split(sides);
+            });
+            millis += events.between(7_000, 12_000);
+        }
         healAfter(millis);
     }
 

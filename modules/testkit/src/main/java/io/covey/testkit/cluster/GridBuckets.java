@@ -252,10 +252,13 @@ final class GridBuckets {
 
     /** Returns snapshots of the replicas that a member holds. */
     Map<Integer, byte[]> held(GridMember member) {
-        Map<Integer, byte[]> held = new HashMap<>();
+        Map<Integer, byte[]> held = new HashMap<>(member.offers); // from an earlier merge
         member.replicas.forEach((partition, bucket) -> {
             if (member.isJoined() && member.table().of(partition).contains(member.id())) {
-                held.put(partition, grid.snapshot(bucket));
+                byte[] offered = held.get(partition);
+                if (offered == null || grid.restore(offered).version().compareTo(bucket.version()) <= 0) {
+                    held.put(partition, grid.snapshot(bucket));
+                }
             }
         });
         return held;

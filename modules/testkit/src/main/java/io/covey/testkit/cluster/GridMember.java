@@ -3,6 +3,7 @@ package io.covey.testkit.cluster;
 import io.covey.broker.Node;
 import io.covey.bucket.Bucket;
 import io.covey.control.MembershipView;
+import io.covey.control.RejoinRule;
 import io.covey.testkit.time.SimulatedProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +42,14 @@ final class GridMember {
     long slowUntilMicros;
 
     boolean merging;
+
+    /** Whether the {@link RejoinRule} keeps this member from voting. */
+    boolean abstains;
+
+    /** The last quorum in which this host voted. It is on disk, so the host's next member inherits it. */
+    List<Long> lastQuorum = List.of();
+
+    private final int quorum;
     /** Whether this member is leaving gracefully. */
     boolean leaving;
     /** The bucket replicas that this member has kept from the other side of a split brain. */
@@ -66,19 +75,27 @@ final class GridMember {
     private int format;
     final GridTime time;
 
-    GridMember(SimulatedProcess process, Map<Integer, byte[]> offers, GridTime time) {
+    GridMember(SimulatedProcess process, Map<Integer, byte[]> offers, GridTime time, int quorum) {
+        this.quorum = quorum;
         this.time = time;
         this.process = process;
         this.offers = new HashMap<>(offers);
         this.unseenOffers = new HashSet<>(offers.keySet());
     }
 
-    /**
-     * Returns whether the owners have examined all of this member's offered replicas, so that its node counts as a
-     * member.
-     */
+    /** Returns whether this member's node counts as a member, and votes. */
     boolean hasMerged() {
+        return hasCompared() && !abstains;
+    }
+
+    /** Returns whether the owners have examined all of this member's offered replicas. */
+    boolean hasCompared() {
         return unseenOffers.isEmpty();
+    }
+
+    void startVoting() {
+        abstains = false;
+        notifyNode();
     }
 
     /**
@@ -222,6 +239,9 @@ final class GridMember {
     private void notifyNode() {
         if (!hasMerged()) {
             return;
+        }
+        if (view.size() >= quorum) {
+            lastQuorum = view;
         }
         List<Long> nodes =
                 view.stream().map(incarnations::get).filter(Objects::nonNull).toList();

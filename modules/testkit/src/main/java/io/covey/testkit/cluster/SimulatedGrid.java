@@ -2,6 +2,7 @@ package io.covey.testkit.cluster;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.control.RejoinRule;
 import io.covey.protocol.ByteReader;
 import io.covey.testkit.check.History;
 import io.covey.testkit.check.Missing;
@@ -60,6 +61,8 @@ public final class SimulatedGrid {
     /** The maximum delay between a membership change and the rebalancing. */
     long rebalanceMicrosMax = 500_000;
 
+    RejoinRule rejoinRule;
+
     private final EventQueue events;
     private final SimulatedNetwork network;
     private final int partitions;
@@ -84,6 +87,7 @@ public final class SimulatedGrid {
         this.partitions = partitions;
         this.backups = scenario.backups();
         this.limits = scenario.limits();
+        this.rejoinRule = RejoinRule.of(scenario.hosts(), scenario.hosts() / 2 + 1, backups);
         this.host = host;
         this.lineage = lineage;
         this.releases = new SimulatedReleases(scenario.hosts());
@@ -231,6 +235,10 @@ public final class SimulatedGrid {
 
     /** Makes a new process discover and join the cluster. */
     void join(GridMember newcomer) {
+        newcomer.abstains = rejoinRule.applies();
+        members.values().stream()
+                .filter(earlier -> earlier.process.host() == newcomer.process.host())
+                .forEach(earlier -> newcomer.lastQuorum = earlier.lastQuorum);
         members.put(newcomer.id(), newcomer);
         for (GridMember other : alive()) {
             newcomer.learn(other.id(), other.incarnation().id());
@@ -445,6 +453,7 @@ public final class SimulatedGrid {
         member.checkedAtMillis = events.nowMillis();
         member.expireLeases(events.nowMillis());
         probeDeparted(member);
+        voteIfSafe(member);
         releases.poll(member, () -> isMaster(member), events.nowMillis());
         if (member.isJoined() && !member.merging && (slept || actingMaster(member) == member.id())) {
             List<Long> remaining = member.view.stream()
@@ -456,6 +465,24 @@ public final class SimulatedGrid {
             }
         }
         events.after(CHECK_MILLIS * 1000, member.process, () -> check(member));
+    }
+
+    private void voteIfSafe(GridMember member) {
+        if (!member.abstains || !member.isJoined() || member.merging || !member.hasCompared()) {
+            return;
+        }
+        List<GridMember> compared = member.view.stream()
+                .map(this::known)
+                .filter(GridMember::hasCompared)
+                .toList();
+        List<Long> voters = compared.stream()
+                .filter(GridMember::hasMerged)
+                .map(GridMember::id)
+                .toList();
+        if (rejoinRule.mayVote(voters, compared.size(), member.lastQuorum)) {
+            member.startVoting();
+            announce(member);
+        }
     }
 
     /** Reports the departed members whose hosts refuse a connection, because their process has exited. */

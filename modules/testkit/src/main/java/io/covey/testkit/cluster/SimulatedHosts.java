@@ -11,6 +11,7 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
+import io.covey.control.RejoinRule;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.ControlPacket;
@@ -115,6 +116,8 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                 Math.max(60_000, grid.rebalanceMicrosMax * Scenario.PARTITIONS / scenario.partitions());
         if (tampering == Tampering.BACKUP_SKIPPED) {
             grid.rebalanceMicrosMax = 5_000_000;
+        } else if (tampering == Tampering.STALE_SIDE_RESUMES) {
+            grid.rejoinRule = new RejoinRule(grid.rejoinRule.quorum(), grid.rejoinRule.quorum());
         }
     }
 
@@ -176,7 +179,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         SimulatedProcess process = new SimulatedProcess(host, events.random().nextLong() >>> 1);
         processes[host] = process;
         GridTime time = new GridTime(() -> wallClocks.millis(host), () -> events.nowMicros() * 1_000);
-        GridMember member = new GridMember(process, buckets, time);
+        GridMember member = new GridMember(process, buckets, time, grid.rejoinRule.quorum());
         grid.releases().start(member);
         begin(member);
         spill.start(member);

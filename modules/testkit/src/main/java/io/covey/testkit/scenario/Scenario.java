@@ -158,4 +158,9 @@ public record Scenario(
     public boolean has(Feature feature) {
         return features.contains(feature);
     }
+
+    /** Returns whether the run has successive network partitions, after which a quorum can lack the newest replicas. */
+    public boolean hasTwoSplits() {
+        return hosts == 5 && backups == 1 && zones == 0 && !has(Feature.GROWTH);
+    }
 }

@@ -82,7 +82,9 @@ public enum Tampering {
     /** Chunks are deleted before every replica has confirmed the batch that released them. */
     GARBAGE_DELETED_EARLY,
     /** The format version is raised while a node with the previous release is down or isolated. */
-    ABSENT_RELEASE_IGNORED;
+    ABSENT_RELEASE_IGNORED,
+    /** A merging node gives a quorum to a side that another quorum has left behind. */
+    STALE_SIDE_RESUMES;
 
     /** Returns whether a run of this scenario can trigger the bug. */
     public boolean mayShowIn(Scenario scenario) {
@@ -99,6 +101,7 @@ public enum Tampering {
                 scenario.has(Feature.SHARED_BY_SESSIONS) && scenario.strategy().isOrdered();
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
             case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
+            case STALE_SIDE_RESUMES -> scenario.hasTwoSplits();
             case TERM_CONSTANT -> scenario.has(Feature.OWNERS_CUT_OFF);
             default -> !concernsDisks() || scenario.spill() != null;
         };
@@ -119,6 +122,10 @@ public enum Tampering {
 
     /** Returns whether the bug must be visible to clients. If so, the simulation skips its checks of internal state. */
     public boolean isForClientsToSee() {
-        return this != NONE && this != TERM_CONSTANT && this != GENERATION_NOT_RAISED && this != GARBAGE_DELETED_EARLY;
+        return this != NONE
+                && this != TERM_CONSTANT
+                && this != GENERATION_NOT_RAISED
+                && this != GARBAGE_DELETED_EARLY
+                && this != STALE_SIDE_RESUMES;
     }
 }
