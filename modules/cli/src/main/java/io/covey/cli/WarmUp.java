@@ -2,6 +2,7 @@ package io.covey.cli;
 
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -29,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 final class WarmUp {
     private static final ProtocolVersion VERSION = ProtocolVersion.V3_1_1;
     private static final int MESSAGES = 100;
+    private static final int DEVICES = 50;
+    private static final int FLEET_EVERY = 3;
     private static final int BUFFER_BYTES = 1 << 14;
     private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -49,8 +53,8 @@ final class WarmUp {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         for (int i = 0; until - System.nanoTime() > 0; i++) {
             boolean swapped = i % 4 < 2; // swap roles, so that each node serves both
-            try (BlockingClient receiver = new BlockingClient(swapped ? publishers : receivers);
-                    BlockingClient publisher = new BlockingClient(swapped ? receivers : publishers)) {
+            try (BlockingClient receiver = new BlockingClient(swapped ? publishers : receivers, VERSION);
+                    BlockingClient publisher = new BlockingClient(swapped ? receivers : publishers, VERSION)) {
                 String topic = "rehearsal-" + i % 100;
                 receiver.connect(topic, i % 2 == 0);
                 receiver.subscribe(topic);
@@ -60,24 +64,68 @@ final class WarmUp {
                 receiver.disconnect();
                 publisher.disconnect();
             }
+            if (i % FLEET_EVERY == 0) {
+                runFleet();
+            }
+        }
+    }
+
+    /** Connects devices together, as in a reconnect storm, and breaks their connections so that their wills are due. */
+    private void runFleet() throws IOException {
+        List<BlockingClient> devices = new ArrayList<>();
+        try {
+            for (int i = 0; i < DEVICES; i++) {
+                BlockingClient device = new BlockingClient(
+                        i % 3 == 0 ? publishers : receivers, i % 2 == 0 ? VERSION : ProtocolVersion.V5);
+                devices.add(device);
+                device.startAsDevice("device-" + i);
+            }
+            for (BlockingClient device : devices) {
+                device.receive(); // CONNACK
+                device.receive(); // SUBACK and PUBACK, in any order
+                device.receive();
+            }
+        } finally {
+            for (BlockingClient device : devices) {
+                device.close();
+            }
         }
     }
 
     /** A minimal blocking MQTT client. */
     private static final class BlockingClient implements AutoCloseable {
         private final Socket socket;
-        private final ServerPacketDecoder decoder = new ServerPacketDecoder(VERSION, BUFFER_BYTES);
+        private final ServerPacketDecoder decoder;
+        private final ProtocolVersion version;
         private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-        BlockingClient(int port) throws IOException {
+        BlockingClient(int port, ProtocolVersion version) throws IOException {
+            this.version = version;
+            decoder = new ServerPacketDecoder(version, BUFFER_BYTES);
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
         }
 
         void connect(String clientId, boolean clean) throws IOException {
-            send(new Connect(VERSION, false, clean, 60, Properties.EMPTY, clientId, null, null, null));
+            send(new Connect(version, false, clean, 60, Properties.EMPTY, clientId, null, null, null));
             receive();
+        }
+
+        /** Sends CONNECT, SUBSCRIBE and a retained status, without waiting for the responses. */
+        void startAsDevice(String id) throws IOException {
+            String status = "status/" + id;
+            Connect.Will will = new Connect.Will(status, new byte[1], QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
+            Properties persistent = version.isV5()
+                    ? Properties.builder()
+                            .add(Property.SESSION_EXPIRY_INTERVAL, 60)
+                            .build()
+                    : Properties.EMPTY;
+            send(new Connect(version, false, false, 60, persistent, id, will, null, null));
+            SubscriptionRequest commands =
+                    new SubscriptionRequest("command/" + id + "/#", QoS.AT_LEAST_ONCE, false, false, 0);
+            send(new Subscribe(1, Properties.EMPTY, List.of(commands)));
+            send(new Publish(false, QoS.AT_LEAST_ONCE, true, status, 2, Properties.EMPTY, new byte[1]));
         }
 
         void subscribe(String topic) throws IOException {
@@ -110,7 +158,7 @@ final class WarmUp {
 
         private void send(ControlPacket packet) throws IOException {
             ByteWriter out = new ByteWriter(64);
-            PacketEncoder.encode(packet, VERSION, out);
+            PacketEncoder.encode(packet, version, out);
             socket.getOutputStream().write(out.array(), 0, out.size());
         }
 
