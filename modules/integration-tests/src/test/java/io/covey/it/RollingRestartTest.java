@@ -25,11 +25,8 @@ class RollingRestartTest {
     /** From the start of the process until it serves; 4 to 5 s on a machine that does nothing else. */
     private static final long READY_MILLIS_MAX = 30_000;
 
-    /**
-     * All idle clients end up on the last node, and from there reconnect to one that has just restarted and is not yet
-     * JIT-compiled. On two shared cores a larger reconnect storm measures the machine instead of the restart.
-     */
-    private static final int CROWD_EACH = Integer.getInteger("covey.crowd.each", 100);
+    /** All 2,100 idle clients end up on the last node, and reconnect from there to one that has just started. */
+    private static final int CROWD_EACH = Integer.getInteger("covey.crowd.each", 700);
 
     /** With few partitions some retained messages make large buckets: 8 MiB each. */
     private static final int PARTITIONS = 7;

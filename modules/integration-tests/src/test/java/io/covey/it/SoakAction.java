@@ -31,6 +31,8 @@ enum SoakAction {
     ADD(SoakNodeActions::add),
     DRAIN(SoakNodeActions::drain),
     REPLACE(SoakNodeActions::replace),
+    STORM(SoakFleetActions::storm),
+    REBALANCE(SoakFleetActions::rebalance),
     FILL_DISK(SoakAdminActions::fillDisk),
     SETTINGS(SoakAdminActions::changeSettings),
     ACL(SoakAdminActions::changeAcl),

@@ -59,6 +59,13 @@ public final class FleetOptions {
     @Option(names = "--mark", paramLabel = "SECOND=TEXT", description = "label a moment in the plot; may be repeated")
     Map<Integer, String> marks = new TreeMap<>();
 
+    @Option(
+            names = "--stop-file",
+            paramLabel = "FILE",
+            description = "stop publishing before --seconds once this file exists")
+    @Nullable
+    Path stopFile;
+
     public void check() {
         Options.requireRange("--devices", devices, 1, 1_000_000);
         Options.requireRange("--consumers", consumers, 1, 10_000);

@@ -6,6 +6,7 @@ import io.covey.benchmarks.report.HostLimits;
 import io.covey.benchmarks.report.ProcessMeter;
 import io.covey.benchmarks.report.Report;
 import io.covey.benchmarks.report.TargetOptions;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -77,11 +78,14 @@ public final class FleetRun {
         }
         Report report = measure();
         setLoad(options.periodMillis, 1);
-        recordUntil(options.seconds);
+        while (timeline.size() < options.seconds && (options.stopFile == null || !Files.exists(options.stopFile))) {
+            recordUntil(timeline.size() + 1);
+        }
+        int seconds = timeline.size();
         setLoad(0, 0);
         drain(report);
         if (options.plot != null) {
-            TimelinePlot.write(options.plot, timeline.subList(0, options.seconds), options.marks);
+            TimelinePlot.write(options.plot, timeline.subList(0, seconds), options.marks);
         }
         return summarize(report);
     }
@@ -204,7 +208,7 @@ public final class FleetRun {
                 .put("admissionAckP99Millis", admission.ackP99Millis())
                 .put(
                         "afterwardsDeliveryP99Millis",
-                        between(options.measureTo + SETTLE_SECONDS, options.seconds)
+                        between(options.measureTo + SETTLE_SECONDS, timeline.size())
                                 .deliveryP99Millis())
                 .put("acknowledged", total.acknowledged)
                 .put("duplicates", total.duplicates)
