@@ -268,6 +268,15 @@ groups:
           summary: "Event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           description: "Check for CPU saturation, long GC pauses (jvm_gc_pause_seconds) and other workloads on the host."
 
+      - alert: CoveyOverloaded
+        expr: max by (instance) (rate(covey_event_loop_overload_seconds_total{job="covey"}[2m])) > 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded, and throttles new connections and publishers"
+          description: "Add CPU, or add nodes and run `covey rebalance`."
+
       - alert: CoveyDiskSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(covey_storage_sync_seconds_bucket{job="covey"}[10m]))) > 1
         for: 10m

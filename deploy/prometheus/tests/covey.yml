@@ -622,6 +622,21 @@ tests:
           - labels: 'ALERTS{alertname="CoveySlowAcknowledgements", alertstate="firing", severity="warning"}'
             value: 1
 
+  - name: CoveyOverloaded
+    interval: 1m
+    input_series:
+      - series: 'covey_event_loop_overload_seconds_total{job="covey",instance="a:8080",loop="0"}'
+        values: '0+5x10 110+60x30'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing"}'
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing", instance="a:8080", severity="warning"}'
+            value: 1
+
   - name: CoveyEventLoopLag
     interval: 1m
     input_series:

@@ -144,7 +144,8 @@ public final class ClusterKeys {
             .integer(200, 1, 5_000);
 
     public static final Key<Duration> BATCH_LINGER = KEYS.define("batch.linger")
-            .describe("with many connections, the maximum time that a change waits to be batched with others")
+            .describe("with many connections, the maximum time that a change waits to be batched with others;"
+                    + " up to three times as long in a cluster with moderate traffic from many devices")
             .tuning()
             .duration(Unit.MICROSECONDS, 4000, 0, 100_000);
 

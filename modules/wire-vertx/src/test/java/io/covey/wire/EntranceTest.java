@@ -58,6 +58,9 @@ class EntranceTest {
             done.await();
             assertThat(turns.stream().mapToInt(Integer::intValue).sum()).isEqualTo(CLIENTS);
             assertThat(turns).allMatch(taken -> taken <= AcceptThrottle.PER_LOOP);
+            assertThat(turns)
+                    .as("a storm is not accepted one connection per turn")
+                    .hasSizeLessThan(CLIENTS * 2 / 3);
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

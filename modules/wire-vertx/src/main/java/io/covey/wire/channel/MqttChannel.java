@@ -593,7 +593,15 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         }
     }
 
+    /** Decodes what a client has sent before it closed during an overload, such as its DISCONNECT. */
+    private void decodePaused() {
+        if (overloadPause.disable() && !decoding) {
+            decodeRest();
+        }
+    }
+
     private void clientClosed() {
+        decodePaused();
         if (maySend()) {
             phase = Phase.CLOSING;
             countUnfinished();
@@ -606,6 +614,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         if (phase == Phase.LOST) {
             return;
         }
+        decodePaused();
         phase = Phase.LOST;
         countUnfinished();
         ScheduledFuture<?> timeout = closeTimeout;

@@ -31,6 +31,8 @@ final class OverloadPause implements Runnable {
 
     private boolean paused;
     private boolean queued;
+    private boolean wasPaused;
+    private boolean disabled;
 
     OverloadPause(OverloadThrottle throttle, MqttChannel channel) {
         this.throttle = throttle;
@@ -52,7 +54,7 @@ final class OverloadPause implements Runnable {
     void received(ControlPacket packet) {
         if (packet instanceof Publish publish) {
             cost += 1 + publish.payload().length / OverloadThrottle.BYTES_PER_PUBLISH;
-            paused = throttle.mustYield() && unacknowledged == 0;
+            paused = throttle.mustYield() && unacknowledged == 0 && !disabled;
         } else if (unacknowledged > 0 && completesDelivery(packet)) {
             unacknowledged--;
         } else if (packet instanceof Connect connect) {
@@ -70,7 +72,7 @@ final class OverloadPause implements Runnable {
     boolean finishRead(int heldBytes) {
         int readCost = cost;
         cost = 0;
-        if (readCost == 0 || unacknowledged > 0 || !throttle.isActive()) {
+        if (readCost == 0 || disabled || unacknowledged > 0 || !throttle.isActive()) {
             return false;
         }
         long now = throttle.nowMillis();
@@ -79,6 +81,7 @@ final class OverloadPause implements Runnable {
         if (light && !paused) {
             return false;
         }
+        wasPaused = true;
         paused = true;
         if (!queued) {
             queued = true;
@@ -91,6 +94,13 @@ final class OverloadPause implements Runnable {
     void delivered() {
         unacknowledged++;
         resume();
+    }
+
+    /** Stops pausing the connection for good. Returns whether the overload has ever delayed it. */
+    boolean disable() {
+        disabled = true;
+        paused = false;
+        return wasPaused;
     }
 
     /** Resumes the connection when the throttle has reached it. */

@@ -4,6 +4,8 @@ import static io.covey.wire.TestClient.connectPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.wire.FakeBroker;
 import io.covey.wire.TestClient;
@@ -174,6 +176,41 @@ class ConnectionGateTest {
             }
         }
         assertThat(gate.connections()).isZero();
+    }
+
+    @Test
+    void aLongWaitIsRefusedAsBusyAndAnAbandonedConnectionIsNotServed() throws Exception {
+        ConnectionGate gate = gate(ConnectionGate.Limits.builder()
+                .halfOpenMax(1)
+                .admissionTimeoutSeconds(8)
+                .build());
+        try (WireFixture fixture = new WireFixture(new FakeBroker(), 1, gate, TCP);
+                TestClient blocking = fixture.connect()) {
+            fixture.broker.accepted();
+            try (TestClient abandoned = fixture.connect()) {
+                abandoned.send(connectPacket(ProtocolVersion.V5));
+            }
+            try (TestClient late = fixture.connect()) {
+                late.send(connectPacket(ProtocolVersion.V5));
+                awaitSockets(gate, 3);
+                fixture.loops.eventLoops().get(0).eventLoop().submit(() -> {}).get(); // the acceptor has queued them
+                nanos += TimeUnit.SECONDS.toNanos(9);
+                blocking.send(connectPacket(ProtocolVersion.V5));
+
+                assertThat(((ConnAck) late.receive()).reason()).isEqualTo(ReasonCode.SERVER_BUSY);
+            }
+            assertThat(fixture.broker.accepted().event()).isEqualTo("lost");
+            assertThat(fixture.broker.hasAccepted()).isFalse();
+            assertThat(refused).containsExactly("tcp ABANDONED", "tcp BUSY");
+            awaitSockets(gate, 1);
+        }
+    }
+
+    private static void awaitSockets(ConnectionGate gate, int count) throws InterruptedException {
+        for (int i = 0; i < FakeBroker.PATIENCE_SECONDS * 100 && gate.sockets() != count; i++) {
+            Thread.sleep(10);
+        }
+        assertThat(gate.sockets()).isEqualTo(count);
     }
 
     @Test

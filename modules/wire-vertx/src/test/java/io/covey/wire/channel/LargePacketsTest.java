@@ -35,7 +35,8 @@ class LargePacketsTest {
     private final ConnectionGate gate = ConnectionGate.open();
 
     private WireFixture fixture(long outputBytesMax, long publishBytesMax) throws Exception {
-        gate.limit(new Limits(100, 100, 100, outputBytesMax, Long.MAX_VALUE, 60, publishBytesMax), ClientLimits.NONE);
+        gate.limit(
+                new Limits(100, 100, 100, outputBytesMax, Long.MAX_VALUE, 60, publishBytesMax, 60), ClientLimits.NONE);
         return new WireFixture(new FakeBroker(), 1, gate, ListenerSettings.tcp("tcp", WireFixture.HOST, 0));
     }
 
