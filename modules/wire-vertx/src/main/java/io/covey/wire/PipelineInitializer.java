@@ -9,6 +9,7 @@ import io.covey.wire.loop.VertxEventLoop;
 import io.covey.wire.settings.ListenerSettings;
 import io.covey.wire.settings.TlsSettings;
 import io.covey.wire.tls.ClientHelloReader;
+import io.covey.wire.tls.HandshakeGate;
 import io.covey.wire.tls.PartialRecordCounter;
 import io.covey.wire.tls.TlsHandlers;
 import io.covey.wire.tls.TlsHandshake;
@@ -134,8 +135,7 @@ final class PipelineInitializer {
 
     /** Sets up a connection. Runs on its event loop before any byte is read. */
     private void take(Channel channel) {
-        VertxEventLoop loop =
-                Objects.requireNonNull(loops.get(channel.eventLoop()), "the event loop belongs to no shard");
+        VertxEventLoop loop = loopOf(channel);
         ChannelPipeline pipeline = channel.pipeline();
         sockets.taken(loop, channel);
         AcceptThrottle.Verdict verdict = sockets.verdict(channel);
@@ -162,6 +162,10 @@ final class PipelineInitializer {
         }
     }
 
+    private VertxEventLoop loopOf(Channel channel) {
+        return Objects.requireNonNull(loops.get(channel.eventLoop()), "the event loop belongs to no shard");
+    }
+
     private void proxied(MqttChannel mqtt, ProxyProtocolDecoder.Origin origin) {
         mqtt.applyProxyHeader(origin);
         InetSocketAddress client = origin.address(); // null for the proxy's own connections, such as health checks
@@ -178,7 +182,11 @@ final class PipelineInitializer {
             serve(pipeline, mqtt);
             return;
         }
-        TlsHandshake handshake = new TlsHandshake(settings, gate, mqtt, () -> serve(pipeline, mqtt));
+        HandshakeGate throttled = new HandshakeGate(loopOf(mqtt.channel()).handshakeThrottle(), gate, settings.name());
+        TlsHandshake handshake = new TlsHandshake(settings, gate, mqtt, () -> {
+            pipeline.remove(throttled);
+            serve(pipeline, mqtt);
+        });
         ClientHelloReader handler = new ClientHelloReader(tls);
         if (pipeline.get(ProxyProtocolDecoder.RESULT) == null) {
             pipeline.addFirst("handshake", handshake);
@@ -188,6 +196,7 @@ final class PipelineInitializer {
             pipeline.addAfter(ProxyProtocolDecoder.RESULT, "tls", handler);
         }
         pipeline.addBefore("tls", "records", new PartialRecordCounter(mqtt));
+        pipeline.addBefore("records", "throttle", throttled);
     }
 
     private void serve(ChannelPipeline pipeline, MqttChannel mqtt) {

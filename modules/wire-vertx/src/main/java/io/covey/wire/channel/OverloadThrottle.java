@@ -21,6 +21,9 @@ final class OverloadThrottle {
     /** The undecoded bytes that paused connections may hold together. Beyond it, each read is decoded completely. */
     private static final int HELD_BYTES_MAX = 2 << 20;
 
+    /** An iteration that has lasted this long takes on as few further publishes as possible. */
+    private static final long ITERATION_NANOS_MAX = 250_000_000;
+
     /** The clock is read once per this many publishes. */
     private static final int PUBLISHES_PER_CHECK = 32;
 
@@ -53,7 +56,7 @@ final class OverloadThrottle {
     boolean mustYield() {
         if (++uncheckedPublishes >= PUBLISHES_PER_CHECK) {
             uncheckedPublishes = 0;
-            if (loop.isIterationOverdue()) {
+            if (loop.iterationNanos() > ITERATION_NANOS_MAX) {
                 overdue = true;
                 scheduleResume();
             }

@@ -31,9 +31,6 @@ public final class LoopLoad {
     /** The duration of an iteration that the throttle aims for. */
     static final long TARGET_NANOS = 15_000_000;
 
-    /** An iteration that has lasted this long takes on as few further publishes as possible. */
-    static final long ITERATION_NANOS_MAX = 250_000_000;
-
     /** The lag is averaged over about this time, so that one slow iteration is no overload. */
     private static final long AVERAGE_NANOS = 500_000_000;
 
@@ -81,6 +78,10 @@ public final class LoopLoad {
             overloaded = false;
             smallBacklogNanos = nowNanos;
         }
+    }
+
+    long startedNanos() {
+        return startedNanos;
     }
 
     void reportBacklog(long nanos) {
@@ -165,11 +166,6 @@ public final class LoopLoad {
     /** Returns whether publishers must be throttled. */
     public boolean isOverloaded() {
         return overloaded;
-    }
-
-    /** Returns whether the current iteration has run for too long. */
-    boolean isIterationOverdue(long nowNanos) {
-        return nowNanos - startedNanos > ITERATION_NANOS_MAX;
     }
 
     /** Returns how many publishes of throttled clients an iteration may take on. */

@@ -45,6 +45,7 @@ public final class VertxEventLoop implements EventLoop {
 
     private final LoopTraffic traffic = new LoopTraffic();
     private final CloseThrottle closeThrottle = new CloseThrottle(this);
+    private final HandshakeThrottle handshakeThrottle = new HandshakeThrottle(this);
     private final LoopPacer pacing;
     private final LoopLoad load = new LoopLoad(System.nanoTime());
     private final Runnable turnEnd = this::endTurn;
@@ -89,10 +90,14 @@ public final class VertxEventLoop implements EventLoop {
         return load;
     }
 
-    /** Returns whether the current iteration has run for too long. */
-    public boolean isIterationOverdue() {
+    /** Returns for how long the current iteration has been running. */
+    public long iterationNanos() {
         awaitTurnEnd();
-        return load.isIterationOverdue(System.nanoTime());
+        return System.nanoTime() - load.startedNanos();
+    }
+
+    public HandshakeThrottle handshakeThrottle() {
+        return handshakeThrottle;
     }
 
     public CloseThrottle closeThrottle() {

@@ -75,7 +75,7 @@ export default {
   'cluster.format-version': '集群或单机节点可写入的最新格式版本；设为 8 可保留回滚到 Covey 0.1 的能力；auto：所有节点都支持的最新版本',
   'cluster.partitions': '数据划分的分区数；更改需要备份和恢复；0：默认值 31',
   'cluster.lease': '被隔离的节点继续服务客户端的时长；所有节点必须相同',
-  'batch.linger': '连接很多时，一项变更等待与其他变更合并成批的最长时间',
+  'batch.linger': '连接很多时，一项变更等待与其他变更合并成批的最长时间；集群中大量设备产生中等流量时最多延长至三倍',
   'batch.turn-interval': '连接很多时，事件循环两次迭代之间的最短时间，使每次迭代批量处理更多工作；仅用于集群',
   'batch.lazy-linger': '客户端的确认等待与其他变更合并成批的最长时间',
   'storage.directory': '此节点的数据目录',
