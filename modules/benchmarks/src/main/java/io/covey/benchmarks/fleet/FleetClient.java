@@ -38,16 +38,17 @@ abstract class FleetClient implements ClientBehavior {
         return Objects.requireNonNull(connection);
     }
 
-    /** Returns whether the client has opened a connection. */
-    final boolean onTimer(long nowNanos) {
+    final boolean hasConnection() {
+        return connection != null;
+    }
+
+    final void onTimer(long nowNanos) {
         if (connection == null) {
             timedOut = false;
             population.wakeAt(index, nowNanos + CONNECT_TIMEOUT_NANOS);
             connection = new Connection(population.loop, population.target.node(node++), null, spec, this);
             connection.open();
-            return true;
-        }
-        if (ready) {
+        } else if (ready) {
             long next = work(nowNanos);
             if (ready) {
                 population.wakeAt(index, next);
@@ -56,7 +57,6 @@ abstract class FleetClient implements ClientBehavior {
             timedOut = true;
             connection.close("connect timeout");
         }
-        return false;
     }
 
     @Override

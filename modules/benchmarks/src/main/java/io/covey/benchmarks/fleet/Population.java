@@ -31,7 +31,7 @@ final class Population implements EventLoop.Ticker {
     private final long[] dueNanos;
 
     private long tickedNanos = System.nanoTime();
-    private int next;
+
     private int connected;
     private volatile long allConnectedNanos;
 
@@ -59,11 +59,10 @@ final class Population implements EventLoop.Ticker {
         if (nowNanos - tickedNanos >= TICK_NANOS) {
             tickedNanos = nowNanos;
             int dials = 0;
-            for (int i = 0; i < dueNanos.length && dials < DIALS_PER_TICK; i++) {
-                if (nowNanos - dueNanos[next] >= 0 && clients.get(next).onTimer(nowNanos)) {
-                    dials++;
+            for (int i = 0; i < dueNanos.length; i++) {
+                if (nowNanos - dueNanos[i] >= 0 && (clients.get(i).hasConnection() || dials++ < DIALS_PER_TICK)) {
+                    clients.get(i).onTimer(nowNanos);
                 }
-                next = next + 1 == dueNanos.length ? 0 : next + 1;
             }
         }
         return tickedNanos + TICK_NANOS;
