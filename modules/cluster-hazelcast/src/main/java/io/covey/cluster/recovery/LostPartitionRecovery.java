@@ -90,7 +90,10 @@ public final class LostPartitionRecovery {
     private final AtomicInteger merges = new AtomicInteger();
 
     private volatile boolean merging;
-    private volatile boolean founder;
+
+    /** The value of {@link #merges} when this member took part in the formation, or -1. */
+    private volatile int foundedAfter = -1;
+
     private volatile long memberJoinedNanos = System.nanoTime();
     private volatile long memberLeftNanos = System.nanoTime();
     /** The value of {@link #merges} when the owners last had all of this member's recovered replicas. */
@@ -143,11 +146,10 @@ public final class LostPartitionRecovery {
      * @param founded whether this member took part in the formation, which has compared the replicas of all disks
      */
     public void start(boolean founded) {
-        founder = founded;
         int merge = merges.get();
+        foundedAfter = founded && !merging ? merge : -1;
         int agreed = membership.agreedNodes();
-        boolean exempt =
-                founded && merge == 0 || agreed > 0 && !voters.rule(agreed).applies();
+        boolean exempt = founded || agreed > 0 && !voters.rule(agreed).applies();
         if (!merging && recovered.isEmpty() && exempt) {
             countsAfter(merge);
         }
@@ -306,7 +308,7 @@ public final class LostPartitionRecovery {
         if (broughtAfter == merge) {
             return;
         }
-        String reason = founder && merge == 0 ? "" : voters.waitReason(self);
+        String reason = foundedAfter == merge ? "" : voters.waitReason(self);
         if (merges.get() != merge) {
             return;
         }
