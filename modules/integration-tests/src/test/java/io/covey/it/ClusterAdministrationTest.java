@@ -204,4 +204,11 @@ class ClusterAdministrationTest {
             covey(0, "acl", "reset");
         }
     }
+
+    @Test
+    void publishTakesTheOptionsOfMosquitto() throws Exception {
+        covey(0, "publish", "-t", "typed", "-m", "by hand", "-q", "2", "-r");
+
+        assertThat(cluster.node(1).get("/api/v1/retained?filter=typed")).contains("by hand");
+    }
 }

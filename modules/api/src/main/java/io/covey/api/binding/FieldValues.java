@@ -77,7 +77,8 @@ final class FieldValues {
 
     private static @Nullable Instant time(String given) {
         try {
-            return Instant.parse(given);
+            return Instant.parse(
+                    given.strip().replaceFirst(" ", "T").replace(" UTC", "Z").replace(" ", ""));
         } catch (DateTimeParseException notATime) {
             return null;
         }

@@ -35,6 +35,15 @@ import picocli.CommandLine.Parameters;
 public final class TopicCommands {
     private TopicCommands() {}
 
+    /** Returns a value that may be given as an argument or as an option. */
+    private static @Nullable String either(@Nullable String argument, @Nullable String option, String name) {
+        if (argument != null && option != null) {
+            throw new ConfigurationException(
+                    name + " cannot be combined with the argument '" + argument + "'; give the value once");
+        }
+        return argument == null ? option : argument;
+    }
+
     /** Implements {@code covey subscriptions}. */
     @Command(name = "subscriptions", description = "Lists the subscriptions that match a topic.")
     public static final class SubscriptionsCommand extends OperatorCommand {
@@ -146,21 +155,42 @@ public final class TopicCommands {
             description =
                     "Publishes a message through a running node. Without MESSAGE, standard input is the" + " payload.")
     public static final class PublishCommand extends OperatorCommand {
-        @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic name")
-        String topic = "";
+        @Parameters(index = "0", arity = "0..1", paramLabel = "TOPIC", description = "the topic name")
+        @Nullable
+        String topicArgument;
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "MESSAGE", description = "the payload as text")
         @Nullable
-        String message;
+        String messageArgument;
 
-        @Option(names = "--qos", description = "the QoS: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
+        @Option(
+                names = {"-t", "--topic"},
+                paramLabel = "TOPIC",
+                description = "the topic name, as in mosquitto_pub")
+        @Nullable
+        String topicOption;
+
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "MESSAGE",
+                description = "the payload, as in mosquitto_pub")
+        @Nullable
+        String messageOption;
+
+        @Option(
+                names = {"-q", "--qos"},
+                description = "the QoS: 0, 1 or 2 (default: ${DEFAULT-VALUE})")
         int qos = 1;
 
-        @Option(names = "--retain", description = "set the RETAIN flag; an empty payload deletes the retained message")
+        @Option(
+                names = {"-r", "--retain"},
+                description = "set the RETAIN flag; an empty payload deletes the retained message")
         boolean retain;
 
         @Override
         public Integer call() throws InterruptedException {
+            String topic = AdminCommand.required(either(topicArgument, topicOption, "--topic"), "a topic");
+            String message = either(messageArgument, messageOption, "--message");
             String payload = message == null ? Base64.getEncoder().encodeToString(input()) : message;
             MessageInput input =
                     new MessageInput(topic, payload, message == null ? "base64" : "text", qos, retain, null);
@@ -185,8 +215,16 @@ public final class TopicCommands {
     /** Implements {@code covey subscribe}. */
     @Command(name = "subscribe", description = "Subscribes to a topic filter and prints the messages as they arrive.")
     public static final class SubscribeCommand extends OperatorCommand {
-        @Parameters(paramLabel = "FILTER", description = "the topic filter")
-        String filter = "";
+        @Parameters(arity = "0..1", paramLabel = "FILTER", description = "the topic filter")
+        @Nullable
+        String filterArgument;
+
+        @Option(
+                names = {"-t", "--topic"},
+                paramLabel = "FILTER",
+                description = "the topic filter, as in mosquitto_sub")
+        @Nullable
+        String filterOption;
 
         @Option(
                 names = "--seconds",
@@ -195,6 +233,7 @@ public final class TopicCommands {
 
         @Override
         public Integer call() throws InterruptedException {
+            String filter = AdminCommand.required(either(filterArgument, filterOption, "--topic"), "a topic filter");
             SubscribeQuery query = new SubscribeQuery(filter, seconds, MessagesApi.STREAMED_PAYLOAD_BYTES);
             client().streamEvents(MessagesApi.SUBSCRIBE, query, (event, data) -> {
                 if (event.equals("lost")) {

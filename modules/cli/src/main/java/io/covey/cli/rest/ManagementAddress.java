@@ -24,12 +24,13 @@ import picocli.CommandLine.Spec;
 public final class ManagementAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([\\w.-]+|\\[[^]]+]):\\d+(/.*)?");
     private static final Pattern SLASHES_AT_END = Pattern.compile("/+$");
 
     @Option(
             names = "--management",
             paramLabel = "URL",
-            description = "URL of the node's management port (default: the configured port on this host)")
+            description = "URL or host:port of the node's management port (default: the configured port on this host)")
     @Nullable
     String given;
 
@@ -113,10 +114,11 @@ public final class ManagementAddress {
     }
 
     private static String checked(String given) {
+        String url = HOST_AND_PORT.matcher(given).matches() ? "http://" + given : given;
         try {
-            URI uri = new URI(given);
+            URI uri = new URI(url);
             if (SCHEMES.contains(String.valueOf(uri.getScheme())) && uri.getRawAuthority() != null) {
-                return given;
+                return url;
             }
         } catch (URISyntaxException error) {
             // Reported below, like URLs with other schemes.

@@ -78,7 +78,7 @@ class HealthCommandTest {
     @Test
     void aMistakenAddressIsNamedAsItWasGiven() {
         for (String command : List.of("health", "drain")) {
-            for (String address : List.of("localhost:8080", "http:/localhost", "ftp://localhost", "http://a b")) {
+            for (String address : List.of("localhost:", "http:/localhost", "ftp://localhost", "http://a b")) {
                 assertThat(run(command, "--management", address)).isEqualTo(MISTAKE);
                 assertThat(told.toString())
                         .endsWith("covey: --management: '" + address + "' is not allowed; expected http://host:port\n");

@@ -34,4 +34,13 @@ class ManagementAddressTest {
         assertThat(authorization("http://127.0.0.1:" + (PORT + 1))).isNull();
         assertThat(authorization("http://node.example:" + PORT)).isNull();
     }
+
+    @Test
+    void theSchemeDefaultsToHttp() {
+        for (String given : List.of("localhost:8080", "[::1]:8080", "127.0.0.1:80/covey")) {
+            ManagementAddress address = new ManagementAddress();
+            address.given = given;
+            assertThat(address.base()).isEqualTo("http://" + given);
+        }
+    }
 }
