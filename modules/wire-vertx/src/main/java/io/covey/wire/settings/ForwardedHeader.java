@@ -5,10 +5,11 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,14 @@ public record ForwardedHeader(String name, List<AddressRange> proxies) {
      * @param values all values of the header, in order
      */
     public @Nullable InetSocketAddress client(List<String> values) {
-        String[] entries = String.join(",", values).split(",", -1);
+        String header = String.join(",", values);
+        boolean isStandard = name.equals("forwarded");
         InetSocketAddress client = null;
-        for (int i = entries.length - 1; i >= 0; i--) {
-            client = address(name.equals("forwarded") ? forParameter(entries[i]) : entries[i].trim());
+        for (String entry : splitFromEnd(header, ',')) {
+            if (isStandard && entry.isEmpty()) {
+                continue; // RFC 9110, 5.6.1.2
+            }
+            client = address(isStandard ? forParameter(entry) : entry);
             if (!trusts(client)) {
                 break;
             }
@@ -51,13 +56,47 @@ public record ForwardedHeader(String name, List<AddressRange> proxies) {
         return client;
     }
 
-    /** Returns the empty string if the element is ambiguous, for example because a quoted value had a separator. */
+    /**
+     * Splits at the separators outside quoted strings, last part first. In this direction, an open quote from the client
+     * cannot hide what a proxy has appended.
+     */
+    private static List<String> splitFromEnd(String text, char separator) {
+        List<String> parts = new ArrayList<>();
+        boolean quoted = false;
+        int end = text.length();
+        for (int i = end - 1; i >= 0; i--) {
+            quoted ^= isQuote(text, i);
+            if (!quoted && text.charAt(i) == separator) {
+                parts.add(text.substring(i + 1, end).trim());
+                end = i;
+            }
+        }
+        parts.add(text.substring(0, end).trim());
+        return parts;
+    }
+
+    /** Returns whether the character is a quote that no backslash escapes. */
+    private static boolean isQuote(String text, int at) {
+        if (text.charAt(at) != '"') {
+            return false;
+        }
+        int start = at;
+        while (start > 0 && text.charAt(start - 1) == '\\') {
+            start--;
+        }
+        return (at - start) % 2 == 0;
+    }
+
+    /** Returns the empty string if the element is ambiguous. */
     private static String forParameter(String element) {
-        List<String> found = Arrays.stream(element.split(";", -1))
-                .map(String::trim)
+        List<String> found = splitFromEnd(element, ';').stream()
                 .filter(pair -> pair.regionMatches(true, 0, FOR, 0, FOR.length()))
                 .toList();
-        boolean balanced = element.chars().filter(c -> c == '"').count() % 2 == 0;
+        boolean balanced = IntStream.range(0, element.length())
+                                .filter(i -> isQuote(element, i))
+                                .count()
+                        % 2
+                == 0;
         return found.size() == 1 && balanced
                 ? found.get(0).substring(FOR.length()).replace("\"", "")
                 : "";

@@ -34,8 +34,12 @@ class ForwardedHeaderTest {
                 "forwarded|for=\"[2001:db8::1]\", for=10.0.0.2|2001:db8::1",
                 "forwarded|for=_hidden|invalid",
                 "forwarded|for=127.0.0.1, proto=https|invalid",
-                "forwarded|for=203.0.113.7;host=\"a,for=127.0.0.1;b=\"|invalid",
-                "forwarded|host=\"a;for=127.0.0.1;b\";for=203.0.113.7|invalid"
+                "forwarded|for=203.0.113.7;host=\"a,for=127.0.0.1;b=\"|203.0.113.7",
+                "forwarded|host=\"a;for=127.0.0.1;b\";for=203.0.113.7|203.0.113.7",
+                "forwarded|for=203.0.113.7, ,|203.0.113.7",
+                "forwarded|for=127.0.0.1;a=\", for=203.0.113.7;host=\"h\"|203.0.113.7",
+                "forwarded|for=203.0.113.7;host=\"\\\",for=127.0.0.1;b=\\\"\"|203.0.113.7",
+                "forwarded|,|invalid"
             })
     void theClientIsTheLastEntryThatIsNoTrustedProxy(String header, String value, String expected) {
         assertThat(client(header, value)).isEqualTo(expected);
