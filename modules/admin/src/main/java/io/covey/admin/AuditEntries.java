@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The stored audit log. An entry's field {@code id} must be unique, and sort by time. */
 public final class AuditEntries {
@@ -31,11 +32,8 @@ public final class AuditEntries {
         store.write(changes);
     }
 
-    /** Returns the newest entries, newest first. */
-    public List<JsonObject> newest(int max) {
-        return store.records(RecordKind.AUDIT).descendingMap().values().stream()
-                .limit(max)
-                .map(RecordCache::json)
-                .toList();
+    /** Returns the entries, newest first. They are decoded as they are consumed. */
+    public Stream<JsonObject> newestFirst() {
+        return store.records(RecordKind.AUDIT).descendingMap().values().stream().map(RecordCache::json);
     }
 }

@@ -208,7 +208,7 @@ class AdministrationTest {
         }
         b.state.sync().join();
 
-        List<JsonObject> kept = b.state.audit().newest(Integer.MAX_VALUE);
+        List<JsonObject> kept = b.state.audit().newestFirst().toList();
         assertThat(kept).hasSize(AuditEntries.KEPT);
         assertThat(kept.get(0).getString(AuditEntries.ID)).isEqualTo("010999");
     }

@@ -6,6 +6,7 @@ import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
@@ -92,10 +93,18 @@ public final class ConfigurationApi {
 
     /** The request of {@link #AUDIT}. */
     public record AuditQuery(
-            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit) {}
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit,
+            @Doc("a part of the caller's name") @Nullable String who,
+            @Doc("a part of the request, the description or a changed value") @Nullable String contains,
+            @Doc("the earliest time (RFC 3339)") @Nullable Instant since,
+            @Doc("the time before which the entries were made (RFC 3339)") @Nullable Instant until,
+            @Doc("the value of next in the previous page") @Nullable String after) {}
 
     /** The response of {@link #AUDIT}. */
-    public record AuditList(List<AuditEntry> changes, Missing missing) {}
+    public record AuditList(
+            List<AuditEntry> changes,
+            @Doc("the value of after for the next page") @Nullable String next,
+            Missing missing) {}
 
     /** An element of {@link AuditList#changes}. */
     public record AuditEntry(
@@ -113,5 +122,10 @@ public final class ConfigurationApi {
     public record ChangedValue(
             String name,
             @Doc("null if there was none") @JsonProperty("old") @Nullable String oldValue,
-            @Doc("null if there is none") @JsonProperty("new") @Nullable String newValue) {}
+            @Doc("null if there is none") @JsonProperty("new") @Nullable String newValue,
+            @Doc(
+                            "for a list or a long value, the removed and added lines with their numbers, such as -3 deny a and +3 deny b")
+                    @OmitIfNull
+                    @Nullable
+                    List<String> diff) {}
 }

@@ -5,6 +5,7 @@ import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.files.RuleCommand;
 import io.covey.cli.mosquitto.ImportCommand;
 import io.covey.cli.operator.AclCommand;
+import io.covey.cli.operator.AuditCommand;
 import io.covey.cli.operator.BanCommand;
 import io.covey.cli.operator.ClientCommands;
 import io.covey.cli.operator.ClusterCommands;
@@ -89,6 +90,7 @@ public final class Main {
             BanCommand.class,
             DelayedPublishCommand.class,
             TokensCommand.class,
+            AuditCommand.class,
             StatusCommands.ExportCommand.class,
             PasswordCommand.class,
             AccessCommand.class,

@@ -86,7 +86,9 @@ class ClusterAdministrationTest {
 
         assertThat(Files.readString(passwords)).isEqualTo(file);
         assertThat(new JsonObject(cluster.node(2).get("/api/v1/audit")).encode())
-                .contains("{\"name\":\"rules\",\"old\":\"\",\"new\":\"allow publish m/7\"}", "bans the user ann")
+                .contains(
+                        "{\"name\":\"rules\",\"old\":\"\",\"new\":\"allow publish m/7\",\"diff\":[\"+1 allow publish m/7\"]}",
+                        "bans the user ann")
                 .doesNotContain(NamedClient.PASSWORD, "$2");
         Path exported = Files.writeString(directory.resolve("export.yaml"), covey(0, "export"));
         assertThat(ConfigurationLoader.load(exported, Map.of(), List.of()).text("mqtt.subscriptions-per-client"))

@@ -99,7 +99,8 @@ class RequestTypesTest {
 
         JsonObject received = send(sample, 200);
         assertThat(received.getJsonObject("body")).isEqualTo(schema == null ? null : sample.body());
-        query.forEach(each -> assertThat(received.getString("uri")).contains(each.getKey() + "=" + each.getValue()));
+        query.forEach(each -> assertThat(received.getString("uri").replace("%3A", ":"))
+                .contains(each.getKey() + "=" + each.getValue()));
         for (Slot slot : parameters) {
             check(sample, slot, false, received);
         }

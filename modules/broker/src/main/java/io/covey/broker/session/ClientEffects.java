@@ -4,6 +4,7 @@ import io.covey.broker.delivery.UnreadMemoryBudget;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.bucket.model.ClientDetails;
@@ -72,7 +73,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     public void authenticate(Connect connect, String effectiveId) {
         clientId = connect.clientId();
         version = connect.version();
-        userName = Objects.requireNonNullElse(connect.userName(), "");
+        userName = Redaction.userName(Objects.requireNonNullElse(connect.userName(), ""), false);
         client.opening().authenticate(connect.withClientId(effectiveId));
     }
 

@@ -318,4 +318,11 @@ class ClientEventsTest {
         assertThat(listener.payloads()).isEmpty();
         assertThat(second.events.dropped).containsEntry(DropReason.TOO_LARGE, 1);
     }
+
+    @Test
+    void aJwtInTheUserNameIsRedacted() {
+        TestClient listener = listen("$events/#");
+        connectAs("c", "ann|eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.c2ln").disconnect();
+        assertThat(events(listener, "c", "username")).containsExactly("ann|[redacted]", "ann|[redacted]");
+    }
 }

@@ -32,6 +32,7 @@ public final class AccessGuard {
 
     private static final String USER = "covey.user";
     private static final String LOCAL_TRUST_WARNING = "covey.local-trust-warning";
+    private static final String SENSITIVE_READ = "covey.sensitive-read";
     private static final String READS_ONLY = "covey.reads-only";
 
     private final ManagementAccess access;
@@ -73,6 +74,12 @@ public final class AccessGuard {
         if (!mayOperate(context)) {
             throw new ApiException(FORBIDDEN, because + ", so it requires the operate role");
         }
+        context.put(SENSITIVE_READ, true);
+    }
+
+    /** Returns whether the request has passed {@link #requireOperator}. */
+    public static boolean isSensitiveRead(RoutingContext context) {
+        return context.get(SENSITIVE_READ, false);
     }
 
     /** Returns whether the dashboard has to warn that {@code management.trust-local} is unset. */

@@ -163,7 +163,13 @@ public final class OverrideRoutes implements Routes {
         Configuration before = settings.effective();
         Overrides.Edit undo = overrides.change(edit);
         Configuration after = settings.effective();
-        edit.keys().forEach(key -> notes.addValue(key, before.shown(key), after.shown(key)));
+        for (String key : edit.keys()) {
+            if (key.equals(AccessKeys.RULES.name())) {
+                notes.addList(key, before.get(AccessKeys.RULES), after.get(AccessKeys.RULES));
+            } else {
+                notes.addValue(key, before.shown(key), after.shown(key));
+            }
+        }
         notes.warn(AccessWidening.ofSettings(before, after));
         if (edit.keys().contains(AccessKeys.RULES.name()) || edit.keys().contains(AccessKeys.FILE.name())) {
             notes.warn(scope.ofRules());

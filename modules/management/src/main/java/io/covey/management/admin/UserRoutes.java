@@ -180,15 +180,8 @@ public final class UserRoutes implements Routes {
         if (!after.rules().equals(before.rules()) || !after.roles().equals(before.roles())) {
             notes.warn(scope.ofUserRules());
         }
-        audit(notes, RULES, before.rules(), after.rules());
-        audit(notes, ROLES, before.roles(), after.roles());
-    }
-
-    private static void audit(
-            AuditNotes notes, String name, @Nullable List<String> before, @Nullable List<String> after) {
-        if (after != null && !after.equals(before)) {
-            notes.addValue(name, before == null ? null : String.join("; ", before), String.join("; ", after));
-        }
+        notes.addList(RULES, before.rules(), after.rules());
+        notes.addList(ROLES, before.roles(), after.roles());
     }
 
     private void delete(UserPath path, Reply<ChangeStatus> reply) {
@@ -202,8 +195,8 @@ public final class UserRoutes implements Routes {
                     throw new ApiException(AdminRequests.CONFLICT, "there is no user '" + name + "'");
                 }
                 notes.warn(scope.ofDeletion(name, users.delete(name, isInAFile || before.isInFile())));
-                audit(notes, RULES, before.rules(), List.of());
-                audit(notes, ROLES, before.roles(), List.of());
+                notes.addList(RULES, before.rules(), List.of());
+                notes.addList(ROLES, before.roles(), List.of());
             });
         });
     }
@@ -222,8 +215,8 @@ public final class UserRoutes implements Routes {
             if (before.isInFile() && (before.isDeleted() || before.hasPassword())) {
                 notes.warn(List.of("'" + name + "' can connect with the password in the password file again"));
             }
-            audit(notes, RULES, before.rules(), List.of());
-            audit(notes, ROLES, before.roles(), List.of());
+            notes.addList(RULES, before.rules(), List.of());
+            notes.addList(ROLES, before.roles(), List.of());
             notes.addValue("source", "cluster", before.isInFile() ? "file" : null);
         });
     }
@@ -278,7 +271,7 @@ public final class UserRoutes implements Routes {
             List<String> before = rulesOfRole(name, condition);
             notes.warn(users.putRole(name, rules));
             notes.warn(scope.ofUserRules());
-            audit(notes, RULES, before, rules);
+            notes.addList(RULES, before, rules);
         });
     }
 
@@ -291,7 +284,7 @@ public final class UserRoutes implements Routes {
                 throw new ApiException(AdminRequests.NOT_FOUND, "there is no role '" + name + "'");
             }
             users.deleteRole(name);
-            notes.addValue(RULES, String.join("; ", before), null);
+            notes.addList(RULES, before, null);
         });
     }
 }

@@ -7,7 +7,10 @@ import io.covey.api.ConfigurationApi.AuditList;
 import io.covey.api.ConfigurationApi.AuditQuery;
 import io.covey.api.ConfigurationApi.ChangedValue;
 import io.covey.api.MessagesApi;
+import io.covey.api.RestApi;
+import io.covey.api.binding.ApiField;
 import io.covey.api.binding.ApiJson;
+import io.covey.broker.spi.Redaction;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.ParameterCheck;
@@ -24,6 +27,8 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,21 +37,37 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs every mutating request with its user, source address and status, stores the entries in the cluster, and lists
+ * Logs every change and export with its user, source address and status, stores the entries in the cluster, and lists
  * them. Confined to the management event loop.
  */
 public final class AuditLog implements Routes {
     /** The number of publishes, and of entries not stored yet, that a node keeps in memory. The log file has all. */
     static final int KEPT = 1_000;
 
-    private static final int TEXT_CHARS_MAX = 500;
+    static final int TEXT_CHARS_MAX = 500;
+
+    /** The stored size of one diff, which keeps the entries from displacing users. The log file has all lines. */
+    private static final int DIFF_CHARS_MAX = 8_000;
+
+    /** No route takes a secret in its URL, so only a rejected parameter can be one. */
+    private static final class KnownParameters {
+        // Loaded at the first change, because reflection over all routes would delay the start.
+        static final Set<String> NAMES = RestApi.endpoints().stream()
+                .flatMap(endpoint -> endpoint.parameters().stream())
+                .map(ApiField::name)
+                .collect(Collectors.toSet());
+    }
+
     private static final int VALUES_MAX = 50;
     private static final long RETRY_MILLIS = 5_000;
     private static final String WHAT = "covey.what";
@@ -88,15 +109,9 @@ public final class AuditLog implements Routes {
         setWhat(context, what.isEmpty() ? more : what + "; " + more);
     }
 
-    /** Records the old and the new value of something that a request has changed. They must not contain secrets. */
-    static void addValue(RoutingContext context, String name, @Nullable String before, @Nullable String after) {
+    static void addValue(RoutingContext context, ChangedValue value) {
         List<ChangedValue> values = context.get(VALUES, new ArrayList<>());
-        if (values.size() < VALUES_MAX) {
-            values.add(new ChangedValue(
-                    shortened(name),
-                    before == null ? null : shortened(before),
-                    after == null ? null : shortened(after)));
-        }
+        values.add(value);
         context.put(VALUES, values);
     }
 
@@ -111,7 +126,35 @@ public final class AuditLog implements Routes {
     }
 
     private static String shortened(String text) {
-        return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...";
+        return shortened(text, TEXT_CHARS_MAX);
+    }
+
+    /** Redacts and cuts a text. Every text of an entry passes through here. */
+    private static String shortened(String text, int max) {
+        String redacted = Redaction.tokens(text);
+        return redacted.length() <= max ? redacted : redacted.substring(0, max) + "...";
+    }
+
+    private static ChangedValue shortened(ChangedValue value, int diffCharsMax) {
+        return new ChangedValue(
+                shortened(value.name()),
+                value.oldValue() == null ? null : shortened(value.oldValue()),
+                value.newValue() == null ? null : shortened(value.newValue()),
+                value.diff() == null ? null : shortened(value.diff(), diffCharsMax));
+    }
+
+    private static List<String> shortened(List<String> diff, int charsMax) {
+        List<String> kept = new ArrayList<>();
+        int left = charsMax;
+        for (String line : diff) {
+            if (left <= 0) {
+                kept.add("... " + (diff.size() - kept.size()) + " more lines are in the node's log");
+                break;
+            }
+            kept.add(shortened(line, left));
+            left -= line.length();
+        }
+        return kept;
     }
 
     @Override
@@ -119,9 +162,17 @@ public final class AuditLog implements Routes {
         new ApiRouter(router).on(ConfigurationApi.AUDIT, this::list);
     }
 
-    /** Records the request when it has ended, unless it is a read or a dry run. Must precede all handlers that change something. */
+    /** Records the request when it has ended, unless it is a plain read or a dry run. Must precede all handlers. */
     public void watch(RoutingContext context) {
-        if (!ApiRouter.isRead(context.request())) {
+        if (ApiRouter.isRead(context.request())) {
+            // When the data starts to leave, so that an aborted download is recorded too.
+            context.addHeadersEndHandler(sent -> {
+                if (AccessGuard.isSensitiveRead(context)) {
+                    setWhat(context, "exports data");
+                    add(context);
+                }
+            });
+        } else {
             context.addEndHandler(ended -> {
                 if (!ParameterCheck.isDryRun(context)) {
                     add(context);
@@ -134,7 +185,7 @@ public final class AuditLog implements Routes {
     private void add(RoutingContext context) {
         HttpServerRequest request = context.request();
         Instant now = Instant.now();
-        String line = request.method() + " " + request.uri();
+        String line = request.method() + " " + Redaction.uri(request.uri(), KnownParameters.NAMES);
         String what = context.get(WHAT, "");
         List<ChangedValue> values = context.get(VALUES, new ArrayList<>());
         AuditEntry change = new AuditEntry(
@@ -146,7 +197,10 @@ public final class AuditLog implements Routes {
                 context.response().getStatusCode(),
                 clusterRpc.nodeName(),
                 idAt(now),
-                values);
+                values.stream()
+                        .limit(VALUES_MAX)
+                        .map(value -> shortened(value, DIFF_CHARS_MAX))
+                        .toList());
         LOG.info(
                 "change by an operator; who={} address={} request={} what={} status={}{}",
                 change.who(),
@@ -157,8 +211,9 @@ public final class AuditLog implements Routes {
                 values.isEmpty()
                         ? ""
                         : " values="
-                                + Json.encode(
-                                        values.stream().map(ApiJson::toJson).toList()));
+                                + Json.encode(values.stream()
+                                        .map(value -> ApiJson.toJson(shortened(value, Integer.MAX_VALUE)))
+                                        .toList()));
         Deque<AuditEntry> entries = MessagesApi.PUBLISH.path().equals(context.normalizedPath()) ? publishes : unstored;
         entries.addFirst(change);
         if (entries.size() > KEPT) {
@@ -212,28 +267,61 @@ public final class AuditLog implements Routes {
 
     /** Reads the nodes' memory before the store, so that an entry that moves meanwhile is not missed. */
     private void list(AuditQuery query, Reply<AuditList> reply) {
-        int max = query.limit();
         Administration cluster = administration;
         clusterRpc.ask("audit", new JsonObject(), answers -> {
             if (cluster == null) {
-                send(reply, max, answers, List.of(), false);
-            } else {
-                Future.fromCompletionStage(cluster.run(() -> max), vertx.getOrCreateContext())
-                        .onComplete(synced ->
-                                send(reply, max, answers, cluster.audit().newest(max), synced.failed()));
+                reply.send(page(query, answers, Stream.empty(), false));
+                return;
             }
+            Future.fromCompletionStage(cluster.run(() -> true), vertx.getOrCreateContext())
+                    .transform(synced -> vertx.executeBlocking(
+                            () -> page(query, answers, cluster.audit().newestFirst(), synced.failed())))
+                    .onComplete(reply::send, reply::fail);
         });
     }
 
-    private static void send(
-            Reply<AuditList> reply, int max, RpcResult answers, List<JsonObject> stored, boolean isStale) {
+    /** Merges the stored entries with those in the nodes' memory. A search may decode all of them. */
+    private static AuditList page(AuditQuery query, RpcResult answers, Stream<JsonObject> stored, boolean isStale) {
+        int max = query.limit();
         List<AuditEntry> newest = Stream.concat(
-                        stored.stream().map(entry -> ApiJson.read(entry, AuditEntry.class)),
-                        NodeReplies.read(answers, NodeEntries.class).stream().flatMap(node -> node.changes().stream()))
+                        stored.map(entry -> ApiJson.read(entry, AuditEntry.class))
+                                .filter(entry -> matches(query, entry))
+                                .limit(max + 1L),
+                        NodeReplies.read(answers, NodeEntries.class).stream()
+                                .flatMap(node -> node.changes().stream())
+                                .filter(entry -> matches(query, entry)))
                 .distinct()
-                .sorted(Comparator.comparing(AuditEntry::at).reversed())
-                .limit(max)
+                .sorted(Comparator.comparing(AuditEntry::id).reversed())
                 .toList();
-        reply.send(new AuditList(newest, NodeReplies.missing(answers, isStale ? 1 : 0)));
+        return new AuditList(
+                newest.stream().limit(max).toList(),
+                newest.size() > max ? newest.get(max - 1).id() : null,
+                NodeReplies.missing(answers, isStale ? 1 : 0));
+    }
+
+    private static boolean matches(AuditQuery query, AuditEntry entry) {
+        Stream<String> changed = entry.values().stream()
+                .flatMap(value -> Stream.concat(
+                        Stream.of(value.name()),
+                        value.diff() == null
+                                ? Stream.of(
+                                        Objects.toString(value.oldValue(), ""), Objects.toString(value.newValue(), ""))
+                                : value.diff().stream()));
+        return (query.after() == null || entry.id().compareTo(query.after()) < 0)
+                && (query.since() == null || !entry.at().isBefore(query.since()))
+                && (query.until() == null || entry.at().isBefore(query.until()))
+                && contains(entry.who(), query.who())
+                && (contains(
+                                entry.request(),
+                                query.contains() == null
+                                        ? null
+                                        : URLEncoder.encode(query.contains(), StandardCharsets.UTF_8)
+                                                .replace("+", "%20"))
+                        || Stream.concat(Stream.of(entry.request(), entry.what()), changed)
+                                .anyMatch(text -> contains(text, query.contains())));
+    }
+
+    private static boolean contains(String text, @Nullable String part) {
+        return part == null || text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT));
     }
 }

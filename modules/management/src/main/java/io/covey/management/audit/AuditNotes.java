@@ -1,9 +1,11 @@
 package io.covey.management.audit;
 
+import io.covey.api.ConfigurationApi.ChangedValue;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +38,33 @@ public final class AuditNotes {
         notes.add(context -> AuditLog.setWhat(context, what));
     }
 
-    /** Defers {@link AuditLog#addValue}. */
+    /** Records the old and the new value of something that a request has changed. They must not contain secrets. */
     public void addValue(String name, @Nullable String before, @Nullable String after) {
-        notes.add(context -> AuditLog.addValue(context, name, before, after));
+        String oldText = Objects.requireNonNullElse(before, "");
+        String newText = Objects.requireNonNullElse(after, "");
+        boolean isCut = Math.max(oldText.length(), newText.length()) > AuditLog.TEXT_CHARS_MAX;
+        add(new ChangedValue(name, before, after, isCut ? LineDiff.of(lines(oldText), lines(newText)) : null));
+    }
+
+    private static List<String> lines(String text) {
+        return text.replace("; ", "\n").lines().toList();
+    }
+
+    /** Records how a list, such as ACL rules, has changed. Null means that its owner does not exist. */
+    public void addList(String name, @Nullable List<String> before, @Nullable List<String> after) {
+        if (!Objects.equals(before, after)) {
+            add(new ChangedValue(
+                    name,
+                    before == null ? null : String.join("; ", before),
+                    after == null ? null : String.join("; ", after),
+                    LineDiff.of(
+                            Objects.requireNonNullElse(before, List.of()),
+                            Objects.requireNonNullElse(after, List.of()))));
+        }
+    }
+
+    private void add(ChangedValue value) {
+        notes.add(context -> AuditLog.addValue(context, value));
     }
 
     /** Adds the details to a request. Runs on the management event loop. */

@@ -77,9 +77,13 @@ const messages = {
   'bridges.topics': '主题',
   'bridges.topicsHint': '每行一条规则：主题过滤器、方向（in、out 或 both）和 QoS。',
 
+  'changes.newer': '较新的记录',
   'changes.noChangesSince': '没有变更。',
+  'changes.older': '较早的记录',
   'changes.result': '结果',
+  'changes.since': '开始时间',
   'changes.succeeded': '成功',
+  'changes.until': '结束时间',
   'changes.who': '操作者',
 
   'client.allClients': '所有客户端',

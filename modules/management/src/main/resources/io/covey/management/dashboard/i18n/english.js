@@ -78,9 +78,13 @@ const messages = {
   'bridges.topics': 'Topics',
   'bridges.topicsHint': 'One rule per line: a topic filter, the direction (in, out or both) and the QoS.',
 
+  'changes.newer': 'Newer entries',
   'changes.noChangesSince': 'No changes.',
+  'changes.older': 'Older entries',
   'changes.result': 'Result',
+  'changes.since': 'From',
   'changes.succeeded': 'succeeded',
+  'changes.until': 'Until',
   'changes.who': 'Who',
 
   'client.allClients': 'All clients',
