@@ -82,9 +82,10 @@ public final class AuthSettings {
         this.listeners = configuration.listeners().stream()
                 .map(listener -> new ListenerAuthSettings(configuration, listener.name()))
                 .toList();
-        listeners.forEach(listener -> listener.validate(hasMethod(), allowAnonymous));
+        listeners.forEach(ListenerAuthSettings::validate);
         if (!hasMethod()
                 && listeners.stream().noneMatch(ListenerAuthSettings::hasPasswordFile)
+                && listeners.stream().allMatch(listener -> listener.allowsAnonymous(allowAnonymous))
                 && configuration.get(AuthKeys.BIND_SESSIONS)) {
             throw configuration.notAllowed(
                     AuthKeys.BIND_SESSIONS,
@@ -285,6 +286,13 @@ public final class AuthSettings {
             for (ListenerAuthSettings listener : listeners) {
                 if (listener.hasPasswordFile()) {
                     ownMethods.put(listener.name(), ownMethods(listener, accounts.deletionsOnly(), threads, verified));
+                } else if (!hasMethod() && !listener.allowsAnonymous(allowAnonymous)) {
+                    LOG.info(
+                            "only stored users can connect; listener={}; add them with `covey users add`",
+                            listener.name());
+                    ownMethods.put(
+                            listener.name(),
+                            List.of(PasswordFileAuthProvider.withoutFile(accounts, threads, verified, true)));
                 }
             }
             for (Method method : chain) {
@@ -300,7 +308,8 @@ public final class AuthSettings {
                     .dropWhile(method -> method.compareTo(Method.PASSWORD_FILE) < 0)
                     .count();
             methods.add(
-                    methods.size() - (int) later, PasswordFileAuthProvider.withoutFile(accounts, threads, verified));
+                    methods.size() - (int) later,
+                    PasswordFileAuthProvider.withoutFile(accounts, threads, verified, false));
         }
         Policy nodeWide = new Policy(List.copyOf(methods), AnonymousAccess.of(allowAnonymous, hasMethod()), false);
         return new AuthenticatorChain(

@@ -2,7 +2,6 @@ package io.covey.auth;
 
 import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
-import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
 
@@ -26,15 +25,8 @@ record ListenerAuthSettings(Configuration configuration, String name) {
         return configuration.isSet(key) || hasPasswordFile() ? configuration.get(key) : nodeWide;
     }
 
-    /** Throws a configuration error if no client could connect, or if the keys contradict each other. */
-    void validate(boolean hasNodeWideMethod, boolean nodeWideAnonymous) {
-        if (!hasNodeWideMethod && !hasPasswordFile() && !allowsAnonymous(nodeWideAnonymous)) {
-            Key<Boolean> own = ListenerKeys.ALLOW_ANONYMOUS.named(name);
-            Key<Boolean> key = configuration.isSet(own) ? own : AuthKeys.ALLOW_ANONYMOUS;
-            throw new ConfigurationException(key + ": 'false' (from " + configuration.source(key)
-                    + ") is not allowed without auth.password-file or another authentication method, because no"
-                    + " client could connect; set auth.password-file or " + passwordFile());
-        }
+    /** Throws a configuration error if the keys contradict each other. */
+    void validate() {
         if (!userNameIsClientId()) {
             return;
         }

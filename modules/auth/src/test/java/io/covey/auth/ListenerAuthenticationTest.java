@@ -195,9 +195,20 @@ class ListenerAuthenticationTest {
                 .hasMessageStartingWith("listeners.tcp.password-file: ");
         assertThatThrownBy(() -> AccessRules.check(configuration("listeners.tcp.access-file=" + invalid)))
                 .hasMessageStartingWith("listeners.tcp.access-file: ");
-        assertThatThrownBy(() -> open("listeners.tcp.allow-anonymous=false"))
-                .hasMessageStartingWith("listeners.tcp.allow-anonymous: 'false'");
         assertThatThrownBy(() -> open("listeners.tcp.user-name-as-client-id=true", "auth.jwt.from=user-name"))
                 .hasMessageStartingWith("listeners.tcp.user-name-as-client-id: 'true'");
+    }
+
+    @Test
+    void storedUsersAloneSecureAListener() throws Exception {
+        try (AuthenticatorChain chain =
+                open(PUBLIC_PORT, "listeners.public.allow-anonymous=false", "auth.bind-sessions=true")) {
+            assertThat(accepts(chain, "public", "stored", "stored")).isTrue();
+            assertThat(accepts(chain, "public", "stored", "wrong")).isFalse();
+            assertThat(connect(chain, "public", "unknown", "any").reason())
+                    .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+            assertThat(accepts(chain, "public", "", "")).isFalse();
+            assertThat(accepts(chain, "tcp", "unknown", "any")).isTrue();
+        }
     }
 }

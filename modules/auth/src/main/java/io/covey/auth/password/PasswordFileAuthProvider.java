@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  * user enumeration.
  */
 public final class PasswordFileAuthProvider implements AuthProvider {
-    private static final Users NO_FILE = new Users(PasswordFile.empty(), "", false);
+    /** Its slowest hash matches no password, and costs as much as that of a stored user. */
+    private static final Users NO_FILE =
+            new Users(PasswordFile.empty(), "$2b$" + PasswordHash.COST + "$" + ".".repeat(53), false);
 
     private final @Nullable WatchedFile<Users> file;
     private final ClusterAccounts accounts;
@@ -82,10 +84,10 @@ public final class PasswordFileAuthProvider implements AuthProvider {
                 isLast);
     }
 
-    /** Creates the provider of a node without a password file. It passes unknown users on to the next provider. */
+    /** Creates the provider of a node without a password file.  */
     public static PasswordFileAuthProvider withoutFile(
-            ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified) {
-        return new PasswordFileAuthProvider(null, accounts, threads, verified, false);
+            ClusterAccounts accounts, AuthThreadPool threads, VerifiedPasswordCache verified, boolean isLast) {
+        return new PasswordFileAuthProvider(null, accounts, threads, verified, isLast);
     }
 
     private Users users() {
@@ -116,7 +118,7 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         } else if (hash != null && verified.isKnown(given, hash)) {
             answer.accept(accepted(user, hash));
         } else {
-            String slowest = file == null && hash != null ? hash : users().slowest;
+            String slowest = users().slowest;
             threads.find(() -> compare(user, given, hash, slowest), answer);
         }
     }

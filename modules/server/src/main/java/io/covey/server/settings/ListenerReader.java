@@ -109,6 +109,7 @@ final class ListenerReader {
                 throw new ConfigurationException(host(configuration, listener)
                         + " is reachable from other machines, but no authentication is configured; set "
                         + "auth.password-file, or auth.allow-anonymous=true to serve anonymous clients there, "
+                        + "or auth.allow-anonymous=false to accept only the users of `covey users add`, "
                         + "or listen on 127.0.0.1");
             }
         }

@@ -377,10 +377,10 @@ class ServerSettingsTest {
     }
 
     @Test
-    void whoeverTurnsEverybodyAwayIsTold() {
-        assertThatThrownBy(() -> settings(List.of("auth.allow-anonymous=false")))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("set auth.password-file");
+    void aPublicListenerMayHaveOnlyStoredUsers() {
+        assertThat(settings(List.of("auth.allow-anonymous=false", "listeners.tcp.host=0.0.0.0"))
+                        .listeners())
+                .hasSize(1);
     }
 
     @Test

@@ -436,7 +436,7 @@ const messages = {
   'trace.tracingUpFive': '实时追踪，最长五分钟。',
 
   'users.addRole': '添加角色',
-  'users.anonymousDetail': '如需强制认证，请设置 auth.password-file（可以是空文件），并且不要设置 auth.allow-anonymous。',
+  'users.anonymousDetail': '如需强制使用密码，请在配置文件中将 auth.allow-anonymous 设为 false，然后重启。',
   'users.anonymousTitle': '客户端无需密码即可连接',
   'users.clientsNoLonger': '客户端将无法再使用该用户名认证。',
   'users.clientsReconnect': '受影响的客户端将被断开，重新连接后使用新规则。',

@@ -437,7 +437,7 @@ const messages = {
   'trace.tracingUpFive': 'Tracing for up to five minutes.',
 
   'users.addRole': 'Add a role',
-  'users.anonymousDetail': 'To require one, set auth.password-file, which may be an empty file, and leave auth.allow-anonymous unset.',
+  'users.anonymousDetail': 'To require one, set auth.allow-anonymous to false in the configuration file, and restart.',
   'users.anonymousTitle': 'Clients can connect without a password',
   'users.clientsNoLonger': 'Clients can no longer authenticate with this user name.',
   'users.clientsReconnect': 'Affected clients are disconnected, and get the new rules when they reconnect.',
