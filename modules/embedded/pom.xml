@@ -109,6 +109,7 @@
                   <exclude>io.covey:covey-api</exclude>
                   <exclude>com.fasterxml.jackson.core:jackson-annotations</exclude>
                   <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
+                  <exclude>com.fasterxml.jackson.dataformat:*</exclude>
                   <exclude>com.fasterxml:classmate</exclude>
                   <exclude>com.github.victools:*</exclude>
                   <!-- A test with users in a database has its driver. -->

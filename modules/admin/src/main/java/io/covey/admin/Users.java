@@ -1,6 +1,7 @@
 package io.covey.admin;
 
 import io.covey.access.AccessRules;
+import io.covey.auth.hash.SaltedDigest;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileException;
@@ -29,12 +30,13 @@ public final class Users {
     private static final String DELETED = "deleted";
     private static final String RULES = "rules";
     private static final String ROLES = "roles";
+    private static final String SUPERUSER_RULE = "allow #, $SYS/#, $events/#";
     private static final Pattern ROLE_NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,63}");
 
     /** Each connection parses its user's rules, so there may be only so many per user and per role. */
     static final int RULES_MAX = 1_000;
 
-    /** From this format version on, all nodes apply a user's record with every provider and on every listener. */
+    /** From this format version on, all nodes apply a user's record with every provider, and verify salted digests. */
     private static final int FORMAT_ALL_PROVIDERS = 9;
 
     private final AdminStore store;
@@ -240,7 +242,7 @@ public final class Users {
         }
     }
 
-    private static JsonArray checked(List<String> rules, String owner) {
+    static JsonArray checked(List<String> rules, String owner) {
         if (rules.size() > RULES_MAX) {
             throw new ConfigurationException(owner + " has " + rules.size() + " rules; at most " + RULES_MAX
                     + " are allowed; use placeholders such as %u, or access.file");
@@ -255,19 +257,39 @@ public final class Users {
         return new JsonArray(rules.stream().map(String::strip).toList());
     }
 
-    /**
-     * Stores all users of a password file, or none if a line is invalid. Existing users keep their rules and roles.
-     *
-     * @return the number of users
-     */
-    public int importAll(String passwordFile) {
-        PasswordFile imported = parseImport(passwordFile);
+    /** Stores all users of a file, or none if one is invalid. Existing users keep what the file does not set. */
+    public List<String> importAll(UserFile file) {
         List<Change> changes = new ArrayList<>();
-        for (String name : imported.names()) {
-            changes.add(Change.put(RecordKind.USER, name, existing(name).put(HASH, imported.hashOf(name))));
+        for (UserFile.Entry entry : file.entries) {
+            JsonObject user = existing(entry.name());
+            if (entry.hash() != null) {
+                requireVerifiable(entry.hash());
+                user.put(HASH, entry.hash());
+            } else if (describe(entry.name(), PasswordFile.empty()).isDeleted()) {
+                throw new ConfigurationException(
+                        "the user '" + entry.name() + "' is deleted; give it a password, or reset it");
+            }
+            changes.add(change(entry.name(), user, importedRules(entry, texts(user, RULES)), entry.roles()));
         }
-        store.write(changes);
-        return changes.size();
+        return write(changes);
+    }
+
+    private static @Nullable List<String> importedRules(UserFile.Entry entry, List<String> current) {
+        List<String> rules = new ArrayList<>(Objects.requireNonNullElse(entry.rules(), current));
+        if (entry.isSuperuser() != null) {
+            rules.remove(SUPERUSER_RULE);
+            if (entry.isSuperuser()) {
+                rules.add(SUPERUSER_RULE);
+            }
+        }
+        return rules.equals(current) ? null : rules;
+    }
+
+    private void requireVerifiable(@Nullable String hash) {
+        if (hash != null && SaltedDigest.isOne(hash) && mayHaveOldNodes()) {
+            throw new ConfigurationException("Covey 0.1 cannot verify MD5 and SHA hashes, so they need format version "
+                    + FORMAT_ALL_PROVIDERS + "; complete the upgrade first; no user was imported");
+        }
     }
 
     static PasswordFile parseImport(String passwordFile) {
@@ -284,6 +306,7 @@ public final class Users {
     /** Returns the change that replaces a user. Without a hash, the user keeps the current password. */
     Change importChange(StateImport.User user, @Nullable String hash, PasswordFile file) {
         String name = user.name();
+        requireVerifiable(hash);
         requireName(name);
         if (user.isDeleted()) {
             if (hash != null) {

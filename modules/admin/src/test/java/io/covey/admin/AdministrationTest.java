@@ -109,7 +109,8 @@ class AdministrationTest {
         Users users = a.state.users();
         a.run(() -> users.putRole("meter", List.of("allow publish m/%u")));
         a.run(() -> users.put("anna", HASH, List.of("deny publish m/x"), List.of("meter"), NO_FILE));
-        a.run(() -> users.importAll("\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n"));
+        a.run(() -> users.importAll(
+                UserFile.parse("\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n", "auto", 0)));
 
         assertThat(a.state.user("anna").rules())
                 .isEqualTo("the user's rules\tdeny publish m/x\nrole meter\tallow publish m/%u\n");
@@ -127,7 +128,7 @@ class AdministrationTest {
                 "line break", () -> users.put("anna", HASH, List.of("allow all a\nallow all"), null, NO_FILE),
                 "at most 1000", () -> users.put("anna", HASH, tooMany, null, NO_FILE),
                 "no role 'x'", () -> users.put("anna", HASH, null, List.of("x"), NO_FILE),
-                "line 2", () -> users.importAll("anna:" + HASH + "\nben:plain\n"));
+                "line 2", () -> users.importAll(UserFile.parse("anna:" + HASH + "\nben:plain\n", "auto", 0)));
 
         changes.forEach(
                 (message, change) -> assertThatThrownBy(() -> a.run(change)).hasMessageContaining(message));

@@ -46,7 +46,7 @@ public final class UsersApi {
 
     public static final Endpoint<UserImport, UsersImported> IMPORT = Endpoint.post("/api/v1/users/import")
             .id("postUsersImport")
-            .summary("Import the users of a password file")
+            .summary("Import the users of a password, CSV or JSON file")
             .description("The body may have 19 MiB. If a line is invalid, no user is imported.")
             .build(UserImport.class, UsersImported.class);
 
@@ -127,7 +127,21 @@ public final class UsersApi {
 
     /** The request of {@link #IMPORT}. */
     @Body
-    public record UserImport(@Doc("one line user:hash per user") String passwordFile) {}
+    public record UserImport(
+            @Doc(
+                            "the text of the file: one line user:hash per user, or CSV or JSON with the fields user_id, password or"
+                                    + " password_hash and salt, is_superuser, roles and rules")
+                    String passwordFile,
+            @Doc("how password_hash was made; by default, the form of the hash decides")
+                    @OneOf({"auto", "plain", "pbkdf2-sha1", "pbkdf2-sha256", "pbkdf2-sha512"})
+                    @OmitIfNull
+                    @Nullable
+                    String hashAlgorithm,
+            @Doc("the iteration count of PBKDF2; 4096 by default")
+                    @Range(min = 1, max = 1_000_000)
+                    @OmitIfNull
+                    @Nullable
+                    Integer iterations) {}
 
     /** The response of {@link #IMPORT}. */
     public record UsersImported(long imported, @JsonUnwrapped ChangeStatus status) {}

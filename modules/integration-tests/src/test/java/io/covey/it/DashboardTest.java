@@ -424,4 +424,25 @@ class DashboardTest {
         browser.press(Keys.ESCAPE);
         assertThat(browser.focused().getText()).as("the focus is back").isEqualTo("Add a retained message");
     }
+
+    @Test
+    void usersAreImportedFromASpreadsheetAndFoundInTheAuditLog() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("users.csv"), "User;Password\r\nküche;secret\r\n", StandardCharsets.UTF_16);
+        browser.go("users");
+        browser.named("Import users").click();
+        browser.find("input[type=file]").sendKeys(file.toString());
+        browser.named("Import").click();
+        browser.awaitText("Imported users: 1");
+        browser.named("Close").click();
+        try (MqttClient imported = client("imported")) {
+            imported.connect(as("küche", "secret"));
+            imported.disconnect();
+        }
+
+        browser.go("changes");
+        browser.awaitText("imports 1 users");
+        browser.type("Who", "nobody");
+        browser.awaitText("No changes.");
+    }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Hashes passwords with bcrypt, in the format of {@code htpasswd -B}. Verifies passwords against those hashes and the
- * formats of {@link MosquittoHash}, {@link Argon2Hash}, {@link PluginHash} and {@link ScramHash}.
+ * formats of {@link MosquittoHash}, {@link Argon2Hash}, {@link PluginHash}, {@link SaltedDigest} and {@link ScramHash}.
  */
 public final class PasswordHash {
     /** bcrypt ignores further bytes of a password. */
@@ -38,6 +38,7 @@ public final class PasswordHash {
                     hash -> (1L << cost(hash)) * ITERATIONS_PER_ROUND,
                     PasswordHash::matchesBcrypt),
             new Kind(PluginHash::isOne, PluginHash::isHash, PluginHash::iterations, PluginHash::matches),
+            new Kind(SaltedDigest::isOne, SaltedDigest::isHash, hash -> 0, SaltedDigest::matches),
             new Kind(Argon2Hash::isOne, Argon2Hash::isHash, Argon2Hash::duration, Argon2Hash::matches),
             new Kind(
                     ScramHash::isOne,

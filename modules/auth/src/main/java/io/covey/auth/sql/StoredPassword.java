@@ -3,12 +3,12 @@ package io.covey.auth.sql;
 import io.covey.auth.hash.Digest;
 import io.covey.auth.hash.PasswordHash;
 import io.covey.auth.hash.Pbkdf2;
+import io.covey.auth.hash.SaltedDigest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,10 +31,6 @@ final class StoredPassword {
 
     private static final Pattern ITERATIONS = Pattern.compile("[1-9]\\d{0,6}");
     private static final Pattern BEGINNING = Pattern.compile("(\\$[A-Za-z0-9-]{1,20}\\$|\\{[A-Za-z0-9-]{1,20}}).*");
-
-    /** Digest algorithms by output length in bytes. */
-    private static final Map<Integer, String> DIGESTS =
-            Map.of(16, "MD5", 20, "SHA-1", 32, "SHA-256", 48, "SHA-384", 64, "SHA-512");
 
     private final String name;
     private final long duration;
@@ -95,22 +91,19 @@ final class StoredPassword {
         if (iterations != null) {
             return ofPbkdf2(digest, salt, iterations, row.text("algorithm"));
         }
-        String algorithm = DIGESTS.get(digest.length);
-        return algorithm == null
-                ? null
-                : new StoredPassword(
-                        "",
-                        0,
-                        password -> MessageDigest.isEqual(digest, Digest.of(algorithm, salt, password))
-                                || MessageDigest.isEqual(digest, Digest.of(algorithm, password, salt))
-                                || MessageDigest.isEqual(digest, Digest.of(algorithm, password)));
+        return SaltedDigest.ALGORITHMS.containsKey(digest.length)
+                ? new StoredPassword("", 0, password -> SaltedDigest.matches(password, salt, digest))
+                : null;
     }
 
     private static @Nullable StoredPassword ofPbkdf2(
             byte[] key, byte[] salt, String iterations, @Nullable String algorithm) {
-        String digest = algorithm == null ? DIGESTS.get(key.length) : javaName(algorithm);
+        String digest = algorithm == null ? SaltedDigest.ALGORITHMS.get(key.length) : javaName(algorithm);
         int count = ITERATIONS.matcher(iterations).matches() ? Integer.parseInt(iterations) : 0;
-        if (digest == null || !DIGESTS.containsValue(digest) || count == 0 || count > Pbkdf2.ITERATIONS_MAX) {
+        if (digest == null
+                || !SaltedDigest.ALGORITHMS.containsValue(digest)
+                || count == 0
+                || count > Pbkdf2.ITERATIONS_MAX) {
             return null;
         }
         String mac = "Hmac" + digest.replace("-", "");

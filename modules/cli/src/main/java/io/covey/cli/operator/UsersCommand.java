@@ -15,8 +15,14 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +63,7 @@ public final class UsersCommand extends AdminCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "the user; with list, a part of the name; with import, a password file")
+            description = "the user; with list, a part of the name; with import, a password, CSV or JSON file")
     @Nullable
     String name;
 
@@ -77,6 +83,24 @@ public final class UsersCommand extends AdminCommand {
             description = "add a user that authenticates otherwise, such as by certificate or JWT")
     boolean noPassword;
 
+    @Option(
+            names = "--hash-algorithm",
+            paramLabel = "NAME",
+            description =
+                    "how an imported password_hash was made: auto (default), plain, pbkdf2-sha1, pbkdf2-sha256 or pbkdf2-sha512")
+    @Nullable
+    String hashAlgorithm;
+
+    @Option(names = "--iterations", description = "the iteration count of imported PBKDF2 hashes (default: 4096)")
+    @Nullable
+    Integer iterations;
+
+    @Option(
+            names = "--encoding",
+            description = "the encoding of an imported file, such as GBK (default: UTF-8 or UTF-16, else windows-1252)")
+    @Nullable
+    String encoding;
+
     @Override
     Duration timeout() {
         return action == Action.IMPORT ? IMPORT_TIMEOUT : super.timeout();
@@ -93,12 +117,15 @@ public final class UsersCommand extends AdminCommand {
         if (noPassword && (action != Action.ADD || fromStandardInput)) {
             throw new ConfigurationException("--no-password requires the action add, without --password-stdin");
         }
+        if ((hashAlgorithm != null || iterations != null || encoding != null) && action != Action.IMPORT) {
+            throw new ConfigurationException("--hash-algorithm, --iterations and --encoding require the action import");
+        }
         return switch (action) {
             case LIST -> list();
             case ADD, CHANGE -> put();
             case DELETE -> report(client().send(UsersApi.DELETE, new UserPath(user())), "deleted the user " + name);
             case RESET -> report(client().send(UsersApi.RESET, new UserPath(user())), "reset the user " + name);
-            case IMPORT -> importAll(Path.of(required(name, "a password file")));
+            case IMPORT -> importAll(Path.of(required(name, "a password, CSV or JSON file")));
         };
     }
 
@@ -145,7 +172,7 @@ public final class UsersCommand extends AdminCommand {
 
     private int importAll(Path file) throws InterruptedException {
         try {
-            UserImport request = new UserImport(String.join("\n", TextFile.lines(file, FILE_BYTES_MAX)));
+            UserImport request = new UserImport(read(file, encoding), hashAlgorithm, iterations);
             ApiResponse<UsersImported> response = client().send(UsersApi.IMPORT, request);
             return report(
                     response,
@@ -153,6 +180,42 @@ public final class UsersCommand extends AdminCommand {
                     "imported " + response.value().imported() + " users");
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
+        }
+    }
+
+    /** Reads a text file, which Excel saves in the legacy encoding of the system unless asked for UTF-8. */
+    static String read(Path file, @Nullable String encoding) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+        }
+        if (bytes.length > FILE_BYTES_MAX) {
+            throw new IOException("it is larger than " + FILE_BYTES_MAX + " bytes");
+        }
+        if (bytes.length > 2 && bytes[0] == 'P' && bytes[1] == 'K' && bytes[2] == 3) {
+            throw new IOException("it is a workbook or a ZIP file; save the sheet as CSV");
+        }
+        if (encoding != null) {
+            return decode(bytes, encoding);
+        }
+        try {
+            return String.join("\n", TextFile.lines(file, new ByteArrayInputStream(bytes), FILE_BYTES_MAX));
+        } catch (IOException notUnicode) {
+            System.err.println("covey: warning: " + file
+                    + " is not UTF-8, so it is read as windows-1252; for another encoding, use --encoding");
+            return decode(bytes, "windows-1252");
+        }
+    }
+
+    private static String decode(byte[] bytes, String encoding) throws IOException {
+        try {
+            return Charset.forName(encoding)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException | IllegalArgumentException invalid) {
+            throw new IOException(
+                    "it cannot be decoded as '" + encoding + "'; check --encoding, or save it as UTF-8", invalid);
         }
     }
 }

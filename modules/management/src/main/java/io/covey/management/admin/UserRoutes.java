@@ -1,5 +1,6 @@
 package io.covey.management.admin;
 
+import io.covey.admin.UserFile;
 import io.covey.admin.Users;
 import io.covey.api.ChangeStatus;
 import io.covey.api.UsersApi;
@@ -17,6 +18,7 @@ import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.provider.AuthThreadPool;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -27,6 +29,11 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -41,6 +48,8 @@ public final class UserRoutes implements Routes {
     private static final String PASSWORD = "password";
     private static final String IN_FILE = "inFile";
     private static final String HAS_USER = "has-user";
+    private static final int EMQX_ITERATIONS = 4_096;
+    private static final int AUDITED_NAMES_MAX = 100;
     private static final int LISTED_MAX = 1_000_000;
 
     private final AdminRequests requests;
@@ -48,6 +57,10 @@ public final class UserRoutes implements Routes {
     private final AuthenticatorChain chain;
     private final Users users;
     private final AccessScope scope;
+
+    /** Hashes imported passwords, which would delay bans on the administration's thread. Its thread exits when idle. */
+    private final Executor importer = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-import"));
 
     public UserRoutes(AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain) {
         this.requests = requests;
@@ -222,18 +235,30 @@ public final class UserRoutes implements Routes {
     }
 
     private void importAll(UserImport request, Reply<UsersImported> reply) {
-        String passwordFile = request.passwordFile();
-        if (passwordFile.isBlank()) {
-            throw new ApiException("passwordFile must have one line user:hash per user");
+        if (request.passwordFile().isBlank()) {
+            throw new ApiException("passwordFile must have one line user:hash per user, CSV or JSON");
         }
-        requests.change(
-                reply,
-                notes -> {
-                    long count = users.importAll(passwordFile);
-                    notes.setWhat("imports " + count + " users");
-                    return count;
-                },
-                UsersImported::new);
+        String algorithm = Objects.requireNonNullElse(request.hashAlgorithm(), "auto");
+        if (request.iterations() != null && !algorithm.startsWith("pbkdf2")) {
+            throw new ApiException("iterations must be omitted, unless the hash algorithm is PBKDF2");
+        }
+        int iterations = Objects.requireNonNullElse(request.iterations(), EMQX_ITERATIONS);
+        requests.await(
+                reply.context(),
+                CompletableFuture.supplyAsync(
+                        () -> UserFile.parse(request.passwordFile(), algorithm, iterations), importer),
+                file -> requests.change(reply, notes -> store(file, notes), UsersImported::new));
+    }
+
+    private long store(UserFile file, AuditNotes notes) {
+        List<String> widening = users.importAll(file);
+        List<String> names = file.names();
+        notes.setWhat("imports " + names.size() + " users");
+        notes.addValue("users", null, String.join("; ", names.subList(0, Math.min(names.size(), AUDITED_NAMES_MAX))));
+        notes.warn(file.warnings());
+        notes.warn(scope.ofImport(names));
+        notes.warn(widening);
+        return names.size();
     }
 
     private RoleList roles() {

@@ -38,6 +38,7 @@ public final class DashboardFiles {
             "access/bans.js",
             "access/password.js",
             "access/tokens.js",
+            "access/user-import.js",
             "access/users.js",
             "clients/actions.js",
             "clients/client.js",

@@ -6,6 +6,7 @@ import {t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../common/parts.js';
 import {Change, linesOf} from '../common/change.js';
 import {SetPassword} from './password.js';
+import {ImportUsers} from './user-import.js';
 
 const PER_PAGE = 100;
 
@@ -78,7 +79,7 @@ export function Users({mayChange}) {
   const found = useAnswer(withQuery('users', {contains, limit: PER_PAGE}));
   const foundRoles = useAnswer('roles');
   const roles = foundRoles.answer?.roles ?? [];
-  return html`<${Title} text=${t('common.users')}>${mayChange && html`<${EditUser} roles=${roles} done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('common.users')}>${mayChange && html`<${ImportUsers} done=${found.reload} /><${EditUser} roles=${roles} done=${found.reload} />`}<//>
     ${found.answer?.anonymousAllowed && html`<${Notice} kind="warning" title=${t('users.anonymousTitle')}>${t('users.anonymousDetail')}<//>`}
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>

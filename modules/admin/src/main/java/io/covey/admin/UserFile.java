@@ -1,0 +1,248 @@
+package io.covey.admin;
+
+import io.covey.admin.UserTable.Column;
+import io.covey.admin.UserTable.Row;
+import io.covey.auth.hash.PasswordHash;
+import io.covey.auth.hash.Pbkdf2;
+import io.covey.auth.hash.SaltedDigest;
+import io.covey.auth.password.PasswordFile;
+import io.covey.auth.password.PasswordFileException;
+import io.covey.config.ConfigurationException;
+import io.covey.config.TextFile;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The validated users of a password file, or of a CSV or JSON file with the columns of EMQX's import. */
+public final class UserFile {
+    /** More plain-text passwords get PBKDF2, because bcrypt takes over a minute per thousand. */
+    static final int BCRYPT_PASSWORDS_MAX = 100;
+
+    /** Hashing must finish before the management port closes the idle connection. */
+    static final int PASSWORDS_MAX = 10_000;
+
+    private static final int BULK_ITERATIONS = 1_000;
+    private static final int SALT_BYTES = 12;
+    private static final int SHA512_BYTES = 64;
+    private static final String PBKDF2 = "pbkdf2-";
+    private static final Pattern HEX = Pattern.compile("(?:\\p{XDigit}{2}){8,128}+");
+    private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
+
+    /** The booleans of JSON, and of spreadsheets in several languages. */
+    private static final Pattern TRUE =
+            Pattern.compile("(?i)true|1|yes|y|t|wahr|vrai|verdadero|verdadeiro|vero|waar|是");
+
+    private static final Pattern FALSE = Pattern.compile("(?i)false|0|no|n|f|falsch|faux|falso|onwaar|否");
+
+    final List<Entry> entries = new ArrayList<>();
+
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final SecureRandom random = new SecureRandom();
+    private final String algorithm;
+    private final int iterations;
+
+    /** A user to store. Null keeps the current value. */
+    record Entry(
+            String name,
+            @Nullable String hash,
+            @Nullable List<String> rules,
+            @Nullable List<String> roles,
+            @Nullable Boolean isSuperuser) {}
+
+    private UserFile(String algorithm, int iterations) {
+        this.algorithm = algorithm;
+        this.iterations = iterations;
+    }
+
+    /**
+     * Parses a file and hashes its plain-text passwords, which may take many seconds.
+     *
+     * @param algorithm how the column password_hash was made: auto, plain, or pbkdf2- and a digest
+     * @param iterations the iteration count of PBKDF2
+     * @throws ConfigurationException if any user is invalid
+     */
+    public static UserFile parse(String text, String algorithm, int iterations) {
+        UserFile file = new UserFile(algorithm, iterations);
+        List<String> lines =
+                text.replaceAll("(?m)^\uFEFF+|\u001A+$", "").lines().toList();
+        if (isPasswordFile(lines)) {
+            PasswordFile passwords = Users.parseImport(String.join("\n", lines));
+            passwords
+                    .names()
+                    .forEach(name -> file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null)));
+            return file;
+        }
+        try {
+            UserTable table = UserTable.read(lines);
+            if (table == null) {
+                throw new ConfigurationException("unknown format; expected one user:hash per line, JSON, or CSV with"
+                        + " a header such as user_id,password or user_id,password_hash,salt");
+            }
+            file.addAll(table);
+        } catch (ConfigurationException invalid) {
+            throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
+        }
+        return file;
+    }
+
+    private static boolean isPasswordFile(List<String> lines) {
+        return lines.stream()
+                .map(TextFile::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .limit(1)
+                .allMatch(line -> line.matches("[^:]+:\\h*[\\w-]*\\$.*"));
+    }
+
+    public List<String> names() {
+        return entries.stream().map(Entry::name).toList();
+    }
+
+    /** Returns what the import has ignored or assumed. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void addAll(UserTable table) {
+        long plain = table.rows.stream().filter(row -> !password(row).isEmpty()).count();
+        if (plain > PASSWORDS_MAX) {
+            throw new StoreFullException("the file has " + plain + " plain-text passwords; at most " + PASSWORDS_MAX
+                    + " are allowed per import; split the file");
+        }
+        if (!table.ignoredColumns.isEmpty()) {
+            warnings.add("ignored the columns " + String.join(", ", table.ignoredColumns));
+        }
+        Map<String, String> places = new HashMap<>();
+        for (Row row : table.rows) {
+            try {
+                String earlier = places.put(row.get(Column.USER), row.place());
+                if (earlier != null) {
+                    throw new ConfigurationException("duplicate user; first defined in " + earlier);
+                }
+                entries.add(entry(row, plain > BCRYPT_PASSWORDS_MAX));
+            } catch (ConfigurationException | PasswordFileException invalid) {
+                throw new ConfigurationException(row.place() + ": " + invalid.getMessage());
+            }
+        }
+    }
+
+    private String password(Row row) {
+        return algorithm.equals("plain") && row.get(Column.PASSWORD).isEmpty()
+                ? row.get(Column.PASSWORD_HASH)
+                : row.get(Column.PASSWORD);
+    }
+
+    private Entry entry(Row row, boolean isBulk) throws PasswordFileException {
+        String name = row.get(Column.USER);
+        Users.requireName(name);
+        if (row.cells().values().stream().anyMatch(ROUNDED_NUMBER.asMatchPredicate())) {
+            throw new ConfigurationException(
+                    "a spreadsheet has rounded a long number; format its column as text, and enter it again");
+        }
+        if (!row.get(Column.PASSWORD).isEmpty()
+                && !row.get(Column.PASSWORD_HASH).isEmpty()) {
+            throw new ConfigurationException("both password and password_hash are given; remove one");
+        }
+        List<String> rules = items(row.get(Column.RULES), "[;\n]");
+        List<String> roles = items(row.get(Column.ROLES), "[;,\\s]");
+        if (rules != null) {
+            Users.checked(rules, "the user");
+        }
+        String hash = password(row).isEmpty() ? givenHash(row) : newHash(password(row), isBulk);
+        if (hash != null) {
+            PasswordFile.requireUserName(name);
+        } else if (rules == null && roles == null) {
+            throw new ConfigurationException("the user has no password, password_hash, roles or rules");
+        }
+        return new Entry(name, hash, rules, roles, isSuperuser(row.get(Column.IS_SUPERUSER)));
+    }
+
+    private static @Nullable List<String> items(String cell, String separators) {
+        List<String> items = Stream.of(cell.split(separators, -1))
+                .map(TextFile::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+        return items.isEmpty() ? null : items;
+    }
+
+    private static @Nullable Boolean isSuperuser(String cell) {
+        if (cell.isEmpty()) {
+            return null;
+        }
+        boolean isTrue = TRUE.matcher(cell).matches();
+        if (!isTrue && !FALSE.matcher(cell).matches()) {
+            throw new ConfigurationException("is_superuser must be true or false");
+        }
+        return isTrue;
+    }
+
+    private String newHash(String text, boolean isBulk) throws PasswordFileException {
+        if (PasswordHash.isHash(text)) {
+            throw new ConfigurationException("the password is a hash; name its column password_hash");
+        }
+        if (!text.equals(TextFile.strip(text))) {
+            warnings.add("some passwords begin or end with a space, which clients must send too");
+        }
+        byte[] password = text.getBytes(StandardCharsets.UTF_8);
+        PasswordFile.requirePassword(password);
+        if (!isBulk) {
+            return PasswordHash.of(password, PasswordHash.COST);
+        }
+        warnings.add("more than " + BCRYPT_PASSWORDS_MAX + " passwords are hashed with PBKDF2 of " + BULK_ITERATIONS
+                + " iterations, which protects weak passwords less than bcrypt");
+        byte[] salt = new byte[SALT_BYTES];
+        random.nextBytes(salt);
+        return "$7$" + BULK_ITERATIONS + "$" + base64(salt) + "$"
+                + base64(Pbkdf2.key("HmacSHA512", password, salt, BULK_ITERATIONS, SHA512_BYTES));
+    }
+
+    private @Nullable String givenHash(Row row) {
+        String given = row.get(Column.PASSWORD_HASH);
+        if (given.isEmpty()) {
+            return null;
+        }
+        String hash = HEX.matcher(given).matches()
+                ? ofEmqx(
+                        row.get(Column.SALT).getBytes(StandardCharsets.UTF_8),
+                        HexFormat.of().parseHex(given))
+                : given;
+        if (!PasswordHash.isHash(hash)) {
+            throw new ConfigurationException(
+                    "unsupported password_hash; expected bcrypt, a hash of mosquitto_passwd, or MD5 or"
+                            + " SHA in hexadecimal; for plain text or PBKDF2, name the hash algorithm");
+        }
+        if (!PasswordHash.hasCapacity(hash, Runtime.getRuntime().maxMemory())) {
+            throw new ConfigurationException(
+                    "verifying the password_hash needs more than a quarter of the node's heap");
+        }
+        return hash;
+    }
+
+    private String ofEmqx(byte[] salt, byte[] digest) {
+        if (algorithm.startsWith(PBKDF2)) {
+            return String.join(
+                    "$",
+                    "PBKDF2",
+                    algorithm.substring(PBKDF2.length()),
+                    String.valueOf(iterations),
+                    base64(salt),
+                    base64(digest));
+        }
+        warnings.add("read hexadecimal hashes as " + SaltedDigest.ALGORITHMS.get(digest.length)
+                + "; if they are PBKDF2, import the file again and name the hash algorithm");
+        return SaltedDigest.format(salt, digest);
+    }
+
+    private static String base64(byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+}

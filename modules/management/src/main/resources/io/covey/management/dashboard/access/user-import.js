@@ -1,0 +1,49 @@
+// The dialog that imports users from a password, CSV or JSON file.
+import {html, useState} from '../common/page.js';
+import {t} from '../i18n/text.js';
+import {Field} from '../common/parts.js';
+import {Change, write} from '../common/change.js';
+import {Choice} from '../common/controls.js';
+
+const TIMEOUT_MILLIS = 120_000;
+const ALGORITHMS = ['plain', 'pbkdf2-sha1', 'pbkdf2-sha256', 'pbkdf2-sha512'];
+const ENCODINGS = ['windows-1252', 'windows-1250', 'windows-1251', 'GBK', 'Big5', 'Shift_JIS', 'EUC-KR', 'macintosh'];
+
+/**
+ * @param {Uint8Array} bytes
+ * @param {string} encoding empty for UTF-8 or UTF-16
+ */
+function decode(bytes, encoding) {
+  const littleEndian = bytes[0] === 0xFF || bytes[1] === 0;
+  const bigEndian = bytes[0] === 0xFE || bytes[0] === 0;
+  const unicode = littleEndian ? 'utf-16le' : bigEndian ? 'utf-16be' : 'utf-8';
+  try {
+    return new TextDecoder(encoding || unicode, {fatal: true}).decode(bytes);
+  } catch (cause) {
+    throw new Error(String(t('users.wrongEncoding')), {cause});
+  }
+}
+
+/** @param {{done: () => void}} properties */
+export function ImportUsers({done}) {
+  const [hashAlgorithm, setAlgorithm] = useState('auto');
+  /**
+   * @param {Record<string, string>} fields
+   * @param {FormData} form
+   */
+  async function send({encoding, iterations}, form) {
+    const bytes = new Uint8Array(await /** @type {File} */ (form.get('file')).arrayBuffer());
+    return write('POST', `users/import`, {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
+  }
+  /** @param {{imported: number}} result */
+  const outcome = (result) => html`<p>${t('users.imported', {n: result.imported})}</p>`;
+  return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} outcome=${outcome} done=${done}>
+    <${Field} label=${t('users.importFile')} hint=${t('users.importHint')}><input name="file" type="file" required /><//>
+    <${Field} label=${t('users.encoding')}><select name="encoding">
+      <option value="">UTF-8 / UTF-16</option>${ENCODINGS.map((name) => html`<option>${name}</option>`)}</select><//>
+    <${Choice} label=${t('users.hashAlgorithm')} value=${hashAlgorithm} set=${setAlgorithm}
+      options=${[['auto', t('users.hashDetected')], ...ALGORITHMS.map((name) => [name, name])]} />
+    ${hashAlgorithm.startsWith('pbkdf2') && html`<${Field} label=${t('users.iterations')}>
+      <input name="iterations" type="number" min="1" required defaultValue="4096" /><//>`}
+  <//>`;
+}
