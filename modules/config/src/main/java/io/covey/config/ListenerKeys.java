@@ -60,6 +60,11 @@ public final class ListenerKeys {
             .inVerneMq("listener.*.certfile")
             .path("");
 
+    public static final Key<String> CHAIN_FILE = KEYS.define("listeners.*.chain-file")
+            .describe("intermediate certificates that certificate-file lacks, as PEM; only its issuers are sent;"
+                    + " reloaded when it changes")
+            .path("");
+
     public static final Key<String> KEY_FILE = KEYS.define("listeners.*.key-file")
             .describe("private key of the server certificate, as PEM; empty: the key is in certificate-file")
             .knownAs("listeners.ssl.*.ssl_options.keyfile", "tls-tcp-listener/tls/keystore/path", "keyfile")

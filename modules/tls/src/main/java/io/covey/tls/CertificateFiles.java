@@ -17,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param certificate a PEM or PKCS#12 file with the certificate and its intermediates, in any order
  * @param key a PEM file, or null if the private key is in the certificate file
  * @param password the password of an encrypted key or a PKCS#12 file; empty for none
+ * @param chain a file with further intermediates of a server certificate, or null
  */
-public record CertificateFiles(Path certificate, @Nullable Path key, String password) {
+public record CertificateFiles(Path certificate, @Nullable Path key, String password, @Nullable Path chain) {
+    public CertificateFiles(Path certificate, @Nullable Path key, String password) {
+        this(certificate, key, password, null);
+    }
+
     /**
      * Pairs each private key with its certificate.
      *

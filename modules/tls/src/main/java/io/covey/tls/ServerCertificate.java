@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +50,34 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
     public static ServerCertificate read(CertificateFiles files) throws CertificateException {
         byte[] certificate = CertificateReader.bytes(files.certificate(), false);
         byte[] key = keyBytes(files);
+        byte[] chain = chainBytes(files);
         return new ServerCertificate(
-                files, new LoadedVersion("1", identity(files, certificate, key), joined(certificate, key), null));
+                files,
+                new LoadedVersion(
+                        "1", identity(files, certificate, key, chain), joined(joined(certificate, chain), key), null));
     }
 
     private static byte[] keyBytes(CertificateFiles files) throws CertificateException {
         Path key = files.key();
         return key == null ? new byte[0] : CertificateReader.bytes(key, true);
+    }
+
+    private static byte[] chainBytes(CertificateFiles files) throws CertificateException {
+        Path chain = files.chain();
+        return chain == null ? new byte[0] : CertificateReader.bytes(chain, false);
+    }
+
+    private static List<X509Certificate> intermediates(@Nullable Path file, byte[] chain) throws CertificateException {
+        if (file == null) {
+            return List.of();
+        }
+        CertificateReader reader = new CertificateReader(false, "");
+        reader.read(file, chain);
+        if (reader.certificates().isEmpty()) {
+            throw new CertificateException(
+                    false, "the chain file has no certificate; expected PEM text with BEGIN CERTIFICATE");
+        }
+        return reader.certificates();
     }
 
     private static byte[] joined(byte[] certificate, byte[] key) {
@@ -64,7 +86,7 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         return both;
     }
 
-    private static KeyWithChain identity(CertificateFiles files, byte[] certificate, byte[] key)
+    private static KeyWithChain identity(CertificateFiles files, byte[] certificate, byte[] key, byte[] chain)
             throws CertificateException {
         CertificateReader first = new CertificateReader(false, files.password());
         first.read(files.certificate(), certificate);
@@ -85,7 +107,11 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
                     "it has no private key; expected PEM text with BEGIN PRIVATE KEY"
                             + (keyFile == null ? ", or a separate key file" : ""));
         }
-        return KeyWithChain.of(found, first.certificates());
+        return KeyWithChain.of(
+                found,
+                Stream.concat(first.certificates().stream(), intermediates(files.chain(), chain).stream())
+                        .distinct()
+                        .toList());
     }
 
     /**
@@ -99,12 +125,13 @@ public final class ServerCertificate extends X509ExtendedKeyManager {
         try {
             byte[] certificate = CertificateReader.bytes(files.certificate(), false);
             byte[] key = keyBytes(files);
-            bytes = joined(certificate, key);
+            byte[] chain = chainBytes(files);
+            bytes = joined(joined(certificate, chain), key);
             LoadedVersion present = loaded;
             if (Arrays.equals(bytes, present.bytes)) {
                 return false;
             }
-            KeyWithChain identity = identity(files, certificate, key);
+            KeyWithChain identity = identity(files, certificate, key, chain);
             LoadedVersion last = new LoadedVersion(present.alias, present.identity, present.bytes, null);
             loaded = new LoadedVersion(String.valueOf(Long.parseLong(present.alias) + 1), identity, bytes, last);
             LOG.info("reloaded the certificate; files={} expires={}", files, expires());

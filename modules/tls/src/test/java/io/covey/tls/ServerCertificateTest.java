@@ -159,4 +159,25 @@ class ServerCertificateTest {
         assertThat(chain(certificate, "RSA")).containsExactly(renewed);
         assertThat(certificate.getCertificateChain(begun)).containsExactly(own);
     }
+
+    @Test
+    void aChainFileSuppliesTheIssuerAlsoAfterARenewal() throws Exception {
+        TestAuthority next = new TestAuthority("CN=Next");
+        ServerCertificate served = ServerCertificate.read(new CertificateFiles(
+                file("cert.pem", TestAuthority.pem(own)),
+                file("privkey.pem", TestAuthority.pkcs8(keys.getPrivate())),
+                "",
+                file(
+                        "chain.pem",
+                        TestAuthority.pem(new TestAuthority("CN=Unrelated").certificate, authority.certificate))));
+        assertThat(chain(served, "RSA")).containsExactly(own, authority.certificate);
+
+        X509Certificate renewed = next.sign("CN=broker", keys);
+        file("cert.pem", TestAuthority.pem(renewed));
+        served.refresh();
+        file("chain.pem", TestAuthority.pem(next.certificate));
+
+        assertThat(served.refresh()).isTrue();
+        assertThat(chain(served, "RSA")).containsExactly(renewed, next.certificate);
+    }
 }

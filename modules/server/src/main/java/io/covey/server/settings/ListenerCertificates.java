@@ -43,6 +43,7 @@ public final class ListenerCertificates {
             // An operator who configures a certificate expects TLS, and must not silently get a plaintext listener.
             for (Key<?> file : List.<Key<?>>of(
                     ListenerKeys.CERTIFICATE_FILE,
+                    ListenerKeys.CHAIN_FILE,
                     ListenerKeys.KEY_FILE,
                     ListenerKeys.CERTIFICATES,
                     ListenerKeys.CLIENT_CA_FILE,
@@ -140,6 +141,16 @@ public final class ListenerCertificates {
                     (error.isOfKeyFile() && !key.isEmpty() ? ListenerKeys.KEY_FILE : ListenerKeys.CERTIFICATE_FILE)
                             .named(name),
                     error);
+        }
+        Key<String> chain = ListenerKeys.CHAIN_FILE.named(name);
+        if (!configuration.get(chain).isEmpty()) {
+            first = new CertificateFiles(
+                    first.certificate(), first.key(), first.password(), Path.of(configuration.get(chain)));
+            try {
+                alone = ServerCertificates.read(first, List.of());
+            } catch (CertificateException error) {
+                throw configuration.unusable(chain, error);
+            }
         }
         List<Path> further = configuration.get(ListenerKeys.CERTIFICATES.named(name)).stream()
                 .map(Path::of)

@@ -18,6 +18,7 @@ export default {
   'listeners.*.access-file': '此监听器客户端的 ACL 文件，取代其他所有 ACL 规则；格式与 access.file 相同；文件变化时重新加载',
   'listeners.*.user-name-as-client-id': '是否用用户名替换客户端 ID；没有用户名的客户端会被拒绝',
   'listeners.*.certificate-file': 'TLS 监听器的服务器证书，格式为含中间证书的 PEM 或 PKCS#12；文件变化时重新加载',
+  'listeners.*.chain-file': 'certificate-file 中缺少的中间证书（PEM）；仅发送其签发链；文件变化时重新加载',
   'listeners.*.key-file': '服务器证书的私钥（PEM）；为空：私钥在 certificate-file 中',
   'listeners.*.certificates': '用于 SNI 的其他证书和私钥文件，顺序不限；客户端获得与所请求主机名匹配的证书，无匹配时使用 certificate-file；文件变化时重新加载',
   'listeners.*.client-ca-file': '用于验证客户端证书（双向 TLS）的 CA 证书（PEM 文件、目录或 Java 信任库）；文件变化时重新加载；为空：不请求客户端证书',
