@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * file, which atomically replaces the old one, so readers see either version completely. The temporary file is also the
  * lock. A file that cannot be replaced, such as a single-file bind mount, is written in place.
  */
-final class AtomicTextFile {
+public final class AtomicTextFile {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long POLL_MILLIS = 10;
     private static final boolean IS_POSIX =
@@ -38,6 +38,18 @@ final class AtomicTextFile {
     /** Computes the new lines of a file from the old ones. */
     interface Change {
         List<String> of(List<String> before) throws PasswordFileException;
+    }
+
+    /** Replaces a file and keeps its owner and permissions, or creates one that only its owner can read. */
+    public static void write(Path file, List<String> lines) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new FileSystemException(file.toString(), null, "it is not a regular file");
+        }
+        try {
+            change(file, before -> lines);
+        } catch (PasswordFileException impossible) {
+            throw new IllegalStateException("the old lines are not parsed", impossible);
+        }
     }
 
     static void change(Path file, Change change) throws IOException, PasswordFileException {

@@ -4,7 +4,6 @@ import io.covey.config.ConfigurationLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +23,11 @@ final class BrokerImport {
     private final SecurityImport security;
 
     /** @param outputDirectory the directory for generated files, or null if the operator has named none */
-    BrokerImport(ImportResult result, @Nullable Path outputDirectory) {
+    BrokerImport(ImportResult result, DockerSetup docker, @Nullable Path outputDirectory) {
         this.result = result;
-        source = new MosquittoFile(result);
+        source = new MosquittoFile(result, docker);
         global = source.global;
-        security = new SecurityImport(result, outputDirectory);
+        security = new SecurityImport(source, result, outputDirectory);
     }
 
     void translate(Path file) {
@@ -139,14 +138,16 @@ final class BrokerImport {
     }
 
     private void persistence() {
-        Optional<MosquittoOption> enabled = global.takeIfTrue("persistence");
-        Optional<MosquittoOption> location = global.take("persistence_location");
-        if (enabled.isEmpty()) {
-            result.set("storage.durability", "memory");
-            return;
-        }
-        result.warn(enabled.get(), "the sessions and retained messages in mosquitto.db are not imported");
-        location.ifPresent(option -> {
+        // Never storage.durability=memory: a deleted user would return at the next start.
+        global.take("persistence", "retained_persistence")
+                .filter(MosquittoOption::isTrue)
+                .ifPresentOrElse(
+                        option -> result.warn(
+                                option, "the sessions and retained messages in mosquitto.db are not imported"),
+                        () -> result.warnings.add(
+                                "even without 'persistence true', Covey keeps users, bans, sessions and retained messages"
+                                        + " in storage.directory"));
+        global.take("persistence_location").ifPresent(option -> {
             if (isUsable(option.path())) {
                 result.set("storage.directory", option.path().resolve("covey"));
             } else {

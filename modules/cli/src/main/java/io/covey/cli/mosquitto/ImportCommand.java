@@ -1,5 +1,6 @@
 package io.covey.cli.mosquitto;
 
+import io.covey.auth.password.AtomicTextFile;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -25,6 +26,8 @@ import picocli.CommandLine.Parameters;
         description = "Translates a mosquitto.conf and prints the equivalent covey.yaml. Fails if Covey would be more"
                 + " permissive.")
 public final class ImportCommand implements Runnable {
+    private static final String HEADER = "# Imported from Mosquitto by `covey import`.\n";
+
     @CommandLine.Spec
     CommandLine.Model.@Nullable CommandSpec spec;
 
@@ -44,12 +47,38 @@ public final class ImportCommand implements Runnable {
             description = "leave out this option of mosquitto.conf, even if Covey is then more permissive")
     List<String> ignored = new ArrayList<>();
 
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            description = "write the configuration to this file, and only if the import succeeds")
+    @Nullable
+    Path output;
+
+    @Option(
+            names = {"-v", "--volume"},
+            paramLabel = "HOST:CONTAINER",
+            description =
+                    "a mount of Mosquitto's container, as for docker run (default: those of a nearby Compose file)")
+    List<String> volumes = new ArrayList<>();
+
     @Override
     public void run() {
+        try {
+            translate();
+        } catch (ConfigurationException failure) {
+            if (String.valueOf(failure.getMessage()).contains("no such file") && Files.exists(file)) {
+                throw new ConfigurationException(
+                        failure.getMessage() + "; for a path in a container, add --volume HOST:CONTAINER");
+            }
+            throw failure;
+        }
+    }
+
+    private void translate() {
         CommandLine command = Terminal.commandLine(spec);
         PrintWriter err = command.getErr();
         ImportResult result = new ImportResult(ignored);
-        new BrokerImport(result, outputDirectory).translate(file);
+        new BrokerImport(result, new DockerSetup(file, volumes, result), outputDirectory).translate(file);
         result.warnings.forEach(warning -> err.println("covey: warning: " + warning));
         result.errors.forEach(error -> err.println("covey: error: " + error));
         if (!result.errors.isEmpty()) {
@@ -57,7 +86,10 @@ public final class ImportCommand implements Runnable {
                     "nothing was imported; resolve the errors above, or leave an option out" + " with --ignore OPTION");
         }
         writeAndCheck(result, err);
-        command.getOut().print("# Imported from Mosquitto by `covey import`.\n" + result.yaml());
+        if (output != null) {
+            return;
+        }
+        command.getOut().print(HEADER + result.yaml());
         command.getOut().flush();
         if (command.getOut().checkError() || System.out.checkError()) {
             throw new ConfigurationException("cannot write the configuration to standard output");
@@ -73,6 +105,10 @@ public final class ImportCommand implements Runnable {
             Configuration configuration = result.configuration("the import of " + file);
             ServerProcess.check(configuration);
             configuration.warnings().forEach(warning -> err.println("covey: warning: " + warning));
+            if (output != null) {
+                writeOutput(output, HEADER + result.yaml());
+                created.add(output);
+            }
         } catch (ConfigurationException invalid) {
             for (Path path : created) {
                 if (!path.toFile().delete()) {
@@ -102,6 +138,18 @@ public final class ImportCommand implements Runnable {
             }
             created.add(path);
             Files.writeString(path, content);
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot write " + path + ": " + TextFile.reason(e));
+        }
+    }
+
+    private void writeOutput(Path path, String text) {
+        try {
+            if (Files.exists(path) && Files.isSameFile(path, file)) {
+                throw new ConfigurationException(
+                        "--output names the imported file; choose another, such as covey.yaml");
+            }
+            AtomicTextFile.write(path, text.lines().toList());
         } catch (IOException e) {
             throw new ConfigurationException("cannot write " + path + ": " + TextFile.reason(e));
         }

@@ -3,9 +3,10 @@ package io.covey.cli.mosquitto;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,8 +20,8 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Collects what {@code covey import} produces: configuration keys, generated files, warnings and errors. */
 final class ImportResult {
-    final List<String> warnings = new ArrayList<>();
-    final List<String> errors = new ArrayList<>();
+    final Set<String> warnings = new LinkedHashSet<>();
+    final Set<String> errors = new LinkedHashSet<>();
 
     /** The contents of the files that the configuration needs. */
     final Map<Path, String> files = new LinkedHashMap<>();
@@ -44,6 +45,21 @@ final class ImportResult {
 
     Object get(String key) {
         return Objects.requireNonNull(values.get(key), key);
+    }
+
+    /** Returns a copy of the keys with a prefix, by the rest of their names. */
+    Map<String, Object> section(String prefix) {
+        Map<String, Object> section = new HashMap<>();
+        values.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                section.put(key.substring(prefix.length()), value);
+            }
+        });
+        return section;
+    }
+
+    void removeSection(String prefix) {
+        values.keySet().removeIf(key -> key.startsWith(prefix));
     }
 
     /** Reports an option whose effect differs in Covey, without granting clients more access. */

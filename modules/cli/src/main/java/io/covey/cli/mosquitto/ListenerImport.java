@@ -8,16 +8,19 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /** Translates Mosquitto's listeners, and decides which authentication and ACL each one gets. */
 final class ListenerImport {
     private static final String ALL_ADDRESSES = "0.0.0.0";
+    private static final List<String> WILDCARDS = List.of(ALL_ADDRESSES, "[::]", "[::0]");
     private static final String DEFAULT_NAME = "tcp";
     private static final long DEFAULT_PORT = 1883;
     private static final long MANAGEMENT_PORT = 8080;
@@ -50,16 +53,11 @@ final class ListenerImport {
         } else {
             reportOrphans(implicit);
         }
-        Policy shared = security.read(source.global, localOnly);
-        for (MosquittoSection listener : listeners) {
-            Policy policy = source.isPerListener() ? security.read(listener, localOnly) : shared;
-            String name = translate(listener, localOnly ? "localhost" : ALL_ADDRESSES);
-            policies.put(
-                    name,
-                    listener.take("listener_allow_anonymous")
-                            .map(option -> policy.withAnonymous(option.isTrue()))
-                            .orElse(policy));
-            UntranslatedOptions.report(listener, result);
+        listeners.removeIf(this::skipsHttpListener);
+        translateAll(listeners, localOnly);
+        mergeAddressFamilies();
+        if (policies.entrySet().stream().anyMatch(each -> isRestricted(each.getKey(), each.getValue()))) {
+            security.protectManagementPort();
         }
         if (!policies.containsKey(DEFAULT_NAME)) {
             result.set("listeners.tcp.enabled", false);
@@ -75,6 +73,77 @@ final class ListenerImport {
         applyLowest(connectionLimits, "mqtt.connections", 1);
         applyLowest(aliasLimits, "mqtt.topic-alias-maximum", 0);
         avoidManagementPort();
+    }
+
+    private boolean skipsHttpListener(MosquittoSection listener) {
+        Optional<MosquittoOption> http =
+                listener.peek("protocol").filter(option -> option.word().equals("http_api"));
+        http.ifPresent(option -> result.warn(
+                option, "this HTTP listener is skipped; Covey's dashboard and REST API are on the management port"));
+        return http.isPresent();
+    }
+
+    private void translateAll(List<MosquittoSection> listeners, boolean localOnly) {
+        Policy shared = security.read(source.global, localOnly);
+        List<MosquittoOption> global = source.global.takeAll("global_plugin");
+        List<MosquittoOption> loaded = source.global.takeAll("plugin_load");
+        List<MosquittoOption> unused = new ArrayList<>(loaded);
+        for (MosquittoSection listener : listeners) {
+            List<MosquittoOption> plugins = new ArrayList<>(global);
+            for (MosquittoOption use : listener.takeAll("plugin_use")) {
+                plugins.add(loaded.stream()
+                        .filter(plugin -> plugin.word().equals(use.word()))
+                        .findFirst()
+                        .orElseThrow(() -> use.invalid("the name in a plugin_load line")));
+            }
+            unused.removeAll(plugins);
+            Policy base =
+                    security.withPlugins(source.isPerListener() ? security.read(listener, localOnly) : shared, plugins);
+            Policy policy = listener.take("listener_allow_anonymous")
+                    .map(option -> base.withAnonymous(option.isTrue()))
+                    .orElse(base);
+            security.checkAcl(policy);
+            policies.put(translate(listener, localOnly ? "localhost" : ALL_ADDRESSES), policy);
+            UntranslatedOptions.report(listener, result);
+        }
+        unused.forEach(
+                plugin -> result.warn(plugin, "left out, because no MQTT listener has a plugin_use line for it"));
+        source.plugins.values().forEach(options -> UntranslatedOptions.report(options, result));
+    }
+
+    private boolean isRestricted(String name, Policy policy) {
+        return !policy.equals(new Policy(true, null, null))
+                || result.isSet("listeners." + name + ".client-ca-file")
+                || result.isSet("listeners." + name + ".socket-file");
+    }
+
+    /** Joins the IPv4 and the IPv6 listener of a port, because Java binds a wildcard address for both. */
+    private void mergeAddressFamilies() {
+        Map<String, String> byAddress = new HashMap<>();
+        for (String name : List.copyOf(policies.keySet())) {
+            Map<String, Object> keys = result.section("listeners." + name + ".");
+            if (keys.remove("address-family") == null) {
+                continue;
+            }
+            Object host = keys.remove("host");
+            String first = byAddress.putIfAbsent(
+                    keys.get("port") + " " + (WILDCARDS.contains(String.valueOf(host)) ? "" : host), name);
+            if (first == null) {
+                continue;
+            }
+            Map<String, Object> firstKeys = result.section("listeners." + first + ".");
+            firstKeys.keySet().removeAll(List.of("address-family", "host"));
+            if (!keys.equals(firstKeys) || !Objects.equals(policies.get(name), policies.get(first))) {
+                result.errors.add("the IPv4 and IPv6 listeners on port " + keys.get("port")
+                        + " differ; give them the same options, or different ports");
+            }
+            if (!result.get("listeners." + first + ".address-family")
+                    .equals(result.get("listeners." + name + ".address-family"))) {
+                result.set("listeners." + first + ".address-family", "any");
+            }
+            result.removeSection("listeners." + name + ".");
+            policies.remove(name);
+        }
     }
 
     /** Rejects a listener that no client can use. Such a file is usually written for Mosquitto 1, whose default differs. */
@@ -117,10 +186,11 @@ final class ListenerImport {
         if (port == 0) {
             result.set(prefix + "socket-file", line.orElseThrow().path(address.orElseThrow()));
         } else {
-            String host = host(section, address.orElse(defaultHost));
-            result.set(prefix + "host", host);
-            result.set(prefix + "port", port);
-            ports.add(port);
+            DockerSetup.Binding binding =
+                    source.docker.onHost(new DockerSetup.Binding(host(section, address.orElse(defaultHost)), port));
+            result.set(prefix + "host", binding.host());
+            result.set(prefix + "port", binding.port());
+            ports.add(binding.port());
             family(section, address.orElse("")).ifPresent(family -> result.set(prefix + "address-family", family));
         }
         if (type.endsWith("websocket")) {
@@ -136,7 +206,7 @@ final class ListenerImport {
         Optional<MosquittoOption> protocol = section.take("protocol");
         if (protocol.isPresent()
                 && !List.of("mqtt", "websockets").contains(protocol.get().word())) {
-            throw protocol.get().invalid("mqtt or websockets");
+            throw protocol.get().invalid("mqtt, websockets or http_api");
         }
         Optional<MosquittoOption> webSocket =
                 protocol.filter(option -> option.word().equals("websockets"));

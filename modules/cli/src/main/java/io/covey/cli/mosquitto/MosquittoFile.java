@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +26,15 @@ final class MosquittoFile {
             + " crlfile dhparamfile http_dir keyfile listener_allow_anonymous max_connections max_qos maximum_qos"
             + " max_topic_alias max_topic_alias_broker mount_point protocol psk_hint require_certificate socket_domain"
             + " tls_engine tls_engine_kpass_sha1 tls_keyform tls_version use_identity_as_username"
-            + " use_subject_as_username use_username_as_clientid websockets_origin");
+            + " use_subject_as_username use_username_as_clientid websockets_origin plugin_use listener_auto_id_prefix");
 
     /** The options of a bridge, besides those that start with {@code bridge_}. */
     private static final Set<String> BRIDGE = names("address addresses cleansession clientid idle_timeout"
             + " keepalive_interval local_cleansession local_clientid local_password local_username notification_topic"
             + " notifications notifications_local_only password remote_clientid remote_password remote_username"
             + " restart_timeout round_robin start_type threshold topic try_private username");
+
+    private static final Set<String> LOADS_PLUGIN = names("plugin auth_plugin global_plugin plugin_load");
 
     final MosquittoSection global = new MosquittoSection();
 
@@ -40,11 +44,17 @@ final class MosquittoFile {
     final List<MosquittoSection> listeners = new ArrayList<>();
     final List<MosquittoSection> bridges = new ArrayList<>();
 
+    final DockerSetup docker;
+
+    /** The {@code plugin_opt_} options of each line that loads a plugin. */
+    final Map<MosquittoOption, MosquittoSection> plugins = new LinkedHashMap<>();
+
     private final ImportResult result;
     private boolean perListener;
     private boolean hasSecurityOption;
 
-    MosquittoFile(ImportResult result) {
+    MosquittoFile(ImportResult result, DockerSetup docker) {
+        this.docker = docker;
         this.result = result;
     }
 
@@ -74,7 +84,24 @@ final class MosquittoFile {
     private void read(Path file, List<String> lines, boolean isMain) {
         MosquittoSection listener = defaultListener;
         MosquittoSection bridge = null;
-        for (MosquittoOption option : options(file, lines)) {
+        MosquittoSection plugin = null;
+        List<MosquittoOption> options = options(file, lines);
+        if (isMain && options.isEmpty()) {
+            result.warnings.add(
+                    file + " sets no options, so the result has Mosquitto's defaults; check that it is the right file");
+        }
+        for (MosquittoOption option : options) {
+            if (LOADS_PLUGIN.contains(option.name())) {
+                plugin = new MosquittoSection();
+                plugins.put(option, plugin);
+            }
+            if (result.skips(option)) {
+                continue;
+            }
+            if (plugin != null && option.name().matches("(plugin|auth)_opt_.*")) {
+                plugin.add(option);
+                continue;
+            }
             switch (option.name()) {
                 case "include_dir" -> include(option, isMain);
                 case "per_listener_settings" -> readPerListener(option);
@@ -98,10 +125,7 @@ final class MosquittoFile {
                 throw new ConfigurationException(file + " line " + (i + 1)
                         + ": not an option of mosquitto.conf; expected a name, a space and a value");
             }
-            MosquittoOption option = new MosquittoOption(parts[0], parts.length > 1 ? parts[1] : "", file, i + 1);
-            if (!result.skips(option)) {
-                options.add(option);
-            }
+            options.add(new MosquittoOption(parts[0], parts.length > 1 ? parts[1] : "", file, i + 1, docker));
         }
         return options;
     }

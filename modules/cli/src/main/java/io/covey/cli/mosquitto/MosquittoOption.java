@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param value the rest of the line; Mosquitto reads only the first word of a number or a boolean
  */
-record MosquittoOption(String name, String value, Path file, int line) {
+record MosquittoOption(String name, String value, Path file, int line, DockerSetup docker) {
     /** Returns the file, line and name for a message. The value is omitted, because it may be a secret. */
     String location() {
         return file + " line " + line + ": " + name;
@@ -55,12 +55,15 @@ record MosquittoOption(String name, String value, Path file, int line) {
         return path(text());
     }
 
-    /** Resolves a path against the working directory, as Mosquitto does, unless it exists only beside this file. */
+    /**
+     * Resolves a path through the container's mounts, or else against the working directory, as Mosquitto does, unless it
+     * exists only beside this file.
+     */
     Path path(String text) {
         try {
             Path given = Path.of(text).toAbsolutePath();
             Path beside = file.toAbsolutePath().resolveSibling(text);
-            return !Files.exists(given) && Files.exists(beside) ? beside : given;
+            return docker.onHost(Path.of(text)).orElse(!Files.exists(given) && Files.exists(beside) ? beside : given);
         } catch (InvalidPathException e) {
             throw invalid("a path");
         }

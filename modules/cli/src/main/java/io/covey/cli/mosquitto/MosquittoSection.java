@@ -50,4 +50,9 @@ final class MosquittoSection {
         options.clear();
         return rest;
     }
+
+    /** Returns the effective option of this name without removing it. */
+    Optional<MosquittoOption> peek(String name) {
+        return options.stream().filter(option -> option.name().equals(name)).reduce((earlier, later) -> later);
+    }
 }

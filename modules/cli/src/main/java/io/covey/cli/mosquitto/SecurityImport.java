@@ -6,16 +6,25 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates Mosquitto's authentication and ACL options, for the whole broker or for one listener. */
 final class SecurityImport {
+    private static final Pattern PLUGIN = Pattern.compile("(?:.*[/\\\\\\s])?mosquitto_(\\w+)\\.\\w+");
+
+    private final MosquittoFile source;
     private final ImportResult result;
     private final @Nullable Path outputDirectory;
 
     /** The converted dynamic security files, which several listeners may share. */
     private final Map<Path, Policy> converted = new HashMap<>();
+
+    private final Map<MosquittoOption, Policy> ofPlugins = new HashMap<>();
+    private final Map<Path, MosquittoOption> aclOptions = new HashMap<>();
 
     /** Who may connect, and which ACL applies. */
     record Policy(boolean anonymous, @Nullable Path passwordFile, @Nullable Path accessFile) {
@@ -24,7 +33,8 @@ final class SecurityImport {
         }
     }
 
-    SecurityImport(ImportResult result, @Nullable Path outputDirectory) {
+    SecurityImport(MosquittoFile source, ImportResult result, @Nullable Path outputDirectory) {
+        this.source = source;
         this.result = result;
         this.outputDirectory = outputDirectory;
     }
@@ -37,27 +47,75 @@ final class SecurityImport {
                 .ifPresent(option -> result.reject(option, "Covey would assign an id to a client that has none"));
         Optional<MosquittoOption> passwords = section.take("password_file");
         Optional<MosquittoOption> acl = section.take("acl_file");
-        acl.ifPresent(option -> checkAcl(option, anonymous && passwords.isEmpty()));
+        acl.ifPresent(option -> aclOptions.put(option.path(), option));
         Policy policy = new Policy(
                 anonymous,
                 passwords.map(MosquittoOption::path).orElse(null),
                 acl.map(MosquittoOption::path).orElse(null));
-        List<MosquittoOption> plugins = section.takeAll("plugin", "auth_plugin");
+        return withPlugins(policy, section.takeAll("plugin", "auth_plugin"));
+    }
+
+    /** Adds the files of plugins to a policy. */
+    Policy withPlugins(Policy base, List<MosquittoOption> plugins) {
+        Policy policy = base;
         for (MosquittoOption plugin : plugins) {
-            if (!plugin.value().matches("(.*[/\\\\])?mosquitto_dynamic_security\\.\\w+")) {
+            Policy added = ofPlugins.computeIfAbsent(plugin, this::ofPlugin);
+            policy = new Policy(
+                    policy.anonymous(),
+                    onlyOne(policy.passwordFile(), added.passwordFile(), plugin),
+                    onlyOne(policy.accessFile(), added.accessFile(), plugin));
+        }
+        return policy;
+    }
+
+    private @Nullable Path onlyOne(@Nullable Path present, @Nullable Path added, MosquittoOption plugin) {
+        if (present != null && added != null && !present.equals(added)) {
+            result.reject(
+                    plugin,
+                    "cannot be combined with " + present
+                            + ", because a listener has one password file and one ACL file");
+        }
+        return present == null ? added : present;
+    }
+
+    private Policy ofPlugin(MosquittoOption plugin) {
+        Matcher library = PLUGIN.matcher(plugin.value());
+        Policy none = new Policy(false, null, null);
+        return switch (library.matches() ? library.group(1) : "") {
+            case "dynamic_security" -> convert(optionOf(plugin, "config_file").path());
+            case "password_file" ->
+                new Policy(false, optionOf(plugin, "password_file").path(), null);
+            case "acl_file" -> {
+                MosquittoOption file = optionOf(plugin, "acl_file");
+                aclOptions.put(file.path(), file);
+                yield new Policy(false, null, file.path());
+            }
+            case "persist_sqlite" -> {
+                result.warn(plugin, "the sessions and retained messages in its database are not imported");
+                yield none;
+            }
+            default -> {
                 result.reject(
                         plugin,
                         "Covey cannot load plugins, so its checks would be missing; see"
                                 + " docs/authentication.md for SQL, HTTP and JWT");
-            } else if (plugins.size() > 1 || passwords.isPresent() || acl.isPresent()) {
-                result.reject(plugin, "cannot be combined with password_file, acl_file or another plugin");
-            } else {
-                MosquittoOption file = section.take("plugin_opt_config_file", "auth_opt_config_file")
-                        .orElseThrow(() -> plugin.invalid("plugin_opt_config_file after it"));
-                policy = convert(file.path()).withAnonymous(anonymous);
+                yield none;
             }
+        };
+    }
+
+    private MosquittoOption optionOf(MosquittoOption plugin, String name) {
+        return Objects.requireNonNull(source.plugins.get(plugin))
+                .take("plugin_opt_" + name, "auth_opt_" + name)
+                .orElseThrow(() -> plugin.invalid("plugin_opt_" + name + " after it"));
+    }
+
+    /** Checks the ACL file of a listener's complete policy. */
+    void checkAcl(Policy policy) {
+        MosquittoOption option = aclOptions.get(policy.accessFile());
+        if (option != null) {
+            checkAcl(option, policy.anonymous() && policy.passwordFile() == null);
         }
-        return policy;
     }
 
     private void checkAcl(MosquittoOption option, boolean namesUnverified) {
@@ -76,6 +134,7 @@ final class SecurityImport {
     /** Translates a dynamic security file that was given instead of a mosquitto.conf. */
     void translateDynamicSecurity(Path file) {
         applyToNode(convert(file));
+        protectManagementPort();
     }
 
     private Policy convert(Path file) {
@@ -112,5 +171,14 @@ final class SecurityImport {
         if (policy.accessFile() != null) {
             result.set(accessKey, policy.accessFile());
         }
+    }
+
+    /** Requires credentials on the management port, through which any local process could otherwise read and publish. */
+    void protectManagementPort() {
+        result.set("management.trust-local", false);
+        result.warnings.add(
+                "Mosquitto restricts its clients, so the management port needs credentials: run covey commands"
+                        + " as the node's user, in its working directory; for the dashboard, set management.users-file and"
+                        + " management.operators");
     }
 }

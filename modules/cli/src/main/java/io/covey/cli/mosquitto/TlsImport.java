@@ -1,21 +1,13 @@
 package io.covey.cli.mosquitto;
 
-import io.covey.wire.settings.TlsProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 
 /** Translates the TLS options of one Mosquitto listener. */
 final class TlsImport {
-    /** OpenSSL's names of the TLS 1.2 suites that Java implements. */
-    private static final Pattern OPENSSL_NAME = Pattern.compile("(?:(?<exchange>ECDHE-RSA|ECDHE-ECDSA|DHE-RSA)-)?"
-            + "(?:CHACHA20-POLY1305|AES(?<bits>128|256)(?<gcm>-GCM)?-(?<hash>SHA(?:256|384)?))");
-
-    private static final String AEAD_SUITES = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:"
-            + "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:"
-            + "ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
+    private static final String AEAD_SUITES = "ECDHE+AESGCM:ECDHE+CHACHA20";
     private static final String TLS_13_SUITES =
             "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256";
 
@@ -44,19 +36,22 @@ final class TlsImport {
         } else {
             result.set(prefix + "certificate-file", certificate.get().path());
             section.take("keyfile").ifPresent(option -> result.set(prefix + "key-file", option.path()));
-            required.ifPresent(this::clientCertificates);
-            section.takeAll("cafile", "capath", "crlfile")
+            // OpenSSL completes the server's chain from the CA file, which is how certbot's chain.pem is usually
+            // served.
+            Optional<MosquittoOption> authorities = section.take("cafile");
+            authorities.ifPresent(option -> result.set(prefix + "chain-file", option.path()));
+            required.ifPresent(option -> clientCertificates(option, authorities));
+            section.takeAll("capath", "crlfile")
                     .forEach(option -> result.warn(
                             option,
                             "not used without require_certificate; if clients need an"
-                                    + " intermediate certificate, append it to the certfile"));
+                                    + " intermediate certificate, set " + prefix + "chain-file"));
             versionsAndSuites();
         }
         identity(required.isPresent());
     }
 
-    private void clientCertificates(MosquittoOption required) {
-        Optional<MosquittoOption> file = section.take("cafile");
+    private void clientCertificates(MosquittoOption required, Optional<MosquittoOption> file) {
         Optional<MosquittoOption> directory = section.take("capath");
         file.or(() -> directory)
                 .ifPresentOrElse(
@@ -94,9 +89,9 @@ final class TlsImport {
         if (older.isEmpty() && newer.isEmpty()) {
             return;
         }
-        List<String> suites = new ArrayList<>(newer.map(this::suites).orElseGet(() -> supported(TLS_13_SUITES)));
+        List<String> suites = new ArrayList<>(suites(newer, TLS_13_SUITES, CipherString::ofTls13));
         if (!only13) {
-            suites.addAll(older.map(this::suites).orElseGet(() -> supported(AEAD_SUITES)));
+            suites.addAll(suites(older, AEAD_SUITES, CipherString::ofTls12));
             if (older.isEmpty()) {
                 result.warn(newer.orElseThrow(), "TLS 1.2 is limited to ECDHE with AES-GCM or ChaCha20");
             }
@@ -113,46 +108,18 @@ final class TlsImport {
         return option.word().equals("tlsv1.3");
     }
 
-    private List<String> suites(MosquittoOption option) {
-        List<String> names = List.of(option.text().split("[:, ]+"));
-        List<String> suites = supported(String.join(":", names));
-        if (suites.isEmpty() || names.stream().anyMatch(name -> !name.matches("[A-Z0-9]+([-_][A-Z0-9]+)+"))) {
-            result.reject(
-                    option,
-                    "Covey needs the names of suites that Java supports, and cannot evaluate OpenSSL's"
-                            + " expressions; `openssl ciphers EXPRESSION` prints the names");
-        } else if (suites.size() < names.size()) {
-            result.warn(
-                    option,
-                    "Java lacks these suites: "
-                            + String.join(
-                                    ", ",
-                                    names.stream()
-                                            .filter(name -> supported(name).isEmpty())
-                                            .toList()));
-        }
-        return suites;
-    }
-
-    /** Returns the IANA names of the supported suites in a colon-separated list of OpenSSL's names. */
-    private static List<String> supported(String names) {
-        return List.of(names.split(":")).stream()
-                .map(TlsImport::ianaName)
-                .filter(TlsProfile::isSupported)
-                .toList();
-    }
-
-    private static String ianaName(String name) {
-        Matcher parts = OPENSSL_NAME.matcher(name);
-        if (!parts.matches()) {
-            return name;
-        }
-        String exchange = parts.group("exchange") == null
-                ? "RSA"
-                : parts.group("exchange").replace('-', '_');
-        String cipher = parts.group("bits") == null
-                ? "CHACHA20_POLY1305_SHA256"
-                : "AES_" + parts.group("bits") + (parts.group("gcm") == null ? "_CBC_" : "_GCM_") + parts.group("hash");
-        return "TLS_" + exchange + "_WITH_" + cipher;
+    private List<String> suites(
+            Optional<MosquittoOption> given, String otherwise, Function<String, CipherString> parser) {
+        CipherString ciphers = parser.apply(given.map(MosquittoOption::text).orElse(otherwise));
+        given.ifPresent(option -> {
+            if (ciphers.suites().isEmpty()) {
+                result.reject(option, "selects no cipher suite that Java supports");
+            } else if (option.value().matches(".*(@SECLEVEL=[3-9]|SUITEB).*")) {
+                result.reject(option, "Covey would not enforce the key sizes of this security level");
+            } else if (!ciphers.unmatched().isEmpty()) {
+                result.warn(option, "Java lacks these suites: " + String.join(", ", ciphers.unmatched()));
+            }
+        });
+        return ciphers.suites();
     }
 }

@@ -97,6 +97,7 @@ class ImportCommandTest {
                 auth.allow-anonymous=true
                 storage.durability=os
                 storage.directory=./data
+                management.trust-local=true
                 log.file=
                 log.connections=true
                 mqtt.copy-per-subscription-clients=*
@@ -126,7 +127,8 @@ class ImportCommandTest {
                 listeners.tcp.host=0.0.0.0
                 listeners.tcp.port=1884
                 auth.allow-anonymous=false
-                storage.durability=memory
+                storage.durability=os
+                management.trust-local=false
                 """);
     }
 
@@ -245,7 +247,8 @@ class ImportCommandTest {
         assertKeys(
                 imported(
                         "port 8883\ncafile listener.crt\ncertfile listener.crt\nkeyfile unencrypted.key\ntls_version tlsv1.3\nallow_anonymous true"),
-                "listeners.tls.client-ca-file=\nlisteners.tls.tls-versions=1.3\nlisteners.tls.host=0.0.0.0");
+                "listeners.tls.chain-file=DIR/listener.crt\n"
+                        + "listeners.tls.client-ca-file=\nlisteners.tls.tls-versions=1.3\nlisteners.tls.host=0.0.0.0");
     }
 
     @ParameterizedTest
@@ -275,7 +278,14 @@ class ImportCommandTest {
             require_certificate true|listener 1883 > line 1: require_certificate
             per_listener_settings true|acl_file acl|listener 1883 > line 2: acl_file
             acl_file acl|per_listener_settings true > line 2: per_listener_settings
-            listener 8883|certfile listener.crt|ciphers HIGH:!aNULL > line 3: ciphers
+            listener 8883|certfile listener.crt|ciphers HIGH:!ALL > line 3: ciphers
+                    listener 8883|certfile listener.crt|ciphers HIGH@SECLEVEL=3 > line 3: ciphers
+                    global_plugin /usr/lib/other.so > line 1: global_plugin
+                    plugin_load a other.so|listener 1|plugin_use a > line 1: plugin_load
+                    listener 1|plugin_use a > line 2: plugin_use
+                    acl_file acl|plugin mosquitto_acl_file.so|plugin_opt_acl_file empty > cannot be combined
+                    password_file passwd|listener 1 ::|listener_allow_anonymous true|listener 1 0.0.0.0 > port 1 differ
+                    password_file /in/a/container > add --volume
             topic a out > belongs to no bridge
             connection c|address h|topic a|bridge_psk 00 > line 4: bridge_psk
             connection c|address h|topic a;b > line 3: topic
@@ -363,5 +373,95 @@ class ImportCommandTest {
 
         assertThat(err.toString()).contains("ann is bound to a client id");
         assertThat(output).doesNotExist();
+    }
+
+    @Test
+    void theFilePluginsOfMosquitto21AreImportedAndItsHttpListenerIsSkipped() throws IOException {
+        Configuration configuration = imported(
+                """
+                global_plugin /usr/lib/mosquitto_password_file.so
+                plugin_opt_password_file passwd
+                plugin_load rules /usr/lib/mosquitto_acl_file.so
+                plugin_opt_acl_file acl
+                listener 1883
+                plugin_use rules
+                listener 1884
+                listener 9883
+                protocol http_api
+                http_dir /usr/share/mosquitto/dashboard
+                """);
+
+        assertKeys(
+                configuration,
+                """
+                listeners.tcp.password-file=DIR/passwd
+                listeners.tcp.access-file=DIR/acl
+                listeners.tcp-1884.password-file=DIR/passwd
+                listeners.tcp-1884.access-file=
+                """);
+        assertThat(configuration.listeners()).hasSize(2);
+        assertThat(err.toString()).contains("line 9: protocol: this HTTP listener is skipped");
+    }
+
+    @Test
+    void onePortForBothIpVersionsBecomesOneListener() throws IOException {
+        Configuration configuration =
+                imported("retained_persistence true\nallow_anonymous true\nlistener 1883 0.0.0.0\nlistener 1883 ::");
+
+        assertThat(configuration.listeners()).hasSize(1);
+        assertKeys(configuration, "listeners.tcp.address-family=any");
+    }
+
+    @Test
+    void containerPathsAreFoundBesideTheFileOrThroughAVolume() throws IOException {
+        Files.createDirectory(directory.resolve("data"));
+
+        assertKeys(
+                imported(
+                        "password_file /mosquitto/config/passwd\nacl_file /rules/acl\npersistence_location /mosquitto/data/",
+                        "--volume",
+                        directory + ":/rules:ro"),
+                "auth.password-file=DIR/passwd\naccess.file=DIR/acl\nstorage.directory=DIR/data/covey");
+    }
+
+    @Test
+    void aComposeFileSuppliesTheMountsAndKeepsUnpublishedPortsClosed() throws IOException {
+        write(".env", "IMPORTED_PORT=11883");
+        write(
+                "compose.yaml",
+                """
+                services:
+                  backup: {image: restic, volumes: ['.:/source']}
+                  mqtt:
+                    image: eclipse-mosquitto
+                    ports: ['${IMPORTED_PORT:-1}:1883', {host_ip: 127.0.0.1, published: 1884, target: 1884}]
+                    volumes:
+                      - ./mosquitto.conf:/mosquitto/config/mosquitto.conf:ro
+                      - {type: bind, source: ./passwd, target: /auth/users}
+                """);
+
+        assertKeys(
+                imported("password_file /auth/users\nlistener 1883\nlistener 1884\nlistener 1885"),
+                """
+                auth.password-file=DIR/passwd
+                listeners.tcp.host=0.0.0.0
+                listeners.tcp.port=11883
+                listeners.tcp-1884.host=127.0.0.1
+                listeners.tcp-1885.host=localhost
+                """);
+    }
+
+    @Test
+    void theOutputFileIsWrittenOnlyOnSuccess() throws IOException {
+        Path output = write("covey.yaml", "previous");
+
+        assertThat(runImport("password_file missing", "--output", output.toString()))
+                .isEqualTo(2);
+        assertThat(output).hasContent("previous");
+        assertThat(runImport("", "--output", directory + "/./mosquitto.conf")).isEqualTo(2);
+        assertThat(runImport("# nothing", "--output", output.toString())).isZero();
+        assertThat(output).content().contains("host: localhost");
+        assertThat(out.toString()).isEmpty();
+        assertThat(err.toString()).contains("sets no options");
     }
 }
