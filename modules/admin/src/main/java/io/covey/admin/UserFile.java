@@ -11,6 +11,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,6 @@ public final class UserFile {
     /** More plain-text passwords get PBKDF2, because bcrypt takes over a minute per thousand. */
     static final int BCRYPT_PASSWORDS_MAX = 100;
 
-    /** Hashing must finish before the management port closes the idle connection. */
     static final int PASSWORDS_MAX = 10_000;
 
     private static final int BULK_ITERATIONS = 1_000;
@@ -36,6 +37,7 @@ public final class UserFile {
     private static final int SHA512_BYTES = 64;
     private static final String PBKDF2 = "pbkdf2-";
     private static final Pattern HEX = Pattern.compile("(?:\\p{XDigit}{2}){8,128}+");
+    private static final Pattern INVISIBLE = Pattern.compile("^ | $|(?! )[\\p{C}\\p{Z}]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
 
     /** The booleans of JSON, and of spreadsheets in several languages. */
@@ -69,9 +71,10 @@ public final class UserFile {
      *
      * @param algorithm how the column password_hash was made: auto, plain, or pbkdf2- and a digest
      * @param iterations the iteration count of PBKDF2
+     * @param isLate whether to give up, because the caller would no longer get the result
      * @throws ConfigurationException if any user is invalid
      */
-    public static UserFile parse(String text, String algorithm, int iterations) {
+    public static UserFile parse(String text, String algorithm, int iterations, BooleanSupplier isLate) {
         UserFile file = new UserFile(algorithm, iterations);
         List<String> lines =
                 text.replaceAll("(?m)^\uFEFF+|\u001A+$", "").lines().toList();
@@ -88,7 +91,7 @@ public final class UserFile {
                 throw new ConfigurationException("unknown format; expected one user:hash per line, JSON, or CSV with"
                         + " a header such as user_id,password or user_id,password_hash,salt");
             }
-            file.addAll(table);
+            file.addAll(table, isLate);
         } catch (ConfigurationException invalid) {
             throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
         }
@@ -112,7 +115,7 @@ public final class UserFile {
         return List.copyOf(warnings);
     }
 
-    private void addAll(UserTable table) {
+    private void addAll(UserTable table, BooleanSupplier isLate) {
         long plain = table.rows.stream().filter(row -> !password(row).isEmpty()).count();
         if (plain > PASSWORDS_MAX) {
             throw new StoreFullException("the file has " + plain + " plain-text passwords; at most " + PASSWORDS_MAX
@@ -123,6 +126,10 @@ public final class UserFile {
         }
         Map<String, String> places = new HashMap<>();
         for (Row row : table.rows) {
+            if (isLate.getAsBoolean()) {
+                throw new StoreFullException("timed out after hashing " + entries.size() + " of " + table.rows.size()
+                        + " passwords; no user was imported; split the file into smaller ones");
+            }
             try {
                 String earlier = places.put(row.get(Column.USER), row.place());
                 if (earlier != null) {
@@ -152,6 +159,10 @@ public final class UserFile {
                 && !row.get(Column.PASSWORD_HASH).isEmpty()) {
             throw new ConfigurationException("both password and password_hash are given; remove one");
         }
+        if (Stream.of(name, password(row)).anyMatch(UserFile::looksDifferent)) {
+            warnings.add(row.place() + ": the name or password has surrounding spaces, or invisible or combining"
+                    + " characters, which clients must send too");
+        }
         List<String> rules = items(row.get(Column.RULES), "[;\n]");
         List<String> roles = items(row.get(Column.ROLES), "[;,\\s]");
         if (rules != null) {
@@ -164,6 +175,10 @@ public final class UserFile {
             throw new ConfigurationException("the user has no password, password_hash, roles or rules");
         }
         return new Entry(name, hash, rules, roles, isSuperuser(row.get(Column.IS_SUPERUSER)));
+    }
+
+    private static boolean looksDifferent(String text) {
+        return INVISIBLE.matcher(text).find() || !Normalizer.isNormalized(text, Normalizer.Form.NFC);
     }
 
     private static @Nullable List<String> items(String cell, String separators) {
@@ -189,9 +204,7 @@ public final class UserFile {
         if (PasswordHash.isHash(text)) {
             throw new ConfigurationException("the password is a hash; name its column password_hash");
         }
-        if (!text.equals(TextFile.strip(text))) {
-            warnings.add("some passwords begin or end with a space, which clients must send too");
-        }
+
         byte[] password = text.getBytes(StandardCharsets.UTF_8);
         PasswordFile.requirePassword(password);
         if (!isBulk) {

@@ -109,8 +109,8 @@ class AdministrationTest {
         Users users = a.state.users();
         a.run(() -> users.putRole("meter", List.of("allow publish m/%u")));
         a.run(() -> users.put("anna", HASH, List.of("deny publish m/x"), List.of("meter"), NO_FILE));
-        a.run(() -> users.importAll(
-                UserFile.parse("\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n", "auto", 0)));
+        a.run(() -> users.importAll(UserFile.parse(
+                "\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n", "auto", 0, () -> false)));
 
         assertThat(a.state.user("anna").rules())
                 .isEqualTo("the user's rules\tdeny publish m/x\nrole meter\tallow publish m/%u\n");
@@ -128,7 +128,9 @@ class AdministrationTest {
                 "line break", () -> users.put("anna", HASH, List.of("allow all a\nallow all"), null, NO_FILE),
                 "at most 1000", () -> users.put("anna", HASH, tooMany, null, NO_FILE),
                 "no role 'x'", () -> users.put("anna", HASH, null, List.of("x"), NO_FILE),
-                "line 2", () -> users.importAll(UserFile.parse("anna:" + HASH + "\nben:plain\n", "auto", 0)));
+                "line 2",
+                        () -> users.importAll(
+                                UserFile.parse("anna:" + HASH + "\nben:plain\n", "auto", 0, () -> false)));
 
         changes.forEach(
                 (message, change) -> assertThatThrownBy(() -> a.run(change)).hasMessageContaining(message));
@@ -212,5 +214,16 @@ class AdministrationTest {
         List<JsonObject> kept = b.state.audit().newestFirst().toList();
         assertThat(kept).hasSize(AuditEntries.KEPT);
         assertThat(kept.get(0).getString(AuditEntries.ID)).isEqualTo("010999");
+    }
+
+    @Test
+    void anImportWarnsOfInvisibleCharactersAndGivesUpAtItsDeadline() {
+        String csv = "user,password\nanna,a" + (char) 0xA0 + "b";
+
+        assertThat(UserFile.parse(csv, "auto", 0, () -> false).warnings())
+                .singleElement()
+                .asString()
+                .contains("line 2", "invisible");
+        assertThatThrownBy(() -> UserFile.parse(csv, "auto", 0, () -> true)).isInstanceOf(StoreFullException.class);
     }
 }

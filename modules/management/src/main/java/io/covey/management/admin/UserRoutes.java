@@ -42,6 +42,9 @@ public final class UserRoutes implements Routes {
     /** The body limit of an import: the longest string that the JSON parser accepts, and about 150,000 users. */
     public static final int IMPORT_BYTES_MAX = 19 << 20;
 
+    /** An import must finish before the management port closes its idle connection. */
+    private static final long HASHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
+
     private static final String USER = "user";
     private static final String RULES = "rules";
     private static final String ROLES = "roles";
@@ -243,10 +246,13 @@ public final class UserRoutes implements Routes {
             throw new ApiException("iterations must be omitted, unless the hash algorithm is PBKDF2");
         }
         int iterations = Objects.requireNonNullElse(request.iterations(), EMQX_ITERATIONS);
+        long deadline = System.nanoTime() + HASHING_NANOS_MAX;
         requests.await(
                 reply.context(),
                 CompletableFuture.supplyAsync(
-                        () -> UserFile.parse(request.passwordFile(), algorithm, iterations), importer),
+                        () -> UserFile.parse(
+                                request.passwordFile(), algorithm, iterations, () -> System.nanoTime() - deadline > 0),
+                        importer),
                 file -> requests.change(reply, notes -> store(file, notes), UsersImported::new));
     }
 
