@@ -1,7 +1,6 @@
 // What operators have changed.
 import {html, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
-import {FilterForm} from '../common/controls.js';
 import {t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
 
@@ -24,10 +23,10 @@ export function Changes() {
     setCursors([]);
   }} /><//>`;
   return html`<${Title} text=${t('common.auditLog')} />
-    <${Card}><${FilterForm}>
+    <${Card}><div class="row" role="search">
       ${filter('contains', t('configuration.search'), 'search')}${filter('who', t('changes.who'), 'search')}
       ${filter('since', t('changes.since'), 'datetime-local')}${filter('until', t('changes.until'), 'datetime-local')}
-    <//><${Answered} from=${found}>${(answer) => html`
+    </div><${Answered} from=${found}>${(answer) => html`
       <${Table} label=${t('common.auditLog')} rows=${answer.changes} empty=${t('changes.noChangesSince')} columns=${[
         [t('common.when'), (change) => html`<${Time} at=${change.at} />`],
         [t('changes.who'), (change) => html`<${Said} text=${change.who} /><div class="faint small">${change.address}</div>`],
