@@ -3,6 +3,7 @@ package io.covey.cli.files;
 import io.covey.access.AccessRules;
 import io.covey.access.AccessRules.CheckResult;
 import io.covey.access.ClientIdentity;
+import io.covey.access.TopicPrecheck;
 import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.AccessKeys;
@@ -10,9 +11,11 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.server.settings.LimitReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -85,7 +88,11 @@ public final class AccessCommand implements Callable<Integer> {
             throw new ConfigurationException("--qos: '" + qos + "' is not allowed; expected 0, 1 or 2");
         }
         ClientIdentity client = new ClientIdentity(clientId, user, address, attributes);
-        CheckResult response = AccessRules.testConfigured(configuration, client, publish, topic, QoS.of(qos), retain);
+        Function<String, CheckResult> acl =
+                tested -> AccessRules.testConfigured(configuration, client, publish, tested, QoS.of(qos), retain);
+        CheckResult response = publish
+                ? TopicPrecheck.publish(topic, clientId, LimitReader.session(configuration), acl)
+                : acl.apply(topic);
         CommandLine command = Terminal.commandLine(spec);
         command.getOut().println(describe(configuration, response));
         command.getOut().flush();

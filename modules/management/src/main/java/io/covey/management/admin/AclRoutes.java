@@ -3,6 +3,7 @@ package io.covey.management.admin;
 import io.covey.access.AccessRules;
 import io.covey.access.AclFileListing;
 import io.covey.access.ClientIdentity;
+import io.covey.access.TopicPrecheck;
 import io.covey.admin.Administration;
 import io.covey.api.AclApi;
 import io.covey.api.AclApi.Acl;
@@ -13,6 +14,7 @@ import io.covey.api.AclApi.AclQuery;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
+import io.covey.connection.settings.SessionSettings;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -35,8 +37,14 @@ public final class AclRoutes implements Routes {
     private final Administration state;
     private final AuthenticatorChain chain;
     private final RunningSettings settings;
+    private final Function<Configuration, SessionSettings> limits;
 
-    public AclRoutes(Administration state, AuthenticatorChain chain, RunningSettings settings) {
+    public AclRoutes(
+            Administration state,
+            AuthenticatorChain chain,
+            RunningSettings settings,
+            Function<Configuration, SessionSettings> limits) {
+        this.limits = limits;
         this.state = state;
         this.chain = chain;
         this.settings = settings;
@@ -109,13 +117,20 @@ public final class AclRoutes implements Routes {
                 user,
                 Objects.requireNonNullElse(query.address(), ""),
                 Map.of()));
-        Function<String, AccessRules.CheckResult> on = listener ->
-                chain.access().ofListener(listener).test(client, publishes, topic, QoS.of(query.qos()), query.retain());
-        AccessRules.CheckResult result = on.apply(listener(query.listener()));
+        AccessRules.CheckResult result = decide(query, client, listener(query.listener()));
         List<String> opposite = listenersWithFile()
-                .filter(name -> on.apply(name).allowed() != result.allowed())
+                .filter(name -> decide(query, client, name).allowed() != result.allowed())
                 .toList();
         reply.send(new AclDecision(
                 result.allowed(), result.rule(), state.ban(client.clientId(), user, client.address()), opposite));
+    }
+
+    private AccessRules.CheckResult decide(AclQuery query, ClientIdentity client, String listener) {
+        boolean publishes = query.action().equals(PUBLISH);
+        Function<String, AccessRules.CheckResult> acl = topic ->
+                chain.access().ofListener(listener).test(client, publishes, topic, QoS.of(query.qos()), query.retain());
+        return publishes
+                ? TopicPrecheck.publish(query.topic(), client.clientId(), limits.apply(settings.effective()), acl)
+                : acl.apply(query.topic());
     }
 }

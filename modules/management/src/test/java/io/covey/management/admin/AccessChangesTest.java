@@ -134,4 +134,13 @@ class AccessChangesTest {
         assertThat(node.send(200, "GET " + read).encode()).contains("allow first");
         node.send(200, "DELETE " + delete, "If-Match", "*");
     }
+
+    @Test
+    void theTesterKnowsReservedAndDelayedTopics() throws Exception {
+        node.start("access.rules=deny door; allow $bridge/#, $delayed/#");
+
+        assertThat(node.send(200, "GET /acl/test?topic=$bridge/a").encode()).contains("false", "reserved");
+        assertThat(node.send(200, "GET /acl/test?topic=$delayed/5/door").encode())
+                .contains("false", "deny door");
+    }
 }

@@ -21,6 +21,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
+import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
@@ -67,7 +68,7 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
                 new NamedOperators(),
                 new UserRoutes(requests, port.clusterRpc, chain),
                 new OverrideRoutes(requests, this, unreplicated, chain),
-                new AclRoutes(state, chain, this),
+                new AclRoutes(state, chain, this, configuration -> SessionSettings.DEFAULT),
                 unreplicated);
     }
 

@@ -55,6 +55,7 @@ import io.covey.server.backend.Backend;
 import io.covey.server.backend.NodeStorage;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.settings.ClusterReader;
+import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ListenAddresses;
 import io.covey.server.settings.LocalToken;
 import io.covey.server.settings.ManagementSettings;
@@ -264,7 +265,9 @@ public final class ManagementPort {
             all.add(new SinkTestRoutes(settings.nodeName(), changed));
             overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
-                    overrides, new AclRoutes(administration.state(), administration.chain(), changed), unreplicated));
+                    overrides,
+                    new AclRoutes(administration.state(), administration.chain(), changed, LimitReader::session),
+                    unreplicated));
         }
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         return all;
