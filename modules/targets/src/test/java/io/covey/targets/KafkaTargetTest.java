@@ -379,6 +379,7 @@ class KafkaTargetTest {
 
     @Test
     void aCheckReportsAMissingTopic() throws Exception {
+        kafka.createTopic(topic + "-other", 1, Map.of()); // waits until the broker has started
         try (TestSink sink = sink()) {
             assertThat(((WriteResult.Retry) sink.check()).reason()).contains("does not exist");
             kafka.createTopic(topic, 1, Map.of());
