@@ -141,7 +141,7 @@ public final class ClusterKeys {
 
     public static final Key<Integer> REBALANCE_RATE = KEYS.define("cluster.rebalance-rate")
             .describe("maximum number of connections that a rebalance closes per second in the whole cluster")
-            .integer(200, 1, 5_000);
+            .integer(500, 1, 5_000);
 
     public static final Key<Duration> BATCH_LINGER = KEYS.define("batch.linger")
             .describe("with many connections, the maximum time that a change waits to be batched with others;"
