@@ -275,7 +275,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is overloaded, and throttles new connections and publishers"
-          description: "Add CPU, or add nodes and run `covey rebalance`."
+          description: "Compare covey_event_loop_lag_seconds (CPU) and covey_batch_seconds (replication). Add capacity, and rebalance."
 
       - alert: CoveyDiskSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(covey_storage_sync_seconds_bucket{job="covey"}[10m]))) > 1

@@ -534,8 +534,8 @@ public enum Metric {
     EVENT_LOOP_OVERLOAD_SECONDS(
             Kind.COUNTER,
             "covey_event_loop_overload_seconds_total",
-            "time for which an event loop lagged and throttled new connections and publishers",
-            "A rate near 1: the load exceeds the node's CPU. Add CPU, or add nodes and rebalance.",
+            "time for which an event loop throttled its publishers, because it or replication lagged",
+            "A rate near 1: the load exceeds the cluster's CPU, disk or network. Add capacity, and rebalance.",
             "loop"),
 
     STORAGE_LOG_BYTES(

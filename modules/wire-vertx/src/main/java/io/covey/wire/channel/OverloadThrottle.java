@@ -1,10 +1,14 @@
 package io.covey.wire.channel;
 
+import io.covey.protocol.pacing.LogThrottle;
 import io.covey.wire.loop.LoopLoad;
 import io.covey.wire.loop.VertxEventLoop;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies back-pressure to the publishers of an overloaded event loop, by fair queueing. A connection is paused
@@ -32,6 +36,9 @@ final class OverloadThrottle {
     /** While the lanes have a backlog, one connection is resumed at this interval. */
     private static final int BACKLOG_POLL_MICROS = 4_000;
 
+    private static final Logger LOG = LoggerFactory.getLogger(OverloadThrottle.class);
+
+    private final LogThrottle log = new LogThrottle(TimeUnit.MINUTES.toMillis(1));
     private final VertxEventLoop loop;
     private final LoopLoad load;
     private final PriorityQueue<Pause> paused = new PriorityQueue<>(Comparator.comparingLong(Pause::position));
@@ -82,6 +89,9 @@ final class OverloadThrottle {
     void pause(Runnable resume, int cost, int held, int millisMax) {
         paused.add(new Pause(resume, cost, position + cost, held, loop.monotonicMillis() + millisMax));
         heldBytes += held;
+        if (log.tryAcquire(loop.monotonicMillis())) {
+            LOG.info("overload: throttling heavy publishers; shard={} (docs/limits.md)", loop.shard());
+        }
         scheduleResume();
     }
 
