@@ -38,7 +38,7 @@ final class OverloadThrottle {
 
     private static final Logger LOG = LoggerFactory.getLogger(OverloadThrottle.class);
 
-    private final LogThrottle log = new LogThrottle(TimeUnit.MINUTES.toMillis(1));
+    private final LogThrottle log = new LogThrottle(TimeUnit.MINUTES.toNanos(1));
     private final VertxEventLoop loop;
     private final LoopLoad load;
     private final PriorityQueue<Pause> paused = new PriorityQueue<>(Comparator.comparingLong(Pause::position));
@@ -89,7 +89,7 @@ final class OverloadThrottle {
     void pause(Runnable resume, int cost, int held, int millisMax) {
         paused.add(new Pause(resume, cost, position + cost, held, loop.monotonicMillis() + millisMax));
         heldBytes += held;
-        if (log.tryAcquire(loop.monotonicMillis())) {
+        if (log.tryAcquire(System.nanoTime())) {
             LOG.info("overload: throttling heavy publishers; shard={} (docs/limits.md)", loop.shard());
         }
         scheduleResume();
