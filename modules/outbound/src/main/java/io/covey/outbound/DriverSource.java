@@ -101,6 +101,10 @@ final class DriverSource implements DataSource {
     /** Returns a copy of a driver's exception with a one-line message, without credentials and without its causes. */
     SQLException sanitized(Throwable failed) {
         String message = failed.getMessage() == null ? failed.getClass().getSimpleName() : failed.getMessage();
+        if (message.contains("targetServerType: primary") && !settings.url().contains("targetServerType=")) {
+            message =
+                    "the database is a standby or read-only, and no primary is reachable; list the primary in the URL";
+        }
         if (failed.getCause() instanceof IOException cause && !message.contains(String.valueOf(cause.getMessage()))) {
             message += " " + cause.getMessage();
         }

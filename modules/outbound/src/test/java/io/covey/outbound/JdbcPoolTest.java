@@ -118,4 +118,16 @@ class JdbcPoolTest {
                     .hasNoCause();
         }
     }
+
+    @Test
+    void aStandbyIsReportedWithoutTheDriverOption() {
+        DriverSource source =
+                new DriverSource(new JdbcSettings("jdbc:postgresql://127.0.0.1/plant", "", NO_PASSWORD, 1, 500, true));
+
+        assertThat(source.sanitized(
+                                new SQLException("Could not find a server with specified targetServerType: primary"))
+                        .getMessage())
+                .contains("standby")
+                .doesNotContain("targetServerType");
+    }
 }

@@ -78,6 +78,7 @@ public final class BridgeRoutes implements Routes {
 
     /** Opens no second connection for a connected bridge, because some brokers would then close the first. */
     private void test(TestRequest request, Reply<TestResult> reply) {
+        SinkTestRoutes.requireFullKeys(BRIDGES, request);
         list(all -> {
             for (BridgeSummary bridge : all.bridges()) {
                 if (request.values().isEmpty()

@@ -39,6 +39,7 @@ public final class SinkTestRoutes implements Routes {
     }
 
     private void test(TestRequest request, Reply<TestResult> reply) {
+        requireFullKeys("sinks", request);
         Context context = reply.context().vertx().getOrCreateContext();
         context.executeBlocking(() -> start(request), false)
                 .compose(result -> Future.fromCompletionStage(result, context))
@@ -66,6 +67,16 @@ public final class SinkTestRoutes implements Routes {
                             problem -> new TestResult(problem.isEmpty(), node, problem.isEmpty() ? success : problem));
         } catch (ConfigurationException invalid) {
             throw new ApiException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    /** Rejects a key that lacks its section, for which the configuration loader would suggest an unrelated key. */
+    static void requireFullKeys(String section, TestRequest request) {
+        for (String key : request.values().keySet()) {
+            if (!key.contains(".")) {
+                throw new ApiException("'" + key + "' is not a full configuration key; did you mean " + section + "."
+                        + request.name() + "." + key + "?");
+            }
         }
     }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts MQTT messages to and from the records of the REST API. */
 public final class MessageViews {
+    private static final int TOPIC_BYTES_MAX = 65_535;
 
     private MessageViews() {}
 
@@ -83,6 +84,10 @@ public final class MessageViews {
      */
     public static Publish read(MessageInput input, long expirySeconds) {
         String topic = input.topic();
+        int topicBytes = topic.getBytes(StandardCharsets.UTF_8).length;
+        if (topicBytes > TOPIC_BYTES_MAX) {
+            throw new ApiException("topic must be at most " + TOPIC_BYTES_MAX + " bytes long, not " + topicBytes);
+        }
         if (topic.isEmpty() || !TopicFilters.isValidName(topic) || TopicFilters.hasWildcard(topic)) {
             throw new ApiException("topic must be a Topic Name without + and #, not '" + topic + "'");
         }

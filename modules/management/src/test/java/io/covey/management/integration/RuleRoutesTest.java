@@ -60,6 +60,8 @@ class RuleRoutesTest {
     @Test
     void rejectsAnInvalidRequest() throws Exception {
         assertThat(test(400, HOT, "plant/+", "").getString("error")).contains("topic must be");
+        assertThat(test(400, HOT, "a".repeat(65_536), "").getString("error"))
+                .isEqualTo("topic must be at most 65535 bytes long, not 65536");
         assertThat(port.send("POST", "/api/v1/rules/test", "").statusCode()).isEqualTo(400);
     }
 }
