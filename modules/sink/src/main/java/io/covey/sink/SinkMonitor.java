@@ -41,7 +41,7 @@ final class SinkMonitor {
     private final LogThrottle retryLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle deadLetterLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle dropLog = new LogThrottle(LOG_INTERVAL_NANOS);
-    private final LogThrottle blockedLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final Map<Integer, LogThrottle> blockedLogs = new TreeMap<>();
     private final LogThrottle handoverLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final Map<Integer, Blocked> blocked = new TreeMap<>();
     private String checkProblem = "";
@@ -55,7 +55,7 @@ final class SinkMonitor {
     private volatile boolean full;
     private volatile boolean admitsDeadLetters = true;
 
-    private record Blocked(SinkStatus.BlockedRow row, Runnable skip) {}
+    private record Blocked(SinkStatus.BlockedRow row, Runnable skip, boolean logged) {}
 
     SinkMonitor(String name) {
         this.name = name;
@@ -111,11 +111,16 @@ final class SinkMonitor {
         }
     }
 
-    /** Reports the row that blocks a queue, until {@link #clearProblem}. */
-    synchronized void blocked(int queue, SinkStatus.BlockedRow row, Runnable skip) {
-        if (blocked.put(queue, new Blocked(row, skip)) == null
-                && blockedLog.tryAcquire(
-                        TimeUnit.MILLISECONDS.toNanos(row.failure().failedAtMillis()))) {
+    /** Reports the row that blocks a queue, until {@link #clearProblem}. Logs it once, with a rate limit per queue. */
+    synchronized void blocked(int queue, SinkStatus.BlockedRow row, long nowMillis, Runnable skip) {
+        Blocked before = blocked.get(queue);
+        boolean logged = before != null && before.logged;
+        boolean logs = !logged
+                && blockedLogs
+                        .computeIfAbsent(queue, first -> new LogThrottle(LOG_INTERVAL_NANOS))
+                        .tryAcquire(TimeUnit.MILLISECONDS.toNanos(nowMillis));
+        blocked.put(queue, new Blocked(row, skip, logged || logs));
+        if (logs) {
             LOG.warn(
                     "a row blocks a queue of a sink; sink={} row={} reason={}; fix the cause, or run:"
                             + " covey sinks {} --skip {}",

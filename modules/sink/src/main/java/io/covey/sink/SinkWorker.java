@@ -336,6 +336,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
             monitor.blocked(
                     id.index(),
                     new SinkStatus.BlockedRow(id.index() + "-" + position, attempts, row),
+                    loop.clusterMillis(),
                     () -> loop.submit(() -> skip(position, retry.reason())));
         }
         backOff(retry.delay(), this::write);
