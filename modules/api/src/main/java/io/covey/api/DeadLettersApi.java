@@ -64,7 +64,8 @@ public final class DeadLettersApi {
     /** The response of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterList(
             @Doc("at most about 1 MiB; a row that this release cannot read has only failedAt and reason")
-                    List<DeadLetterView> deadLetters) {}
+                    List<DeadLetterView> deadLetters,
+            @Doc("the number of all dead letters, listed or not") long total) {}
 
     /** An element of {@link DeadLetterList#deadLetters}. */
     public record DeadLetterView(
@@ -79,7 +80,12 @@ public final class DeadLettersApi {
                     @OmitIfNull
                     @Nullable
                     String payload,
-            @OneOf({"text", "base64"}) @OmitIfNull @Nullable String encoding) {}
+            @OneOf({"text", "base64"}) @OmitIfNull @Nullable String encoding,
+            @Doc("a message passes the sink's current rule in a replay; a row is a rule's output and stays as it is")
+                    @OneOf({"message", "row"})
+                    @OmitIfNull
+                    @Nullable
+                    String kind) {}
 
     /** The request of {@link DeadLetterEndpoints#purge}. */
     public record PurgeRequest(String name) {}
@@ -94,5 +100,9 @@ public final class DeadLettersApi {
 
     /** The response of {@link DeadLetterEndpoints#replay}. */
     public record Replayed(
-            long replayed, @Doc("the requested dead letters that this request has not replayed") long remaining) {}
+            @Doc("all but the failed and filtered ones are only queued; the target can still reject them")
+                    long replayed,
+            @Doc("the replayed dead letters that failed again in the sink's rule, and remain dead letters") long failed,
+            @Doc("the replayed dead letters for which the sink's rule has no output") long filtered,
+            @Doc("the requested dead letters that this request has not replayed") long remaining) {}
 }

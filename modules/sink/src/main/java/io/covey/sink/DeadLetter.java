@@ -23,15 +23,16 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
      *
      * @param clientId the publisher, or the empty string if it is unknown
      * @param timestamp when the broker received the message, in milliseconds since 1970
+     * @param original whether the body is the payload of the message, and not the output of a rule
      */
     @SuppressWarnings("ArrayRecordComponent") // the body is never changed or compared
-    public record Content(String clientId, String topic, long timestamp, byte[] body) {}
+    public record Content(String clientId, String topic, long timestamp, byte[] body, boolean original) {}
 
     static DeadLetter ofBridge(Message message) {
         return new DeadLetter(
                 UNKNOWN_TIME,
                 "see the bridge's log",
-                new Content("", message.topic(), message.publishedAtMillis(), message.payload()));
+                new Content("", message.topic(), message.publishedAtMillis(), message.payload(), true));
     }
 
     /** Returns the entry for the dead-letter queue, which contains the entry of the sink's queue unchanged. */
@@ -73,7 +74,8 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
                             row.clientId(),
                             row.topic(),
                             row.timestamp(),
-                            row.row().body()));
+                            row.row().body(),
+                            row.row().isPassThrough()));
         } catch (IllegalArgumentException unreadable) {
             return new DeadLetter(failedAtMillis, reason, null);
         }

@@ -30,6 +30,9 @@ public final class DeadLetterQueue {
     private final Function<Message, DeadLetter> decoder;
     private final Replay replay;
 
+    /** The oldest dead letters, and the number of all. */
+    public record Listing(List<DeadLetter> oldest, long total) {}
+
     /** Moves letters back to where they came from. */
     interface Replay {
         CompletableFuture<ReplayResult> start(Node node, long max);
@@ -54,12 +57,14 @@ public final class DeadLetterQueue {
     }
 
     /** Lists the oldest dead letters: at most {@code max}, {@link Sinks#LISTED_MAX} and about 1 MiB. */
-    public CompletableFuture<List<DeadLetter>> list(int max) {
+    public CompletableFuture<Listing> list(int max) {
         return command(new MaintenanceCommand.ReadQueue(id, false, Math.max(1, Math.min(max, Sinks.LISTED_MAX))))
-                .thenApply(result -> ((Result.QueueContents) result)
-                        .first().stream()
+                .thenApply(Result.QueueContents.class::cast)
+                .thenApply(queue -> new Listing(
+                        queue.first().stream()
                                 .map(entry -> decoder.apply(entry.message()))
-                                .toList());
+                                .toList(),
+                        queue.messages()));
     }
 
     /** Queues the oldest dead letters for delivery again, for at most a few seconds. */

@@ -9,6 +9,7 @@ import io.covey.protocol.Message;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleException;
 import io.covey.rules.RuleInput;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -42,6 +43,8 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
     private final long max;
     private long wanted;
     private long replayed;
+    private long failed;
+    private long filtered;
     private boolean copying;
     private boolean timeIsUp;
 
@@ -115,7 +118,20 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         int count = (int) Math.min(entries.size(), wanted - replayed);
         copying = count > 0;
         if (copying && !result.isDone()) {
-            entries.copy(count, port, source, this::convert, this::copied);
+            List<QueueEntries.Append> appends = new ArrayList<>(count);
+            entries.copy(
+                    count,
+                    port,
+                    source,
+                    letter -> {
+                        QueueEntries.Append append = convert(letter);
+                        appends.add(append);
+                        return append;
+                    },
+                    (copied, rejection) -> {
+                        appends.subList(0, copied).forEach(this::countOutcome);
+                        copied(copied, rejection);
+                    });
         }
     }
 
@@ -151,6 +167,14 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         return new QueueEntries.Append(QueueId.deadLettersOf(sink.name), List.of(letter));
     }
 
+    private void countOutcome(QueueEntries.Append append) {
+        if (append.messages().isEmpty()) {
+            filtered++;
+        } else if (append.queue().equals(QueueId.deadLettersOf(sink.name))) {
+            failed++;
+        }
+    }
+
     private void copied(int count, @Nullable QuotaReason rejection) {
         SinkQueueReader open = Objects.requireNonNull(reader);
         entries.acknowledge(count, open);
@@ -162,7 +186,7 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         } else {
             open.close();
             // The listing follows the acknowledgements in the same lane, so the caller sees the letters gone.
-            withQueue(after -> result.complete(new ReplayResult(replayed, wanted - replayed, null)));
+            withQueue(after -> result.complete(new ReplayResult(replayed, failed, filtered, wanted - replayed, null)));
         }
     }
 
@@ -171,6 +195,6 @@ final class DeadLetterReplay implements SinkQueueReader.Listener {
         if (reader != null) {
             reader.close();
         }
-        result.complete(ReplayResult.of(replayed, wanted, reason));
+        result.complete(ReplayResult.of(replayed, wanted, reason).withRuleOutcomes(failed, filtered));
     }
 }

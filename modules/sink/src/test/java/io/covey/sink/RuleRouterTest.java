@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -136,5 +137,15 @@ class RuleRouterTest {
         assertThat(publish("c", "not JSON")).isNull();
         assertThat(bodies()).containsExactly("not JSON");
         assertThat(hot.monitor().status(hot.settings()).counters().dropped()).isEqualTo(1);
+    }
+
+    @Test
+    void onlyTheDeadLetterOfARuleFailureHasTheOriginalMessage() {
+        publish("c", "not JSON", "all");
+        publish("c", "{\"t\":81}", "all");
+        assertThat(List.of(rows.get(0).message(), DeadLetter.wrap(rows.get(1).message(), "rejected")))
+                .map(letter -> Objects.requireNonNull(DeadLetter.ofSink(letter).content())
+                        .original())
+                .containsExactly(true, false);
     }
 }

@@ -32,6 +32,7 @@ final class SimulatedSinks implements SimulationAddOn {
     private @Nullable World world;
     private final List<DeadLetter> listed = new ArrayList<>();
     private long replayed;
+    private @Nullable ReplayResult beforeRepair;
     private @Nullable Sinks firewalled;
 
     private enum Kind {
@@ -141,6 +142,11 @@ final class SimulatedSinks implements SimulationAddOn {
     /** Returns the dead letters that were listed before a purge. */
     List<DeadLetter> listed() {
         return listed;
+    }
+
+    /** Returns how many dead letters failed again in a replay before their rule was repaired. */
+    long failedAgain() {
+        return beforeRepair == null ? 0 : beforeRepair.failed();
     }
 
     long replayed() {
@@ -263,9 +269,11 @@ final class SimulatedSinks implements SimulationAddOn {
         }
         if (sink.kind == Kind.PURGED) {
             sink.replay = deadLetters(sink.name).list(3).thenCompose(letters -> {
-                listed.addAll(letters);
+                listed.addAll(letters.oldest());
                 return deadLetters(sink.name).purge();
             });
+        } else if (sink.kind == Kind.RULE_REPAIRED && beforeRepair == null) {
+            sink.replay = deadLetters(sink.name).replay(100).thenAccept(result -> beforeRepair = result);
         } else {
             sink.target.repair();
             sink.repaired = true;

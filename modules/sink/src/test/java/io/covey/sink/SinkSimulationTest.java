@@ -29,15 +29,18 @@ class SinkSimulationTest {
     @Test
     void nothingAcknowledgedIsLostOrReordered() {
         long replayed = 0;
+        long failedAgain = 0;
         List<DeadLetter> listed = new ArrayList<>();
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             SimulatedSinks sinks = new SimulatedSinks(UnaryOperator.identity());
             ClusterSimulation.Report report = run(seed, sinks);
             assertThat(sinks.storedRows()).as("seed %d", seed).isGreaterThan(report.acknowledged());
             replayed += sinks.replayed();
+            failedAgain += sinks.failedAgain();
             listed.addAll(sinks.listed());
         }
         assertThat(replayed).isPositive();
+        assertThat(failedAgain).isPositive();
         assertThat(listed).isNotEmpty().allSatisfy(letter -> {
             assertThat(letter.reason()).isEqualTo("poison");
             assertThat(letter.content()).extracting(DeadLetter.Content::topic).isEqualTo("a/2");

@@ -22,6 +22,9 @@ import picocli.CommandLine.Option;
 final class DeadLetterOptions {
     private static final int LISTED = 100;
 
+    /** The exit status when replayed dead letters have failed again. */
+    private static final int FAILED_AGAIN = 1;
+
     @Option(names = "--dead-letters", description = "list the oldest dead letters")
     boolean list;
 
@@ -46,13 +49,14 @@ final class DeadLetterOptions {
         return Stream.of(list, replay, purge).filter(given -> given).count();
     }
 
-    /** Runs the one action that was given. */
-    void run(OperatorCommand command, DeadLetterEndpoints endpoints, String name) throws InterruptedException {
+    /** Runs the one action that was given. Returns the exit status. */
+    int run(OperatorCommand command, DeadLetterEndpoints endpoints, String name) throws InterruptedException {
         if (replay) {
-            long replayed = replayInSlices(command.client(), endpoints, name);
-            System.out.println(
-                    command.json() ? ApiJson.format(new Replayed(replayed, 0)) : replayed + " dead letters replayed");
-        } else if (purge) {
+            Replayed total = replayInSlices(command.client(), endpoints, name);
+            System.out.println(command.json() ? ApiJson.format(total) : summary(total));
+            return total.failed() > 0 ? FAILED_AGAIN : 0;
+        }
+        if (purge) {
             ApiResponse<Purged> response = command.client().send(endpoints.purge(), new PurgeRequest(name));
             command.print(response, response.value().purged() + " dead letters purged");
         } else {
@@ -65,25 +69,52 @@ final class DeadLetterOptions {
                             .column("FAILED AT", DeadLetterView::failedAt)
                             .column("CLIENT ID", DeadLetterView::clientId)
                             .column("TOPIC", DeadLetterView::topic)
-                            .column("PAYLOAD", DeadLetterView::payload)
+                            .column("KIND", DeadLetterView::kind)
+                            .column("PAYLOAD", DeadLetterOptions::payload)
                             .column("REASON", DeadLetterView::reason));
+            reportTruncation(response.value());
+        }
+        return 0;
+    }
+
+    private static @Nullable String payload(DeadLetterView letter) {
+        return "base64".equals(letter.encoding()) ? "base64:" + letter.payload() : letter.payload();
+    }
+
+    private static void reportTruncation(DeadLetterList listing) {
+        int shown = listing.deadLetters().size();
+        if (listing.total() > shown) {
+            System.err.println("covey: showing the oldest " + shown + " of " + listing.total()
+                    + " dead letters; --limit lists up to 1000, or about 1 MiB");
         }
     }
 
+    private static String summary(Replayed total) {
+        long queued = total.replayed() - total.failed() - total.filtered();
+        return total.replayed() + " dead letters replayed: "
+                + (total.failed() > 0 ? total.failed() + " failed again (see --dead-letters), " : "")
+                + (total.filtered() > 0 ? total.filtered() + " filtered out by the rule, " : "")
+                + queued + " queued for delivery" + (queued > 0 ? "; the target can still reject them" : "");
+    }
+
     /** Sends several requests, because each one replays for only a few seconds. Returns the total. */
-    private long replayInSlices(ManagementClient client, DeadLetterEndpoints endpoints, String name)
+    private Replayed replayInSlices(ManagementClient client, DeadLetterEndpoints endpoints, String name)
             throws InterruptedException {
         long replayed = 0;
+        long failed = 0;
+        long filtered = 0;
         Long remaining = limit;
         do {
             Replayed slice = client.send(endpoints.replay(), new ReplayRequest(name, remaining))
                     .value();
             replayed += slice.replayed();
+            failed += slice.failed();
+            filtered += slice.filtered();
             remaining = slice.remaining();
             if (remaining > 0) {
                 System.err.println("covey: " + replayed + " dead letters replayed, " + remaining + " remaining");
             }
         } while (remaining > 0);
-        return replayed;
+        return new Replayed(replayed, failed, filtered, 0);
     }
 }

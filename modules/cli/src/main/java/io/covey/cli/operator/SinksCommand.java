@@ -88,8 +88,7 @@ public final class SinksCommand extends AdminCommand {
         if (actions == 0) {
             return show(client().send(SinksApi.SHOW, new SinkPath(name)));
         }
-        deadLetters.run(this, DeadLettersApi.OF_SINKS, name);
-        return 0;
+        return deadLetters.run(this, DeadLettersApi.OF_SINKS, name);
     }
 
     private static Table<SinkSummary> table(List<SinkSummary> sinks) {

@@ -171,8 +171,7 @@ public final class StatusCommands {
                 return result.ok() ? 0 : 1;
             }
             if (name != null) {
-                deadLetters.run(this, DeadLettersApi.OF_BRIDGES, name);
-                return 0;
+                return deadLetters.run(this, DeadLettersApi.OF_BRIDGES, name);
             }
             ApiResponse<BridgeList> response = client().send(BridgesApi.LIST);
             print(

@@ -175,4 +175,17 @@ class OperatorOutputTest {
                 .contains("disk of b are near their limit: 2 of 3 MiB.", "loss of a node", "largest queues: erp");
         assertThat(run("status", 200, nodes.replace("8", "9"), 0)).contains("Format version: 9\n");
     }
+
+    @Test
+    void aReplayReportsWhatFailedAgainAndWhatIsOnlyQueued() throws IOException {
+        assertThat(run("sinks a --replay", 200, "{'replayed': 9, 'failed': 5, 'filtered': 1}", 1))
+                .contains("5 failed again", "1 filtered out", "3 queued for delivery; the target can still reject");
+    }
+
+    @Test
+    void deadLettersShowTheirTotalKindAndEncoding() throws IOException {
+        String body = "{'total': 253, 'deadLetters': [{'kind': 'message', 'payload': '/w==', 'encoding': 'base64'}]}";
+
+        assertThat(run("sinks a --dead-letters", 200, body, 0)).contains("oldest 1 of 253", "message", "base64:/w==");
+    }
 }

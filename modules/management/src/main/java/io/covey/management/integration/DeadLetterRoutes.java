@@ -77,9 +77,11 @@ public final class DeadLetterRoutes implements Routes {
     private void list(DeadLetterQuery query, Reply<DeadLetterList> reply) {
         await(reply, queue(query.name()).list(query.limit()), letters -> {
             long now = broker.operatorLoop().clusterMillis();
-            reply.send(new DeadLetterList(letters.stream()
-                    .map(letter -> view(letter, query.payloadBytes(), now))
-                    .toList()));
+            reply.send(new DeadLetterList(
+                    letters.oldest().stream()
+                            .map(letter -> view(letter, query.payloadBytes(), now))
+                            .toList(),
+                    letters.total()));
         });
     }
 
@@ -87,7 +89,7 @@ public final class DeadLetterRoutes implements Routes {
         Instant failedAt = ClusterTime.toInstantOrNull(letter.failedAtMillis(), clusterMillis);
         DeadLetter.Content content = letter.content();
         if (content == null) {
-            return new DeadLetterView(failedAt, letter.reason(), null, null, null, null, null, null);
+            return new DeadLetterView(failedAt, letter.reason(), null, null, null, null, null, null, null);
         }
         byte[] body = content.body();
         PayloadText shown = PayloadText.of(body, body.length, payloadBytes);
@@ -99,16 +101,20 @@ public final class DeadLetterRoutes implements Routes {
                 Instant.ofEpochMilli(content.timestamp()),
                 body.length,
                 shown.text(),
-                shown.encoding());
+                shown.encoding(),
+                content.original() ? "message" : "row");
     }
 
     private void replay(ReplayRequest request, Reply<Replayed> reply) {
         long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
         await(reply, queue(request.name()).replay(limit), result -> {
             String error = result.error();
-            Replayed counts = new Replayed(result.replayed(), result.remaining());
+            Replayed counts = new Replayed(result.replayed(), result.failed(), result.filtered(), result.remaining());
             if (error == null) {
-                AuditLog.setWhat(reply.context(), "replayed " + result.replayed() + " dead letters");
+                AuditLog.setWhat(
+                        reply.context(),
+                        "replayed " + result.replayed() + " dead letters"
+                                + (result.failed() > 0 ? ", of which " + result.failed() + " failed again" : ""));
                 reply.send(counts);
             } else {
                 AuditLog.setWhat(reply.context(), "failed: " + error);

@@ -1,7 +1,9 @@
 package io.covey.management.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.api.ConnectionTestApi.TestRequest;
 import io.covey.broker.Node;
 import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
@@ -58,6 +60,23 @@ class SinkRoutesTest {
 
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(new JsonObject(response.body()).getMap())
-                .isEqualTo(Map.of("replayed", 0, "remaining", 0, "error", "this node is not serving"));
+                .isEqualTo(Map.of(
+                        "replayed",
+                        0,
+                        "failed",
+                        0,
+                        "filtered",
+                        0,
+                        "remaining",
+                        0,
+                        "error",
+                        "this node is not serving"));
+    }
+
+    @Test
+    void aConnectionTestSuggestsTheFullKey() {
+        assertThatThrownBy(() -> SinkTestRoutes.requireFullKeys(
+                        "sinks", new TestRequest("readings", Map.of("user-name", "zed"))))
+                .hasMessageContaining("did you mean sinks.readings.user-name?");
     }
 }

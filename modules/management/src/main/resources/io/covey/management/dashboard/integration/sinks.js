@@ -13,7 +13,7 @@ import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
  * @typedef {Backlog & {type: string, state: string, problem: string, sql: string, topics: string[], matched: number,
  *     failed: number, delivered: number, filtered: number, rejected: number, dropped: number, warnings: string[],
  *      deadLettersFull: boolean, blocked: BlockedRow[], notConfiguredOn: string[], lastRuleFailure?: RuleFailure}} Sink
- * @typedef {{failedAt: string, reason: string, clientId?: string, topic?: string}} DeadLetter
+ * @typedef {{failedAt: string, reason: string, clientId?: string, topic?: string, kind?: string}} DeadLetter
  * @typedef {DeadLetter & {row: string}} BlockedRow
  */
 
@@ -91,6 +91,12 @@ const DEAD_LETTER_COLUMNS = [
   [t('sinks.reason'), (letter) => html`<${Said} text=${letter.reason} />`],
 ];
 
+/** @type {Record<string, unknown>} */
+const KINDS = {message: t('sinks.kindMessage'), row: t('sinks.kindRow')};
+
+/** @type {[unknown, (letter: DeadLetter) => unknown]} */
+const KIND_COLUMN = [t('sinks.kind'), (letter) => KINDS[letter.kind ?? ''] ?? '–'];
+
 /** @param {{mayChange: boolean}} properties */
 function SinkList({mayChange}) {
   const found = useAnswer('sinks', REFRESH_SECONDS);
@@ -108,16 +114,22 @@ function SinkList({mayChange}) {
  * Repeats the request, because each one replays for only a few seconds.
  *
  * @param {string} path the dead letters of a sink
- * @returns {Promise<number>} how many were replayed
+ * @returns {Promise<unknown>} a notice with the outcome
  */
 async function replay(path) {
   let result = await ask(`${path}/replay`, {method: 'POST'});
-  let replayed = result.replayed;
+  let {replayed, failed = 0, filtered = 0} = result;
   while (result.remaining > 0) {
     result = await ask(`${path}/replay?limit=${result.remaining}`, {method: 'POST'});
     replayed += result.replayed;
+    failed += result.failed ?? 0;
+    filtered += result.filtered ?? 0;
   }
-  return replayed;
+  const queued = replayed - failed - filtered;
+  return html`<${Notice} live kind=${failed > 0 ? 'warning' : 'info'} title=${t('sinks.replayed', {n: queued})}>
+    ${failed > 0 && html`<div>${t('sinks.replayedFailed', {n: failed})}</div>`}
+    ${filtered > 0 && html`<div>${t('sinks.replayedFiltered', {n: filtered})}</div>`}
+    ${queued > 0 && html`<div>${t('sinks.replayedPending')}</div>`}<//>`;
 }
 
 /** @param {{path: string, count: number, mayChange: boolean}} properties */
@@ -125,8 +137,11 @@ function DeadLetters({path, count, mayChange}) {
   const found = useAnswer(`${path}?limit=${DEAD_LETTERS_SHOWN}`, REFRESH_SECONDS);
   const work = useWork(async (/** @type {boolean} */ purge) => {
     try {
-      return purge ? t('sinks.purged', {n: (await ask(path, {method: 'DELETE'})).purged})
-        : t('sinks.replayed', {n: await replay(path)});
+      if (!purge) {
+        return await replay(path);
+      }
+      const {purged} = await ask(path, {method: 'DELETE'});
+      return html`<${Notice} live kind="good" title=${t('sinks.purged', {n: purged})} />`;
     } finally {
       found.reload();
     }
@@ -137,12 +152,12 @@ function DeadLetters({path, count, mayChange}) {
       onClick=${() => confirm(String(t('sinks.confirmPurge'))) && work.run(true)}>${t('sinks.purge')}</button>`;
   /** @param {{deadLetters: DeadLetter[]}} response */
   const show = (response) => html`<${Table} label=${t('common.deadLetters')} rows=${response.deadLetters}
-    empty=${t('sinks.noDeadLetters')} columns=${DEAD_LETTER_COLUMNS} />
+    empty=${t('sinks.noDeadLetters')} columns=${[...DEAD_LETTER_COLUMNS, KIND_COLUMN]} />
     ${count > response.deadLetters.length && response.deadLetters.length > 0
       && html`<p class="faint">${t('common.more', {n: count - response.deadLetters.length})}</p>`}`;
   return html`<${Card} title=${t('common.deadLetters')} actions=${actions}>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
-    ${work.result && html`<${Notice} live kind="good" title=${work.result} />`}
+    ${work.result}
     <${Answered} from=${found}>${show}<//><//>`;
 }
 
