@@ -21,9 +21,16 @@ public final class TopicsApi {
                     + "request.")
             .build(LevelQuery.class, TopicLevel.class);
 
+    public static final Endpoint<TopicSearch, TopicMatches> SEARCH = Endpoint.get("/api/v1/topics/search")
+            .id("searchTopics")
+            .summary("Search the topics that are being published")
+            .description("Starts the topic statistics on all nodes. They are discarded a minute after the last "
+                    + "request.")
+            .build(TopicSearch.class, TopicMatches.class);
+
     public static final Endpoint<TopicQuery, TopicValues> VALUES = Endpoint.get("/api/v1/topics/values")
             .id("getTopicValues")
-            .summary("Show the last two messages of a topic")
+            .summary("Show the recent messages of a topic")
             .description("Starts the topic statistics on all nodes. They are discarded a minute after the last "
                     + "request.")
             .build(TopicQuery.class, TopicValues.class);
@@ -61,12 +68,27 @@ public final class TopicsApi {
             @Doc("the first 80 bytes of the last message of this topic; absent if there is none") @OmitIfNull @Nullable
                     LiveValue last) {}
 
+    /** The request of {@link #SEARCH}. */
+    public record TopicSearch(
+            @Doc("a substring of the topic; case is ignored") @Default("") String contains,
+            @Doc("the maximum number of results") @Range(min = 1, max = 1_000) @Default("100") int limit) {}
+
+    /** The response of {@link #SEARCH}. */
+    public record TopicMatches(
+            @Doc("each with its whole Topic Name, and without deeper levels; $SYS comes last") List<TopicBranch> topics,
+            @Doc("whether more topics match") boolean more,
+            @Doc("the time from which all nodes have counted") Instant since,
+            @Doc("the messages that were not counted because the statistics are full") long skipped,
+            Missing missing) {}
+
     /** The request of {@link #VALUES}. */
-    public record TopicQuery(@Doc("a Topic Name") String topic) {}
+    public record TopicQuery(
+            @Doc("a Topic Name") String topic,
+            @Doc("the maximum number of results") @Range(min = 1, max = 20) @Default("2") int limit) {}
 
     /** The response of {@link #VALUES}. */
     public record TopicValues(
-            @Doc("the older first, truncated to 4,096 bytes") List<LiveValue> values, Missing missing) {}
+            @Doc("the oldest first, truncated to 4,096 bytes") List<LiveValue> values, Missing missing) {}
 
     /** The value of {@link TopicBranch#last}. */
     public record LiveValue(@JsonUnwrapped ValueSample sample, Instant publishedAt) {}
@@ -79,7 +101,7 @@ public final class TopicsApi {
             boolean truncated,
             int qos,
             boolean retain,
-            @Doc("the publisher; empty for the REST API") String clientId,
+            @Doc("the publisher; empty for the REST API, and $SYS for the broker's statistics") String clientId,
             @Doc("the publish time on the cluster clock, which is the same in every response") long clusterMillis,
             @OmitIfNull @Nullable SparkplugView sparkplug) {}
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message count, rate and last two values of each topic that is published on one shard. Only the shard's event loop
+ * The message count, rate and recent values of each topic that is published on one shard. Only the shard's event loop
  * writes. Other threads read without locks, and may see a topic's counters a message apart.
  */
 public final class LiveTopics {
@@ -27,11 +28,24 @@ public final class LiveTopics {
     /** The estimated size of a topic without its name, including two short payloads. */
     static final int TOPIC_BYTES = 450;
 
+    /** The most values kept per topic. */
+    static final int VALUES_MAX = 20;
+
+    /** The number of values that {@link #TOPIC_BYTES} covers. Further ones are charged to the payloads' memory. */
+    private static final int VALUES_MIN = 2;
+
+    /** The estimated size of a value with a short payload. */
+    private static final int VALUE_BYTES = 200;
+
     private static final long WINDOW_MILLIS = 10_000;
 
     private final Map<String, Topic> topics = new HashMap<>();
     private final ConcurrentNavigableMap<String, Topic> sorted = new ConcurrentSkipListMap<>(TopicOrder.LEVEL_BY_LEVEL);
     private final LongAdder skippedTotal;
+
+    /** Histories stop growing when only this much is free, which leaves space for the last values of other topics. */
+    private final long payloadBytesReserved;
+
     private long topicBytesFree;
     private long payloadBytesFree;
     private long skipped;
@@ -60,16 +74,22 @@ public final class LiveTopics {
 
     /** The statistics of one topic. */
     private static final class Topic {
-        private Value last;
-        private @Nullable Value previous;
+        /** The oldest first. Copied on write, so that readers see the values in order. */
+        private volatile Value[] values;
+
         private long messages;
         private long window;
         private int inWindow;
         private int inPreviousWindow;
 
         private Topic(Value first) {
-            last = first;
+            values = new Value[] {first};
             count(first.atMillis);
+        }
+
+        private Value last() {
+            Value[] current = values;
+            return current[current.length - 1];
         }
 
         private void count(long atMillis) {
@@ -99,6 +119,7 @@ public final class LiveTopics {
     LiveTopics(long bytesMax, LongAdder skippedTotal) {
         this.topicBytesFree = bytesMax / 2;
         this.payloadBytesFree = bytesMax / 2;
+        this.payloadBytesReserved = payloadBytesFree / 2;
         this.skippedTotal = skippedTotal;
     }
 
@@ -109,10 +130,17 @@ public final class LiveTopics {
             add(clientId, message);
             return;
         }
-        Value dropped = topic.previous;
-        payloadBytesFree += dropped == null ? 0 : dropped.longPayloadBytes();
-        topic.previous = topic.last;
-        topic.last = value(clientId, message);
+        Value[] before = topic.values;
+        int dropped = 0;
+        if (before.length >= (payloadBytesFree > payloadBytesReserved ? VALUES_MAX : VALUES_MIN)) {
+            dropped = 1;
+            payloadBytesFree += before[0].longPayloadBytes();
+        } else if (before.length >= VALUES_MIN) {
+            payloadBytesFree -= VALUE_BYTES;
+        }
+        Value[] after = Arrays.copyOfRange(before, dropped, before.length + 1);
+        after[after.length - 1] = value(clientId, message);
+        topic.values = after;
         topic.count(message.publishedAtMillis());
     }
 
@@ -173,24 +201,29 @@ public final class LiveTopics {
                 messages += topic.messages;
                 rate += topic.rate(nowMillis);
             }
-            branches.add(
-                    new Branch(path.substring(prefix.length()), below, messages, rate, own == null ? null : own.last));
+            branches.add(new Branch(
+                    path.substring(prefix.length()), below, messages, rate, own == null ? null : own.last()));
             first = sorted.ceilingKey(end);
         }
         return branches;
     }
 
-    /** Returns up to two values of a topic, the older first. */
+    /** Lists the first topics that contain a string, ignoring case. Each branch is one topic, with its whole name. */
+    public List<Branch> search(String part, int max, long nowMillis) {
+        String wanted = part.toLowerCase(Locale.ROOT);
+        return sorted.entrySet().stream()
+                .filter(entry -> entry.getKey().toLowerCase(Locale.ROOT).contains(wanted))
+                .limit(max)
+                .map(entry -> {
+                    Topic topic = entry.getValue();
+                    return new Branch(entry.getKey(), 0, topic.messages, topic.rate(nowMillis), topic.last());
+                })
+                .toList();
+    }
+
+    /** Returns the recent values of a topic, the oldest first. */
     public List<Value> values(String name) {
         Topic topic = sorted.get(name);
-        List<Value> values = new ArrayList<>();
-        if (topic != null) {
-            Value previous = topic.previous;
-            if (previous != null) {
-                values.add(previous);
-            }
-            values.add(topic.last);
-        }
-        return values;
+        return topic == null ? List.of() : List.of(topic.values);
     }
 }

@@ -3,6 +3,7 @@ package io.covey.observability;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ public final class TopicTraffic {
     public static final String OPERATOR_PREFIX = SelfTestClient.id("operator/");
 
     private static final long LIVE_BYTES_MAX = 128L << 20;
+    private static final long SYSTEM_BYTES_MAX = 4L << 20;
+    private static final String SYSTEM_PUBLISHER = "$SYS";
     private static final int HEAP_FRACTION = 16;
 
     /** The start rate is averaged over this fraction of a period. */
@@ -30,6 +33,8 @@ public final class TopicTraffic {
 
     private final List<Recorder> recorders = new CopyOnWriteArrayList<>();
     private final LongAdder skipped;
+    private final Map<String, Message> systemMessages = new HashMap<>();
+    private @Nullable LiveTopics system;
 
     /** Records the messages of one shard, on its event loop. */
     static final class Recorder {
@@ -100,9 +105,33 @@ public final class TopicTraffic {
         return all;
     }
 
+    /** Starts collecting the statistics of this node's {@code $SYS} topics from their current values, and returns them. */
+    public synchronized LiveTopics watchSystem() {
+        if (system == null) {
+            LiveTopics started = new LiveTopics(SYSTEM_BYTES_MAX, skipped);
+            systemMessages.values().forEach(message -> started.record(SYSTEM_PUBLISHER, message));
+            system = started;
+        }
+        return system;
+    }
+
+    /** Records those of this node's {@code $SYS} messages that have changed, as a subscriber would receive them. */
+    public synchronized void recordSystem(List<Message> messages) {
+        for (Message message : messages) {
+            Message before = systemMessages.get(message.topic());
+            if (before == null || !Arrays.equals(before.payload(), message.payload())) {
+                systemMessages.put(message.topic(), message);
+                if (system != null) {
+                    system.record(SYSTEM_PUBLISHER, message);
+                }
+            }
+        }
+    }
+
     /** Discards the exact statistics. */
     public synchronized void stopWatching() {
         recorders.forEach(recorder -> recorder.live = null);
+        system = null;
     }
 
     /**

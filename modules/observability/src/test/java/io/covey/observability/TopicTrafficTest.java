@@ -8,6 +8,10 @@ import io.covey.bucket.model.SelfTestClient;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -86,7 +90,11 @@ class TopicTrafficTest {
                 .extracting("name", "below", "messages", "rate")
                 .containsExactly(tuple("a", 1, 251L, 10.1), tuple("a-b", 1, 1L, 0.1));
         assertThat(live.level("", "a-b", 9, 50_000)).extracting("name", "rate").containsExactly(tuple("a-b", 0.0));
-        assertThat(live.values("a/b")).extracting("atMillis").containsExactly(24_800L, 24_900L);
+        assertThat(live.values("a/b"))
+                .extracting("atMillis")
+                .hasSize(LiveTopics.VALUES_MAX)
+                .startsWith(23_000L)
+                .endsWith(24_800L, 24_900L);
         traffic.stopWatching();
         recorder.record("c", message("after", 1, 25_000));
         assertThat(traffic.watch().get(0).level("", "", 9, 25_000)).isEmpty();
@@ -108,5 +116,49 @@ class TopicTrafficTest {
         assertThat(live.values("1001").get(0).payload()).hasSize(LiveTopics.PAYLOAD_BYTES_MAX);
         assertThat(live.values("1099").get(0).payload()).hasSize(LiveTopics.SHORT_PAYLOAD_BYTES);
         assertThat(live.values("1099").get(0).bytes()).isEqualTo(10_000);
+    }
+
+    @Test
+    void historiesLeaveMemoryForTheLastValuesOfOtherTopics() {
+        LiveTopics live = new LiveTopics(100_000, skipped);
+        for (int i = 0; i < 300; i++) {
+            live.record("c", message("t" + i / 100, 1_000, i));
+        }
+
+        assertThat(live.values("t0")).hasSize(LiveTopics.VALUES_MAX);
+        assertThat(live.values("t2")).extracting("atMillis").containsExactly(298L, 299L);
+        assertThat(live.values("t2").get(1).payload()).hasSize(1_000);
+    }
+
+    @Test
+    void aFullTreeIsSearchedWithinTheTarget() {
+        LiveTopics live = new LiveTopics(128L << 20, skipped);
+        live.record("c", message("zigbee2mqtt/Kitchen", 1, 0));
+        for (int i = 0; live.skipped() == 0; i++) {
+            live.record("c", message("Plant/line-" + i % 100 + "/sensor-" + i + "/state", 1, 0));
+        }
+        assertThat(live.search("/SENSOR", 7, 0)).hasSize(7);
+
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean(); // CPU time does not depend on other tests
+        long start = threads.getCurrentThreadCpuTime();
+        List<LiveTopics.Branch> found = live.search("kitCHen", 100, 0);
+        Duration used = Duration.ofNanos(threads.getCurrentThreadCpuTime() - start);
+
+        assertThat(found).extracting("name").containsExactly("zigbee2mqtt/Kitchen");
+        assertThat(used).isLessThan(Duration.ofMillis(300));
+    }
+
+    @Test
+    void systemTopicsStartWithTheirCurrentValuesAndRecordOnlyChanges() {
+        traffic.recordSystem(List.of(message("$SYS/a", 1, 1)));
+        LiveTopics system = traffic.watchSystem();
+        traffic.recordSystem(List.of(message("$SYS/a", 1, 2)));
+        traffic.recordSystem(List.of(message("$SYS/a", 2, 3)));
+
+        assertThat(system.values("$SYS/a")).extracting("atMillis").containsExactly(1L, 3L);
+        traffic.stopWatching();
+        assertThat(traffic.watchSystem().values("$SYS/a"))
+                .extracting("atMillis")
+                .containsExactly(3L);
     }
 }

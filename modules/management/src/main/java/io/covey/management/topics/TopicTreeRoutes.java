@@ -11,12 +11,15 @@ import io.covey.api.TopicsApi.LevelQuery;
 import io.covey.api.TopicsApi.LiveValue;
 import io.covey.api.TopicsApi.TopicBranch;
 import io.covey.api.TopicsApi.TopicLevel;
+import io.covey.api.TopicsApi.TopicMatches;
 import io.covey.api.TopicsApi.TopicQuery;
+import io.covey.api.TopicsApi.TopicSearch;
 import io.covey.api.TopicsApi.TopicValues;
 import io.covey.api.TopicsApi.ValueSample;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.RankedQuery;
+import io.covey.bucket.retained.TopicOrder;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -42,13 +45,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The routes of the topic tree: the live and the retained topics of one level, and the last values of a topic. A
+ * The routes of the topic tree: the live and the retained topics of one level, search, and the recent values of a topic. A
  * request for live topics starts the statistics on all nodes, and they stop a minute after the last one.
  */
 public final class TopicTreeRoutes implements Routes {
@@ -57,6 +61,17 @@ public final class TopicTreeRoutes implements Routes {
     /** The number of payload bytes shown beside a name. */
     private static final int PREVIEW_BYTES = 80;
 
+    /** The number of values that release 0.1.0 expects, whose requests have no limit. */
+    private static final int VALUES_DEFAULT = 2;
+
+    /** Sorts the many statistics under $SYS after the clients' topics. */
+    private static final Comparator<String> SEARCH_ORDER =
+            Comparator.comparing((String topic) -> topic.startsWith("$SYS/")).thenComparing(TopicOrder.LEVEL_BY_LEVEL);
+
+    /** The request field that names the node whose $SYS topics to include. All nodes use the same Topic Names. */
+    private static final String SYSTEM_NODE = "systemNode";
+
+    private static final String SEARCH = "topicSearch";
     private static final String LEVEL = "topicLevel";
     private static final String VALUES = "topicValues";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.TopicTreeRoutes");
@@ -70,6 +85,8 @@ public final class TopicTreeRoutes implements Routes {
     private long watchedSinceMillis;
 
     private record LevelRequest(String prefix, String from, int max) {}
+
+    private record SearchRequest(String contains, int max) {}
 
     /** @param since the cluster time at which the node started its statistics */
     private record NodeLevel(List<NodeBranch> topics, long since, long skipped) {}
@@ -105,6 +122,7 @@ public final class TopicTreeRoutes implements Routes {
         this.clusterMillis = clusterMillis;
         this.rankings = new Rankings(vertx, broker);
         clusterRpc.on(LEVEL, this::describeLevel);
+        clusterRpc.on(SEARCH, this::describeMatches);
         clusterRpc.on(VALUES, this::describeValues);
     }
 
@@ -112,6 +130,7 @@ public final class TopicTreeRoutes implements Routes {
     public void mount(Router router) {
         new ApiRouter(router)
                 .on(TopicsApi.LEVEL, this::liveLevel)
+                .on(TopicsApi.SEARCH, this::search)
                 .on(TopicsApi.VALUES, this::values)
                 .on(RetainedApi.TREE, this::retainedLevel);
     }
@@ -130,26 +149,52 @@ public final class TopicTreeRoutes implements Routes {
 
     // This node's statistics.
 
-    private List<LiveTopics> watch() {
+    private List<LiveTopics> watch(JsonObject request) {
         if (!vertx.cancelTimer(idleTimer)) {
             watchedSinceMillis = clusterMillis.getAsLong();
         }
         idleTimer = vertx.setTimer(IDLE_MILLIS, timer -> traffic.stopWatching());
-        return traffic.watch();
+        List<LiveTopics> all = new ArrayList<>(traffic.watch());
+        if (clusterRpc.nodeName().equals(request.getString(SYSTEM_NODE))) {
+            all.add(traffic.watchSystem());
+        }
+        return all;
     }
 
     private void describeLevel(JsonObject request, Consumer<JsonObject> respond) {
-        List<LiveTopics> shards = watch();
+        LevelRequest level = ApiJson.read(request, LevelRequest.class);
+        describe(
+                watch(request),
+                shard -> shard.level(level.prefix(), level.from(), level.max(), clusterMillis.getAsLong()),
+                Comparator.naturalOrder(),
+                level.max(),
+                respond);
+    }
+
+    private void describeMatches(JsonObject request, Consumer<JsonObject> respond) {
+        SearchRequest search = ApiJson.read(request, SearchRequest.class);
+        describe(
+                watch(request),
+                shard -> shard.search(search.contains(), search.max(), clusterMillis.getAsLong()),
+                SEARCH_ORDER,
+                search.max(),
+                respond);
+    }
+
+    private void describe(
+            List<LiveTopics> shards,
+            Function<LiveTopics, List<LiveTopics.Branch>> query,
+            Comparator<String> order,
+            int max,
+            Consumer<JsonObject> respond) {
         long since = watchedSinceMillis;
         Callable<JsonObject> scan = () -> {
-            Map<String, NodeBranch> names = new TreeMap<>();
-            LevelRequest level = ApiJson.read(request, LevelRequest.class);
+            Map<String, NodeBranch> names = new TreeMap<>(order);
             for (LiveTopics shard : shards) {
-                shard.level(level.prefix(), level.from(), level.max(), clusterMillis.getAsLong())
-                        .forEach(branch -> names.merge(branch.name(), report(branch), NodeBranch::plus));
+                query.apply(shard).forEach(branch -> names.merge(branch.name(), report(branch), NodeBranch::plus));
             }
             return ApiJson.toJson(new NodeLevel(
-                    names.values().stream().limit(level.max()).toList(),
+                    names.values().stream().limit(max).toList(),
                     since,
                     shards.stream().mapToLong(LiveTopics::skipped).sum()));
         };
@@ -161,16 +206,22 @@ public final class TopicTreeRoutes implements Routes {
     private void describeValues(JsonObject request, Consumer<JsonObject> respond) {
         String topic = request.getString("topic");
         List<ValueSample> values = new ArrayList<>();
-        for (LiveTopics shard : watch()) {
-            for (LiveTopics.Value value : shard.values(topic)) {
-                boolean isWhole = value.payload().length == value.bytes();
-                values.add(sample(
-                        value,
-                        LiveTopics.PAYLOAD_BYTES_MAX,
-                        isWhole ? MessageViews.sparkplug(topic, value.payload()) : null));
-            }
+        List<LiveTopics.Value> all = watch(request).stream()
+                .flatMap(shard -> shard.values(topic).stream())
+                .sorted(Comparator.comparingLong(LiveTopics.Value::atMillis))
+                .toList();
+        for (LiveTopics.Value value : last(all, request.getInteger("limit", VALUES_DEFAULT))) {
+            boolean isWhole = value.payload().length == value.bytes();
+            values.add(sample(
+                    value,
+                    LiveTopics.PAYLOAD_BYTES_MAX,
+                    isWhole ? MessageViews.sparkplug(topic, value.payload()) : null));
         }
         respond.accept(ApiJson.toJson(new NodeValues(values)));
+    }
+
+    private static <T> List<T> last(List<T> all, int max) {
+        return all.subList(Math.max(0, all.size() - max), all.size());
     }
 
     private static NodeBranch report(LiveTopics.Branch branch) {
@@ -204,17 +255,37 @@ public final class TopicTreeRoutes implements Routes {
         RankedQuery.RetainedLevel level = level(query);
         int max = query.limit();
         JsonObject request = ApiJson.toJson(new LevelRequest(level.prefix(), level.from(), max + 1));
-        clusterRpc.ask(LEVEL, request, NodeReplies.merging(reply, NodeLevel.class, (nodes, missing) -> {
-            Map<String, NodeBranch> names = new TreeMap<>();
-            nodes.forEach(node -> node.topics().forEach(each -> names.merge(each.name(), each, NodeBranch::plus)));
-            long since = nodes.stream().mapToLong(NodeLevel::since).max().orElseThrow();
-            return new TopicLevel(
-                    names.values().stream().limit(max).map(this::view).toList(),
-                    names.keySet().stream().skip(max).findFirst().orElse(null),
-                    ClusterTime.toInstant(since, clusterMillis.getAsLong()),
-                    nodes.stream().mapToLong(NodeLevel::skipped).sum(),
-                    missing);
+        ask(
+                LEVEL,
+                request,
+                NodeReplies.merging(
+                        reply,
+                        NodeLevel.class,
+                        (nodes, missing) -> merge(nodes, Comparator.naturalOrder(), max, missing)));
+    }
+
+    private void search(TopicSearch query, Reply<TopicMatches> reply) {
+        JsonObject request = ApiJson.toJson(new SearchRequest(query.contains(), query.limit() + 1));
+        ask(SEARCH, request, NodeReplies.merging(reply, NodeLevel.class, (nodes, missing) -> {
+            TopicLevel found = merge(nodes, SEARCH_ORDER, query.limit(), missing);
+            return new TopicMatches(found.topics(), found.next() != null, found.since(), found.skipped(), missing);
         }));
+    }
+
+    private void ask(String kind, JsonObject request, Consumer<ClusterRpc.RpcResult> done) {
+        clusterRpc.ask(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), done);
+    }
+
+    private TopicLevel merge(List<NodeLevel> nodes, Comparator<String> order, int max, Missing missing) {
+        Map<String, NodeBranch> names = new TreeMap<>(order);
+        nodes.forEach(node -> node.topics().forEach(each -> names.merge(each.name(), each, NodeBranch::plus)));
+        long since = nodes.stream().mapToLong(NodeLevel::since).max().orElseThrow();
+        return new TopicLevel(
+                names.values().stream().limit(max).map(this::view).toList(),
+                names.keySet().stream().skip(max).findFirst().orElse(null),
+                ClusterTime.toInstant(since, clusterMillis.getAsLong()),
+                nodes.stream().mapToLong(NodeLevel::skipped).sum(),
+                missing);
     }
 
     private TopicBranch view(NodeBranch branch) {
@@ -231,13 +302,13 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     private void values(TopicQuery query, Reply<TopicValues> reply) {
-        clusterRpc.ask(VALUES, ApiJson.toJson(query), NodeReplies.merging(reply, NodeValues.class, (nodes, missing) -> {
+        ask(VALUES, ApiJson.toJson(query), NodeReplies.merging(reply, NodeValues.class, (nodes, missing) -> {
             List<LiveValue> all = nodes.stream()
                     .flatMap(node -> node.values().stream())
                     .sorted(Comparator.comparingLong(ValueSample::clusterMillis))
                     .map(this::withTime)
                     .toList();
-            return new TopicValues(all.subList(Math.max(0, all.size() - 2), all.size()), missing);
+            return new TopicValues(last(all, query.limit()), missing);
         }));
     }
 
