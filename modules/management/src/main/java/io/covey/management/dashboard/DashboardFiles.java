@@ -84,6 +84,7 @@ public final class DashboardFiles {
             "messages/receivers.js",
             "messages/retained.js",
             "messages/subscriptions.js",
+            "messages/topic-payload.js",
             "messages/topic-value.js",
             "messages/topics.js",
             "messages/traffic.js");

@@ -56,6 +56,9 @@ const PAGES = [
   ['changes', t('common.auditLog'), Changes, 'M12 3a9 9 0 1 1-9 9h2a7 7 0 1 0 2-4.900L9.500 9.500H3V3l2.600 2.600A9 9 0 0 1 12 3zm-1 4h2v5l3.500 2-1 1.700L11 13z'],
 ];
 
+/** The headings of the menu, by the first page of each group. */
+const GROUPS = {topics: t('frame.messages'), bridges: t('frame.integration'), users: t('frame.access'), listeners: t('frame.administration')};
+
 function route() {
   const [path, query] = location.hash.replace(/^#\/?/, '').split('?');
   return {page: path || 'overview', parameters: Object.fromEntries(new URLSearchParams(query ?? ''))};
@@ -100,12 +103,13 @@ function Frame() {
       event.preventDefault();
       document.getElementById('main').focus();
     }}>${t('frame.skipContent')}</a>
-    <div class="bar"><button class="quiet menu" aria-expanded=${open} aria-controls="menu" onClick=${() => setOpen(!open)}>
+    <header class="bar"><button class="quiet menu" aria-expanded=${open} aria-controls="menu" onClick=${() => setOpen(!open)}>
       <${Icon} path="M3 6h18v2H3zm0 5h18v2H3zm0 5h18v2H3z" /><span class="hidden">${t('frame.menu')}</span></button><b>Covey</b>
-      <span class="faint">${shown[1]}</span></div>
+      <span class="faint">${shown[1]}</span></header>
     <nav id="menu" class=${open ? 'open' : ''} aria-label=${t('frame.pages')}>
       <div class="brand">Covey<small>${me.answer?.cluster}</small></div>
       ${PAGES.filter((page) => page[3]).map(([name, title, , icon]) => html`
+        ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
         ${me.answer && html`<div class="who">${me.answer.user ?? t('frame.localUser')} · ${me.answer.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')}</div>`}

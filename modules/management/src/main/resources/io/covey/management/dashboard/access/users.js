@@ -55,15 +55,15 @@ function EditRole({role, done}) {
   <//>`;
 }
 
-function Roles({found, mayChange}) {
+function Roles({found, users, mayChange}) {
   return html`<${Card} title=${t('users.roles')} actions=${mayChange && html`<${EditRole} done=${found.reload} />`}>
     <${Answered} from=${found}>${(answer) => html`
       <${Table} label=${t('users.roles')} rows=${answer.roles} keyOf=${(role) => role.name} empty=${t('users.noRoles')} columns=${[
         [t('bridges.name'), (role) => role.name],
         [t('acl.rules'), rulesOf],
         ['', (role) => mayChange && html`<div class="actions tight"><${EditRole} role=${role} done=${found.reload} />
-          <${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
-            send=${() => ask(`roles/${encodeURIComponent(role.name)}`, {method: 'DELETE'})}><p><b>${role.name}</b></p><//></div>`],
+          ${!users.some((user) => user.roles.includes(role.name)) && html`<${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
+            send=${() => ask(`roles/${encodeURIComponent(role.name)}`, {method: 'DELETE'})}><p><b>${role.name}</b></p><//>`}</div>`],
       ]} />`}<//><//>`;
 }
 
@@ -94,5 +94,5 @@ export function Users({mayChange}) {
           ['', (user) => mayChange && foundRoles.answer && html`<${UserActions} user=${user} roles=${roles} done=${found.reload} />`],
         ]} />
         ${answer.next && html`<p class="faint">${t('users.showing', {n: answer.entries.length, all: answer.total})}</p>`}`}<//><//>
-    <${Roles} found=${foundRoles} mayChange=${mayChange} />`;
+    <${Roles} found=${foundRoles} users=${found.answer?.entries ?? []} mayChange=${mayChange} />`;
 }

@@ -31,7 +31,7 @@ function Connection({client}) {
       [t('common.listener'), client.listener],
       [t('common.mqttVersion'), client.protocol],
       [t('common.node'), client.node],
-      [t('client.keepAlive'), connection.keepAliveSeconds ? duration(connection.keepAliveSeconds) : null],
+      [t('client.keepAlive'), connection.keepAliveSeconds === 0 ? t('client.keepAliveOff') : connection.keepAliveSeconds && t('client.seconds', {n: connection.keepAliveSeconds})],
       [t('client.sessionExpiry'), client.expirySeconds === null ? t('client.neverExpires') : client.expirySeconds === 0 ? t('client.expiresOnDisconnect') : duration(client.expirySeconds)],
     ]} /><//>`;
 }

@@ -109,6 +109,6 @@ export function Clients({parameters, mayChange}) {
         <${Found} clients=${clients} order=${order} set=${set} selected=${selected} select=${mayChange && select} />
         ${(next || total > clients.length) && more}`}<//>
       ${selected.length > 0 && html`<${Selection} clientIds=${selected} clear=${() => select([])} changed=${found.reload} />`}
-      ${mayChange && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} done=${found.reload} /></details>`}
+      ${mayChange && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} names=${found.answer?.clients.length === 0 ? [] : undefined} done=${found.reload} /></details>`}
     <//>`;
 }

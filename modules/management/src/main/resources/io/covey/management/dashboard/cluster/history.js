@@ -4,8 +4,18 @@ import {useAnswer} from '../common/api.js';
 
 const REFRESH_SECONDS_MIN = 10;
 const REFRESH_SECONDS_MAX = 60;
+const FITTED_MINUTES_MAX = 15;
+const FITTED_SECONDS_MIN = 60;
 
-/** Places the series of all nodes on one time axis that spans the whole period. Null marks a gap. */
+/** Drops the time before the first value, so that the plots of a new cluster fill their width. */
+function fitted({times, nodes}, step) {
+  const first = times.findIndex((_, i) => [...nodes.values()].some((series) => series.connections[i] !== null));
+  const start = Math.max(0, Math.min(first, times.length - Math.ceil(FITTED_SECONDS_MIN / step)));
+  const cut = (series) => Object.fromEntries(Object.entries(series).map(([name, values]) => [name, values.slice(start)]));
+  return {times: times.slice(start), nodes: new Map([...nodes].map(([node, series]) => [node, cut(series)]))};
+}
+
+/** Places the series of all nodes on one time axis. Null marks a gap. */
 export function aligned(answer, minutes) {
   const step = answer.secondsPerPoint;
   const end = new Date(answer.endsAt).getTime() / 1000;
@@ -16,7 +26,8 @@ export function aligned(answer, minutes) {
     nodes.set(node.node, Object.fromEntries(Object.entries(node.series).map(([name, values]) =>
       [name, Array.from({length}, (_, i) => values[i - length + late + values.length] ?? null)])));
   }
-  return {times: Array.from({length}, (_, i) => end - (length - 1 - i) * step), nodes};
+  const whole = {times: Array.from({length}, (_, i) => end - (length - 1 - i) * step), nodes};
+  return minutes > FITTED_MINUTES_MAX ? whole : fitted(whole, step);
 }
 
 /** Polls the history of the last minutes, less often for a longer period. */

@@ -1,10 +1,12 @@
 // Small controls that several pages share.
-import {html, useState} from './page.js';
+import {html, useEffect, useState} from './page.js';
 import {t} from '../i18n/text.js';
-import {Field, address} from './parts.js';
+import {Field, Said, address} from './parts.js';
 
 const LIMIT_MAX = 1000;
 const LIMIT_FACTOR = 4;
+const TOPIC_LENGTH_MAX = 160;
+const COPIED_MILLIS = 3000;
 
 /** @param {{label: unknown, value: string, options: unknown[][], set: (value: string) => void}} properties */
 export function Choice({label, value, options, set}) {
@@ -47,4 +49,42 @@ export function useLimit(initial, query) {
 /** @param {{facts: unknown[][]}} properties pairs of a name and a value; those without a value are left out */
 export function Facts({facts}) {
   return html`<dl class="facts">${facts.filter(([, value]) => value).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+}
+
+/** @param {{topic: string}} properties a Topic Name, which wraps between its levels */
+export function TopicName({topic}) {
+  return topic.length > TOPIC_LENGTH_MAX ? html`<${Said} text=${topic} max=${TOPIC_LENGTH_MAX} />`
+    : (topic.match(/[^/]*\/|[^/]+/g) ?? ['']).map((level) => html`<span class="level"><${Said} text=${level} /></span>`);
+}
+
+/**
+ * Copies text. The Clipboard API is not available to a dashboard that is served over plain HTTP on a LAN.
+ *
+ * @param {string} text
+ * @returns {boolean} whether the browser allowed it
+ */
+function copy(text) {
+  /** @param {ClipboardEvent} event */
+  function fill(event) {
+    event.clipboardData?.setData('text/plain', text);
+    event.preventDefault();
+  }
+  document.addEventListener('copy', fill);
+  const copied = document.execCommand('copy');
+  document.removeEventListener('copy', fill);
+  return copied;
+}
+
+/** @param {{label: unknown, text: string}} properties */
+export function CopyButton({label, text}) {
+  const [outcome, setOutcome] = useState(null);
+  useEffect(() => {
+    const timer = outcome && setTimeout(() => setOutcome(null), COPIED_MILLIS);
+    return () => clearTimeout(timer);
+  }, [outcome]);
+  async function click() {
+    const copied = copy(text) || await navigator.clipboard?.writeText(text).then(() => true, () => false);
+    setOutcome(copied ? t('common.copied') : t('common.copyFailed'));
+  }
+  return html`<button class="small" aria-live="polite" onClick=${click}>${outcome ?? label}</button>`;
 }

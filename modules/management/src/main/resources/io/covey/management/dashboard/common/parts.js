@@ -121,7 +121,7 @@ export function Table({label, columns, rows, keyOf, empty}) {
     return html`<p class="empty">${empty}</p>`;
   }
   return html`<table aria-label=${label}>
-    <thead><tr>${columns.map(([heading, , kind, head]) => html`<th scope="col" class=${kind} aria-sort=${head?.sort}>${head?.content ?? heading}</th>`)}</tr></thead>
+    <thead><tr>${columns.map(([heading, , kind, head]) => html`<th scope="col" class=${kind} aria-sort=${head?.sort}>${head?.content ?? (heading || html`<span class="hidden">${t('common.actions')}</span>`)}</th>`)}</tr></thead>
     <tbody>${rows.map((row, i) => html`<tr key=${keyOf ? keyOf(row) : i}>
       ${columns.map(([heading, content, kind = '']) => {
         const cell = content(row);

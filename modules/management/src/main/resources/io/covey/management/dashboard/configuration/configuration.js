@@ -3,7 +3,7 @@ import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {bytes, duration, language, t} from '../i18n/text.js';
-import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Said, Table, Title, useWork} from '../common/parts.js';
+import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Said, Table, Title, address, useWork} from '../common/parts.js';
 import {Change} from '../common/change.js';
 import chineseSettings from '../i18n/chinese-settings.js';
 
@@ -46,12 +46,13 @@ function Value({setting}) {
   return html`<code>${setting.value || t('common.empty')}</code>${unit && html` <span class="faint">${unit}${larger && ` (${larger})`}</span>`}`;
 }
 
-/** Returns [title, settings] for each section that has any. */
+/** Returns [id, title, settings] for each section that has any, after one with all changed settings. */
 function grouped(settings) {
   const sectionOf = (setting) => setting.key.split('.')[0];
-  return [...new Set([...Object.keys(SECTIONS), ...settings.map(sectionOf)])]
-    .map((section) => [SECTIONS[section] ?? section, settings.filter((setting) => sectionOf(setting) === section)])
-    .filter(([, members]) => members.length > 0);
+  const sections = [...new Set([...Object.keys(SECTIONS), ...settings.map(sectionOf)])]
+    .map((section) => [section, SECTIONS[section] ?? section, settings.filter((setting) => sectionOf(setting) === section)]);
+  return [['changed', t('configuration.changed'), settings.filter((setting) => !/^default( |$)/.test(setting.source))], ...sections]
+    .filter(([, , members]) => members.length > 0);
 }
 
 function Source({setting}) {
@@ -96,24 +97,25 @@ function Edit({setting, close, done}) {
 export function Configuration({me, mayChange, parameters}) {
   const [node, setNode] = useState(parameters.node ?? me.node);
   const [part, setPart] = useState(parameters.search ?? '');
-  const [only, setOnly] = useState(false);
   const [changing, change] = useState(null);
   const nodes = useAnswer('nodes');
   const found = useAnswer(withQuery('configuration', {node}));
   const names = nodes.answer?.nodes.map((one) => one.name) ?? [me.node];
-  const wanted = (setting) => (!only || setting.source !== 'default')
-    && `${setting.key} ${setting.meaning} ${meaning(setting)}`.toLowerCase().includes(part.toLowerCase());
+  const wanted = (setting) => `${setting.key} ${setting.meaning} ${meaning(setting)}`.toLowerCase().includes(part.toLowerCase());
+  const matching = grouped(found.answer?.settings.filter(wanted) ?? []);
+  const chosen = matching.find(([id]) => id === parameters.section);
   return html`<${Title} text=${t('common.configuration')} />
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('configuration.search')}><input type="search" value=${part} placeholder="mqtt.queue" onInput=${(event) => setPart(event.target.value)} /><//>
         ${names.length > 1 && html`<${Field} label=${t('common.node')}><select value=${node} onChange=${(event) => setNode(event.target.value)}>${names.map((name) => html`<option value=${name}>${name}</option>`)}</select><//>`}
-        <label class="check"><input type="checkbox" checked=${only} onChange=${(event) => setOnly(event.target.checked)} />${t('configuration.onlyNonDefault')}</label>
       </form>
+      <div class="sections" role="navigation" aria-label=${t('configuration.sections')}>${[[undefined, t('configuration.all')], ...matching].map(([id, title]) => html`
+        <a href=${address('configuration', {...parameters, section: id})} aria-current=${id === chosen?.[0] ? 'true' : undefined}>${title}</a>`)}</div>
     <//>
-    <${Answered} from=${found}>${(answer) => {
-      const sections = grouped(answer.settings.filter(wanted));
-      return sections.length === 0 ? html`<p class="empty">${t('configuration.noSettingMatches')}</p>` : sections.map(([title, settings]) => html`
+    <${Answered} from=${found}>${() => {
+      const sections = chosen ? [chosen] : matching.filter(([id]) => id !== 'changed' || !part);
+      return sections.length === 0 ? html`<p class="empty">${t('configuration.noSettingMatches')}</p>` : sections.map(([, title, settings]) => html`
         <${Card} key=${title} title=${title} className="settings"><${Table} label=${title} rows=${settings} keyOf=${(setting) => setting.key} columns=${[
           [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${meaning(setting)}</div>`],
           [t('configuration.value'), (setting) => html`<${Value} setting=${setting} />`],

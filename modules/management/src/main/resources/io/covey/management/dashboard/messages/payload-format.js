@@ -4,6 +4,7 @@
 const DIFF_CELLS_MAX = 1_000_000;
 const FIELDS_MAX = 100;
 const DEPTH_MAX = 20;
+const HEX_COLUMNS = 8;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 
 /**
@@ -124,4 +125,19 @@ export function readable(message) {
   }
   const {metrics, ...header} = message.sparkplug;
   return {...message, encoding: 'text', payload: JSON.stringify({metrics: byName(metrics), ...header})};
+}
+
+/**
+ * @param {{payload: string, encoding: string}} message
+ * @returns {{digits: string, dump: string}} the bytes in hexadecimal: plain, and in lines with offsets and ASCII
+ */
+export function hex({payload, encoding}) {
+  const bytes = encoding === 'base64' ? [...atob(payload)].map((each) => each.charCodeAt(0)) : [...new TextEncoder().encode(payload)];
+  const pairs = bytes.map((byte) => byte.toString(16).padStart(2, '0'));
+  const lines = [];
+  for (let at = 0; at < bytes.length; at += HEX_COLUMNS) {
+    const ascii = String.fromCharCode(...bytes.slice(at, at + HEX_COLUMNS)).replace(/[^ -~]/g, '.');
+    lines.push(`${at.toString(16).padStart(4, '0')}  ${pairs.slice(at, at + HEX_COLUMNS).join(' ').padEnd(3 * HEX_COLUMNS)} ${ascii}`);
+  }
+  return {digits: pairs.join(''), dump: lines.join('\n')};
 }

@@ -3,13 +3,14 @@ import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
 import {bytes, t} from '../i18n/text.js';
-import {Answered, Card, Dialog, Failure, Field, Missing, Notice, Said, Table, Time, Title, useWork} from '../common/parts.js';
-import {useLimit} from '../common/controls.js';
+import {Answered, Badge, Card, Dialog, Failure, Field, Missing, Notice, Said, Table, Time, Title, useWork} from '../common/parts.js';
+import {TopicName, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
 
 const PER_PAGE = 100;
+const TOTAL_SECONDS = 5;
 const PAYLOAD_BYTES = 160;
 const WHOLE_BYTES = 65_536;
 const OLD_SECONDS = {day: 86_400, week: 7 * 86_400, month: 30 * 86_400};
@@ -18,8 +19,12 @@ function age(message) {
   return message.publishedAt ? Date.now() - new Date(message.publishedAt).getTime() : 0;
 }
 
+/** Returns whether only the broker publishes to a topic, so that an operator can neither replace nor delete its message. */
+export function isReserved(topic) {
+  return /^\$(SYS|events|share|sparkplug\/certificates)(\/|$)/.test(topic);
+}
 
-function Delete({selection, close, done}) {
+export function DeleteRetained({selection, close, done}) {
   const look = useAnswer(withQuery('retained', {...selection, dryRun: 'true'}), 0, 'DELETE');
   const work = useWork(async () => {
     let deleted = 0;
@@ -29,14 +34,15 @@ function Delete({selection, close, done}) {
       deleted += result.deleted;
     } while (result.more && result.deleted > 0);
     done();
-    return {...result, deleted};
+    return {...result, deleted, rejected: result.selected - result.deleted};
   });
   return html`<${Dialog} title=${t('retained.deleteRetainedMessages')} close=${close}>
     ${work.result ? html`<${Notice} kind="good" live title=${t('retained.deletedMessages', {n: work.result.deleted})} />
+      ${work.result.rejected > 0 && html`<${Notice} kind="warning" live title=${t('retained.notDeleted', {n: work.result.rejected})} />`}
       <${Missing} missing=${work.result.missing} /><button class="main" onClick=${close}>${t('common.close')}</button>` : html`
       <p>${t('retained.newSubscribersNo')}</p>
       <${Answered} from=${look}>${(found) => html`<b>${found.more && t('common.moreThanMatch', {n: found.selected})} ${t('retained.deletesMessages', {n: found.selected})}</b>
-        <pre>${found.topics.slice(0, 20).map((topic) => html`<div><${Said} text=${topic} max=${80} /></div>`)}${found.selected > 20 && html`<div>${t('common.more', {n: found.selected - 20})}</div>`}</pre>`}<//>
+        <pre tabindex="0">${found.topics.slice(0, 20).map((topic) => html`<div><${Said} text=${topic} max=${80} /></div>`)}${found.selected > 20 && html`<div>${t('common.more', {n: found.selected - 20})}</div>`}</pre>`}<//>
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
       <div class="actions"><button class="main danger" disabled=${work.busy || !look.answer?.selected} onClick=${() => work.run()}>${t('common.delete')}</button>
         <button onClick=${close}>${t('common.cancel')}</button></div>`}
@@ -65,15 +71,22 @@ function Replace({topic, done}) {
 
 function Messages({messages, mayChange, open}) {
   const columns = [
-    [t('common.topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
-    [t('common.payload'), (message) => html`<${Payload} message=${message} />`],
-    [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`],
+    [t('common.topic'), (message) => html`<${TopicName} topic=${message.topic} />`],
+    [t('common.payload'), (message) => html`${message.encoding === 'base64' && !message.sparkplug && html`<${Badge}>${'Base64'}<//> `}<${Payload} message=${message} />`, 'clipped'],
+    [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`, 'short'],
     [t('retained.size'), (message) => bytes(message.bytes), 'number'],
     ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('retained.show')}</button>
-      ${mayChange && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic})}>${t('retained.replace')}</button>
+      ${mayChange && !isReserved(message.topic) && html`<button class="small" onClick=${() => open({show: 'set', topic: message.topic})}>${t('retained.replace')}</button>
         <button class="small danger" onClick=${() => open({show: 'delete', selection: {filter: message.topic}})}>${t('common.delete')}</button>`}</div>`],
   ];
   return html`<${Table} label=${t('common.retainedMessages')} rows=${messages} keyOf=${(message) => message.topic} columns=${columns} empty=${t('retained.noRetainedMessage')} />`;
+}
+
+function Total({shown}) {
+  const {answer} = useAnswer('nodes', TOTAL_SECONDS);
+  const all = answer?.nodes.reduce((sum, node) => sum + (node.retainedMessages ?? 0), 0);
+  // The nodes' statistics lag behind the list.
+  return html`<p class="faint">${t('retained.total', {n: shown, all: answer ? Math.max(all, shown) : '…'})}</p>`;
 }
 
 export function Retained({parameters, mayChange}) {
@@ -87,7 +100,7 @@ export function Retained({parameters, mayChange}) {
   const found = useAnswer(withQuery('retained', {...selection, order, limit, payloadBytes: PAYLOAD_BYTES}));
   const close = () => open(null);
   return html`<${Title} text=${t('common.retainedMessages')}>${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
-    <${Card}>
+    <${Card} className="retained">
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('retained.topicContains')}><${Search} value=${contains} set=${setContains} /><//>
         <${Field} label=${t('common.topicFilter')}><input type="search" placeholder="home/#" value=${filter} onChange=${(event) => setFilter(event.target.value)} /><//>
@@ -99,13 +112,14 @@ export function Retained({parameters, mayChange}) {
       <${Answered} from=${found}>${(answer) => {
         const {messages} = answer;
         return html`
+          <${Total} shown=${messages.length} />
           <${Messages} messages=${messages} mayChange=${mayChange} open=${open} />
           ${(answer.next || order === 'oldest' && messages.length === limit) && more}
-          ${mayChange && messages.length > 1 && Object.values(selection).some(Boolean) && html`<div><button class="danger" onClick=${() => open({show: 'delete', selection: {...selection, filter: filter || '#'}})}>${t('retained.deleteAllMatching')}</button></div>`}`;
+          ${mayChange && messages.length > 1 && !isReserved(filter) && Object.values(selection).some(Boolean) && html`<div><button class="danger" onClick=${() => open({show: 'delete', selection: {...selection, filter: filter || '#'}})}>${t('retained.deleteAllMatching')}</button></div>`}`;
       }}<//>
     <//>
     ${opened?.show === 'whole' && html`<${Whole} topic=${opened.topic} close=${close} />`}
-    ${opened?.show === 'delete' && html`<${Delete} selection=${opened.selection} close=${close} done=${found.reload} />`}
+    ${opened?.show === 'delete' && html`<${DeleteRetained} selection=${opened.selection} close=${close} done=${found.reload} />`}
     ${opened?.show === 'set' && html`<${Dialog} title=${opened.topic ? t('retained.replaceRetainedMessage') : t('retained.addRetainedMessage')} close=${close}>
       ${opened.topic ? html`<${Replace} topic=${opened.topic} done=${found.reload} />` : html`<${PublishForm} retained done=${found.reload} />`}<//>`}`;
 }

@@ -1,12 +1,15 @@
-// The selected topic of the tree: its last value, the difference from the previous one, and a plot of a number in it.
+// The selected topic of the tree: its recent messages, a plot of a number in them, and actions on its branch.
 import {html, useEffect, useRef, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
 import {bytes, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, ClientLink, Dialog, Said, Time, address} from '../common/parts.js';
-import {Choice, Facts} from '../common/controls.js';
-import {diff, formatted, numbers, readable} from './payload-format.js';
+import {Choice, CopyButton, Facts, TopicName} from '../common/controls.js';
+import {numbers, readable} from './payload-format.js';
 import {Plot} from '../common/plot.js';
 import {PublishForm} from './publish.js';
+import {DeleteRetained, isReserved} from './retained.js';
+import {TopicPayload} from './topic-payload.js';
+import {time} from '../clients/trace.js';
 
 /**
  * @typedef {{payload: string, encoding: string, bytes: number, qos: number, publishedAt: string, truncated?: boolean,
@@ -18,21 +21,7 @@ const RETAINED_SECONDS = 15;
 const RETAINED_BYTES = 65_536;
 const POINTS_MAX = 1000;
 const DIGITS = 3;
-
-/** @type {Record<string, string>} */
-const MARKS = {'+': 'added', '-': 'removed', ' ': ''};
-
-/** @param {{value: Value, previous?: Value}} properties */
-function Content({value, previous}) {
-  const [compare, setCompare] = useState(true);
-  const lines = formatted(value.payload);
-  const marked = previous && compare ? diff(formatted(previous.payload), lines) : lines.map((line) => [' ', line]);
-  return html`<pre class="diff">${marked.map(([mark, line]) => html`
-      <div class=${MARKS[mark]} data-mark=${mark}>${line === '' && value.bytes > 0 ? ' ' : html`<${Said} text=${line} whole />`}</div>`)}</pre>
-    ${value.encoding === 'base64' && html`<p class="faint">${t('payload.notTextShown', {size: bytes(value.bytes)})}</p>`}
-    ${value.truncated && html`<p class="faint">${t('topics.truncated')}</p>`}
-    ${previous && html`<label class="check"><input type="checkbox" checked=${compare} onChange=${() => setCompare(!compare)} />${t('topics.compare')}</label>`}`;
-}
+const RECENT_MAX = 20;
 
 /** @param {{values: Value[]}} properties the latest values, which are added to the plot */
 function NumberPlot({values}) {
@@ -63,37 +52,67 @@ function NumberPlot({values}) {
 function Origin({value, retained}) {
   return html`<${Facts} facts=${[
     [t('common.published'), html`<${Time} at=${value.publishedAt} /> · QoS ${value.qos} · ${bytes(value.bytes)}`],
-    [t('topics.publisher'), value.clientId === '' ? 'REST API' : value.clientId && html`<${ClientLink} id=${value.clientId} />`],
+    [t('topics.publisher'), value.clientId === '' ? 'REST API' : value.clientId !== '$SYS' && value.clientId && html`<${ClientLink} id=${value.clientId} />`],
     [t('retained.retainedMessage'), retained && html`<${Badge} kind="info">${t('messages.retained')}<//> <${Time} at=${retained.publishedAt} />`],
   ]} />`;
 }
 
-/** @param {{topic: string, mayChange: boolean}} properties */
-export function TopicValue({topic, mayChange}) {
-  const live = useAnswer(withQuery('topics/values', {topic}), LIVE_SECONDS);
+/** @param {{values: Value[], retained?: Value}} properties at least one of them has a message */
+function Messages({values, retained}) {
+  // A selected message stays on screen after it has left the list.
+  const [pinned, pin] = useState(/** @type {{key: string, value: Value, previous?: Value} | null} */ (null));
+  const entries = values.map((value, i) => ({
+    key: `${value.clusterMillis}/${i - values.findIndex((each) => each.clusterMillis === value.clusterMillis)}`, value, previous: values[i - 1],
+  })).reverse();
+  const {key, value, previous} = pinned ?? entries[0] ?? {value: retained};
+  return html`<${Origin} value=${value} retained=${retained} />
+    <${TopicPayload} value=${value} previous=${previous} /><${NumberPlot} values=${values.map(readable)} />
+    ${(values.length > 1 || pinned) && html`<div class="card-head"><h3>${t('topics.recent')}</h3>
+        ${pinned && html`<button class="small" onClick=${() => pin(null)}>${t('topics.showLatest')}</button>`}</div>
+      <ol class="recent">${entries.map((entry) => html`<li key=${entry.key}>
+        <button class="quiet" aria-pressed=${entry.key === key} onClick=${() => pin(entry)}>
+          <span class="faint small">${time.format(Date.parse(entry.value.publishedAt))}</span>
+          <code><${Said} text=${readable(entry.value).payload} /></code></button></li>`)}</ol>`}`;
+}
+
+/** @param {{topic: string, changed: () => void}} properties */
+function BranchActions({topic, changed}) {
+  const filter = `${topic}/#`;
+  const stored = useAnswer(withQuery('retained', {filter, limit: 1, payloadBytes: 0}), RETAINED_SECONDS);
+  const [dialog, open] = useState('');
+  function done() {
+    stored.reload();
+    changed();
+  }
+  return html`<button class="small" onClick=${() => open('publish')}>${t('common.publish')}</button>
+    ${stored.answer?.messages.length > 0 && html`<button class="small danger" onClick=${() => open('delete')}>${t('retained.deleteRetainedMessages')}</button>`}
+    ${dialog === 'delete' && html`<${DeleteRetained} selection=${{filter}} close=${() => open('')} done=${done} />`}
+    ${dialog === 'publish' && html`<${Dialog} title=${t('common.publish')} close=${() => open('')}><${PublishForm} topic=${topic} done=${done} /><//>`}`;
+}
+
+/** @param {{topic: string, mayChange: boolean, changed: () => void}} properties */
+export function TopicValue({topic, mayChange, changed}) {
+  const live = useAnswer(withQuery('topics/values', {topic, limit: RECENT_MAX}), LIVE_SECONDS);
   const stored = useAnswer(withQuery('retained', {filter: topic, limit: 1, payloadBytes: RETAINED_BYTES}), RETAINED_SECONDS);
-  const [publishing, setPublishing] = useState(false);
   const panel = useRef(null);
   useEffect(() => {
     panel.current.scrollIntoView({block: 'nearest'}); // on a phone, it is above the tree
   }, []);
   const message = stored.answer?.messages[0];
-  const retained = message && {...readable(message), truncated: message.bytes > RETAINED_BYTES};
+  const retained = message && {...message, truncated: message.bytes > RETAINED_BYTES};
   /** @param {{values: Value[]}} response */
-  function show(response) {
-    const values = response.values.map(readable);
-    const value = values.at(-1) ?? retained;
-    return value ? html`<${Origin} value=${value} retained=${retained} />
-      <${Content} value=${value} previous=${values.at(-2)} /><${NumberPlot} values=${values} />`
-      : html`<p class="empty">${t('topics.noValue')}</p>`;
+  const show = ({values}) => values.length > 0 || retained ? html`<${Messages} values=${values} retained=${retained} />`
+    : html`<p class="empty">${t('topics.noValue')}</p>`;
+  function reload() {
+    stored.reload();
+    changed();
   }
-  return html`<div class="selection" ref=${panel}><${Card} title=${html`<${Said} text=${topic} />`}>
+  return html`<div class="selection" ref=${panel}><${Card} title=${html`<${TopicName} topic=${topic} />`}>
     <${Answered} from=${live}>${show}<//>
     <div class="actions">
-      ${mayChange && html`<button class="small" onClick=${() => setPublishing(true)}>${t('common.publish')}</button>`}
+      <${CopyButton} label=${t('topics.copyTopic')} text=${topic} />
+      ${mayChange && !isReserved(topic) && html`<${BranchActions} topic=${topic} changed=${reload} />`}
       <a href=${address('receivers', {topic})}>${t('frame.subscribers')}</a>
       ${retained && html`<a href=${address('retained', {filter: topic})}>${t('retained.retainedMessage')}</a>`}
-    </div>
-    ${publishing && html`<${Dialog} title=${t('common.publish')} close=${() => setPublishing(false)}>
-      <${PublishForm} topic=${topic} done=${stored.reload} /><//>`}<//></div>`;
+    </div><//></div>`;
 }

@@ -1,9 +1,10 @@
 // The topic tree: what is being published, merged with the retained messages. Each open level polls for itself.
-import {html, useState} from '../common/page.js';
+import {html, useEffect, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
 import {clock, number, t} from '../i18n/text.js';
 import {Badge, Card, Failure, Field, Missing, Notice, Said, Title, address} from '../common/parts.js';
-import {Tabs} from '../common/controls.js';
+import {Tabs, TopicName} from '../common/controls.js';
+import {Search} from '../common/search.js';
 import {TopicValue} from './topic-value.js';
 
 /**
@@ -11,12 +12,13 @@ import {TopicValue} from './topic-value.js';
  * @typedef {{name: string, below: number, messages: number, messagesPerSecond: number, last?: Preview}} Live
  * @typedef {{name: string, below: number, message?: Preview}} Stored
  * @typedef {{name: string, live?: Live, stored?: Stored}} Branch
- * @typedef {{selected?: string, open: Set<string>, toggle: (topic: string) => void}} View
+ * @typedef {{selected?: string, open: Set<string>, toggle: (topic: string) => void, revision: number}} View
  */
 
 const LIVE_SECONDS = 2;
 const RETAINED_SECONDS = 15;
 const PAGE = 100;
+const PREVIEW_BYTES = 80;
 
 /** @type {[string, unknown][]} */
 export const TOPIC_TABS = [['topics', t('topics.tree')], ['traffic', t('traffic.title')]];
@@ -38,6 +40,20 @@ function merge(live, stored) {
   return {branches: branches.sort((one, other) => (one.name < other.name ? -1 : 1)), next};
 }
 
+/**
+ * Polls retained messages, and reads them immediately after a change on this page.
+ *
+ * @param {string} path
+ * @param {View} view
+ */
+function useRetained(path, view) {
+  const stored = useAnswer(path, RETAINED_SECONDS);
+  useEffect(() => {
+    stored.reload();
+  }, [view.revision]);
+  return stored;
+}
+
 /** @param {{branch: Branch}} properties */
 function Counts({branch: {live, stored}}) {
   return html`<span class="counts">${[
@@ -54,11 +70,11 @@ function Row({prefix, branch, view}) {
   const value = branch.live?.last ?? branch.stored?.message;
   const hasChildren = Boolean(branch.live?.below || branch.stored?.below);
   const open = hasChildren && view.open.has(topic);
-  const name = html`<${Said} text=${branch.name} max=${60} />`;
+  const name = branch.name.includes('/') ? html`<${TopicName} topic=${topic} />` : html`<${Said} text=${branch.name} max=${60} />`;
   return html`<li><div class=${topic === view.selected ? 'branch selected' : 'branch'}>
       ${hasChildren ? html`<button class="quiet twisty" aria-expanded=${open} aria-label=${t('topics.levelsBelow', {topic})}
         onClick=${() => view.toggle(topic)}>${open ? '▾' : '▸'}</button>` : html`<span class="twisty"></span>`}
-      ${value ? html`<a class="name" href=${address('topics', {topic})}>${name}</a>`
+      ${topic ? html`<a class="name" href=${address('topics', {topic})}>${name}</a>`
         : html`<span class="name" onClick=${() => view.toggle(topic)}>${name}</span>`}
       <code class="preview">${value && html`<${Said} text=${value.payload} max=${200} />`}</code>
       ${branch.stored?.message && html`<${Badge} kind="info">${t('messages.retained')}<//>`}
@@ -80,7 +96,7 @@ function Level({prefix, view}) {
   const [start, setStart] = useState({from: '', selected: /** @type {string | undefined} */ (undefined)});
   const query = {prefix, from: start.from, limit: PAGE};
   const live = useAnswer(withQuery('topics', query), LIVE_SECONDS);
-  const stored = useAnswer(withQuery('retained/tree', query), RETAINED_SECONDS);
+  const stored = useRetained(withQuery('retained/tree', query), view);
   const {branches, next} = merge(live.answer, stored.answer);
   /** @param {string} from */
   const go = (from) => setStart({from, selected: view.selected});
@@ -99,8 +115,29 @@ function Level({prefix, view}) {
       ${branches.map((branch) => html`<${Row} key=${branch.name} prefix=${prefix} branch=${branch} view=${view} />`)}
       ${next !== undefined && html`<li><button class="small" onClick=${() => go(next)}>${t('topics.nextPage')}</button></li>`}
     </ul>
-    ${live.answer && stored.answer && branches.length === 0 && html`<p class="empty">${t('topics.none')}</p>`}
+    ${live.answer && stored.answer && branches.every(({name}) => prefix + name === '$SYS') && html`<p class="empty">${t('topics.none')}</p>`}
     ${prefix === '' && live.answer && html`<${Coverage} response=${live.answer} />`}`;
+}
+
+/** @param {{contains: string, view: View}} properties */
+function Matches({contains, view}) {
+  const live = useAnswer(withQuery('topics/search', {contains, limit: PAGE}), LIVE_SECONDS);
+  // In this order, the partitions apply the filter themselves. The filter # does not match topics that start with $.
+  const filter = `${contains.match(/^\$[^/+#]*\//)?.[0] ?? ''}#`;
+  const stored = useRetained(withQuery('retained', {filter, contains, order: 'oldest', limit: PAGE, payloadBytes: PREVIEW_BYTES}), view);
+  const retained = stored.answer?.messages.map((/** @type {{topic: string}} */ message) => ({name: message.topic, below: 0, message})) ?? [];
+  const {branches} = merge(live.answer, {topics: retained, next: null});
+  branches.sort((one, other) => Number(one.name.startsWith('$')) - Number(other.name.startsWith('$')));
+  const failed = [live, stored].find((each) => each.failure);
+  const loaded = live.answer && stored.answer;
+  return html`
+    ${failed && html`<${Failure} failure=${failed.failure} again=${failed.reload} />`}
+    <${Missing} missing=${{nodes: live.answer?.missing.nodes ?? [], partitions: stored.answer?.missing.partitions ?? 0}} />
+    <ul class="tree matches">${branches.map((branch) => html`<${Row} key=${branch.name} prefix="" branch=${branch} view=${view} />`)}</ul>
+    ${!loaded && !failed && html`<p class="waiting" role="status">${t('common.loading')}</p>`}
+    ${loaded && branches.length === 0 && html`<p class="empty">${t('topics.noMatch')}</p>`}
+    ${(live.answer?.more || retained.length === PAGE) && html`<p class="faint">${t('common.filterForMore', {n: branches.length})}</p>`}
+    ${live.answer && html`<${Coverage} response=${live.answer} />`}`;
 }
 
 /**
@@ -114,6 +151,8 @@ function pathTo(topic) {
 /** @param {{parameters: {topic?: string}, mayChange: boolean}} properties */
 export function Topics({parameters: {topic: selected}, mayChange}) {
   const [state, setState] = useState({selected, open: new Set(pathTo(selected))});
+  const [contains, setContains] = useState('');
+  const [revision, setRevision] = useState(0);
   if (state.selected !== selected) {
     setState({selected, open: new Set([...state.open, ...pathTo(selected)])});
   }
@@ -122,18 +161,18 @@ export function Topics({parameters: {topic: selected}, mayChange}) {
     const open = new Set(state.open);
     setState({selected, open: open.delete(topic) ? open : open.add(topic)});
   }
-  /** @param {SubmitEvent} event */
-  function jump(event) {
-    event.preventDefault();
-    location.hash = address('topics', Object.fromEntries(new FormData(/** @type {HTMLFormElement} */ (event.target))));
-  }
+  // A link from elsewhere to a topic outside the results ends the search.
+  useEffect(() => {
+    if (!selected?.toLowerCase().includes(contains.toLowerCase())) {
+      setContains('');
+    }
+  }, [selected]);
+  const view = {selected, open: state.open, toggle, revision};
   return html`<${Title} text=${t('topics.title')} /><${Tabs} current="topics" pages=${TOPIC_TABS} />
     <div class=${selected ? 'explorer split' : 'explorer'}>
       <${Card}>
-        <form class="row" role="search" onSubmit=${jump}>
-          <${Field} className="wide" label=${t('common.topic')}><input name="topic" required pattern="[^+#]*" placeholder="home/kitchen/lamp" spellcheck=${false} /><//>
-          <button>${t('topics.goTo')}</button></form>
-        <${Level} prefix="" view=${{selected, open: state.open, toggle}} /><//>
-      ${selected && html`<${TopicValue} key=${selected} topic=${selected} mayChange=${mayChange} />`}
+        <div role="search"><${Field} label=${t('retained.topicContains')}><${Search} value=${contains} set=${setContains} placeholder="kitchen" /><//></div>
+        ${contains ? html`<${Matches} contains=${contains} view=${view} />` : html`<${Level} prefix="" view=${view} />`}<//>
+      ${selected && html`<${TopicValue} key=${selected} topic=${selected} mayChange=${mayChange} changed=${() => setRevision(revision + 1)} />`}
     </div>`;
 }
