@@ -87,6 +87,7 @@
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
+    <axe-core.version>4.10.1</axe-core.version>
     <paho.version>1.2.5</paho.version>
     <hivemq-client.version>1.3.7</hivemq-client.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -209,6 +210,18 @@
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-chrome-driver</artifactId>
         <version>${selenium.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Only its copy of axe.min.js is used. -->
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>selenium</artifactId>
+        <version>${axe-core.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.marcnuri.helm-java</groupId>

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
@@ -18,6 +23,7 @@ import org.openqa.selenium.WebElement;
 /** The dashboard's listings and forms, on one node of a cluster whose clients use the others. */
 @Timeout(120)
 @BesideOthers
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleTest {
     private static final int BANNED = 0x8A;
 
@@ -84,6 +90,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Order(1) // its retained message must precede the counting, which any visit to the tree starts
     void theTreeMergesLiveAndRetainedTopicsAndComparesValues() throws Exception {
         try (Probe second = cluster.probe(1, Mqtt.V5);
                 Probe third = cluster.probe(2, Mqtt.V5)) {
@@ -102,6 +109,102 @@ class ConsoleTest {
             browser.find(".selection .plot canvas");
             browser.awaitText("1 retained · 2 messages");
             assertThat(get("topics?prefix=plant").getString("error")).contains("prefix must end with /");
+        }
+    }
+
+    @Test
+    void anUnpluggedDeviceIsFoundBySubstringWithItsWillAndHistory() throws Exception {
+        try (Probe probe = cluster.probe(1, Mqtt.V5)) {
+            String topic = "zigbee2mqtt/Kitchen/state";
+            Wire device = probe.accepted(probe.connect("plug").will(topic, "Offline", 1, false))
+                    .retain("config/kitchen", "stored", 1);
+            browser.go("topics");
+            browser.awaitText("Counting since");
+            device.publish(topic, "Booting", 1).publish(topic, "Online", 1).close();
+
+            browser.type("Topic contains", "kitchen");
+            browser.named("config/kitchen");
+            browser.named(topic).click();
+            browser.find(".recent li:nth-child(3)");
+            assertThat(texts(".recent code")).containsExactly("Offline", "Online", "Booting");
+            assertThat(list("topics/values?topic=" + topic, "values")).hasSize(2);
+
+            browser.find(".recent li:nth-child(3) button").click();
+            browser.driver.setPermission("clipboard-read", "granted");
+            browser.named("Copy payload").click();
+            browser.awaitText("Copied");
+            assertThat(browser.driver.executeScript("return navigator.clipboard.readText()"))
+                    .isEqualTo("Booting");
+            browser.named("Hex").click();
+            browser.awaitText("42 6f 6f 74 69 6e 67");
+        }
+    }
+
+    @Test
+    void deletingABranchKeepsItsSiblings() throws Exception {
+        try (Probe probe = cluster.probe(2, Mqtt.V5)) {
+            probe.client("publisher")
+                    .retain("old/a/x", "m", 1)
+                    .retain("old/a/y/z", "m", 1)
+                    .retain("old/ab", "m", 1);
+            browser.go("topics?topic=old%2Fa");
+            browser.named("Delete retained messages").click();
+            browser.awaitText("This deletes 2 messages");
+            browser.find("dialog button.main").click();
+            browser.awaitText("Deleted 2 messages");
+            browser.named("Close").click();
+
+            assertThat(list("retained?filter=old/%23", "messages"))
+                    .extracting(each -> each.getString("topic"))
+                    .containsExactly("old/ab");
+        }
+    }
+
+    @Test
+    void theConfigurationStartsWithChangesAndLinksToItsSections() {
+        browser.go("configuration");
+        assertThat(browser.find(".settings").getText())
+                .startsWith("Changed settings")
+                .contains("listeners.secure.type");
+        browser.named("Storage").click();
+        browser.find(".sections a[aria-current][href*=storage]");
+        assertThat(texts(".settings h2")).containsExactly("Storage");
+    }
+
+    @Test
+    void theMenuFitsALaptopScreen() {
+        browser.go("overview");
+        browser.settled();
+        // A screen of 768 pixels, less the browser's toolbars.
+        browser.driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", 1366, "height", 650, "deviceScaleFactor", 1, "mobile", false));
+        try {
+            assertThat(browser.find("#menu").getDomProperty("scrollHeight")).isEqualTo("650");
+        } finally {
+            browser.driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        }
+    }
+
+    @Test
+    void axeFindsNoAccessibilityViolations() throws Exception {
+        try (Probe probe = cluster.probe(1, Mqtt.V5)) {
+            probe.client("lamp").subscribe("axe/set", 1).retain("axe/lamp", "on", 1);
+            List<String> violations = new ArrayList<>();
+            // The long lists are filtered, because axe-core's time grows with the number of rows.
+            String pages =
+                    """
+                    overview node clients?clientId=lamp client?id=%s refusals topics?topic=axe/lamp traffic
+                    retained?contains=axe delayed subscriptions groups receivers?topic=axe/set messages bridges sinks
+                    users acl bans tokens listeners backup configuration?search=queue changes
+                    """
+                            .formatted(probe.id("lamp"));
+            for (String page : pages.strip().split("\\s+", -1)) {
+                browser.go(page);
+                browser.settled();
+                AxeCore.violations(browser.driver).forEach(each -> violations.add(page + ": " + each));
+            }
+            assertThat(violations).isEmpty();
         }
     }
 
