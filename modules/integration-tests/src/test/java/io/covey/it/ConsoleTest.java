@@ -141,6 +141,18 @@ class ConsoleTest {
     }
 
     @Test
+    void theTreeHasTheSystemTopicsOfOneNodeAndDoesNotOfferToChangeThem() {
+        browser.go("topics?topic=%24SYS%2Fbroker%2Fversion");
+        browser.find(".branch.selected");
+        browser.named("Copy payload");
+
+        assertThat(texts(".selection button")).doesNotContain("Publish");
+        assertThat(list("topics/values?topic=$SYS/broker/version", "values")).hasSize(1);
+        assertThat(get("topics/search?contains=$sys&limit=1").getBoolean("more"))
+                .isTrue();
+    }
+
+    @Test
     void deletingABranchKeepsItsSiblings() throws Exception {
         try (Probe probe = cluster.probe(2, Mqtt.V5)) {
             probe.client("publisher")

@@ -9,6 +9,7 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.LoopLag;
 import io.covey.observability.SystemStatus;
+import io.covey.protocol.Message;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.settings.ServerSettings;
@@ -16,6 +17,7 @@ import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.loop.LoopTraffic;
 import io.covey.wire.loop.VertxEventLoops;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -92,10 +94,12 @@ public final class NodeStatistics {
     public void publish() {
         Node current = running.node();
         if (publishSeconds > 0 && current != null && !running.isStopping()) {
-            current.exchangeStatistics(
-                    status.statistics(),
-                    members -> current.publishSystemTopics(status.messages(
-                            members, uptimeMillis(), backend.clock().millis())));
+            current.exchangeStatistics(status.statistics(), members -> {
+                List<Message> messages =
+                        status.messages(members, uptimeMillis(), backend.clock().millis());
+                metrics.traffic().recordSystem(messages);
+                current.publishSystemTopics(messages);
+            });
         }
     }
 
