@@ -162,8 +162,15 @@ export function EditSection({section, inputs, done, removed = done}) {
   const editable = [...inputs.filter((input) => input.key !== 'type'), {key: 'enabled', label: t('section.enabled'), kind: /** @type {const} */ ('switch')}];
   /** @param {Record<string, string>} fields */
   const send = (fields) => save(changesOf(section, Object.keys(loaded).length === 0 ? [] : editable, loaded, fields));
-  return html`<${Change} text=${t('section.edit')} title=${section} send=${send} done=${done}>
+  const found = useAnswer('configuration');
+  // Only overrides can be removed.
+  const removable = found.answer?.settings.some((/** @type {{key: string, overridden: boolean}} */ each) => each.overridden && each.key.startsWith(`${section}.`));
+  const reloadAnd = (/** @type {() => void} */ next) => () => {
+    found.reload();
+    next();
+  };
+  return html`<${Change} text=${t('section.edit')} title=${section} send=${send} done=${reloadAnd(done)}>
       <${CurrentInputs} section=${section} inputs=${editable} loaded=${loaded} /><//>
-    <${Change} text=${t('section.remove')} confirm=${t('section.remove')} title=${section} kind="small danger" done=${removed}
-      send=${() => ask(withQuery('configuration', {key: section}), {method: 'DELETE'})}><p>${t('section.removeEffect')}</p><//>`;
+    ${removable && html`<${Change} text=${t('section.remove')} confirm=${t('section.remove')} title=${section} kind="small danger" done=${reloadAnd(removed)}
+      send=${() => ask(withQuery('configuration', {key: section}), {method: 'DELETE'})}><p>${t('section.removeEffect')}</p><//>`}`;
 }
