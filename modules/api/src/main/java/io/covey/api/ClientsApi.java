@@ -45,6 +45,12 @@ public final class ClientsApi {
             .error(404, "The client does not exist")
             .build(QueueQuery.class, QueuePage.class);
 
+    public static final Endpoint<ClientPath, ClientCounters> COUNTERS = Endpoint.get(
+                    "/api/v1/clients/{clientId}/counters")
+            .id("getClientCounters")
+            .summary("Count the messages of a client's current connection")
+            .build(ClientPath.class, ClientCounters.class);
+
     public static final Endpoint<SingleAction, ActionResult> ACT = Endpoint.post("/api/v1/clients/{clientId}/actions")
             .id("postClientsClientidActions")
             .summary("Run an action on one client")
@@ -213,4 +219,11 @@ public final class ClientsApi {
 
     /** An element of {@link ActionResult#failed}. */
     public record ClientError(String clientId, String error) {}
+
+    /** The response of {@link #COUNTERS}. */
+    public record ClientCounters(
+            @Doc("false if no responding node has the connection; the counts are then 0") boolean connected,
+            @Doc("the PUBLISH packets from the client, including rejected ones") long received,
+            @Doc("the PUBLISH packets to the client, including redeliveries") long sent,
+            Missing missing) {}
 }

@@ -4,6 +4,7 @@ import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ConnectionShedding;
+import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.operator.QueueMove;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionCallback;
@@ -51,6 +52,7 @@ import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -499,6 +501,11 @@ public final class Node {
      */
     public void countTransientSubscriptions(List<String> clientIds, Consumer<Map<String, Integer>> answer) {
         eachShard(shard -> shard.localClients.countSubscriptions(clientIds, answer));
+    }
+
+    /** Reports a client's message counts once per shard, on its event loop. Thread-safe. */
+    public void countMessages(String clientId, Consumer<Optional<ManagedClient.MessageCounts>> done) {
+        eachShard(shard -> done.accept(shard.localClients.messageCounts(clientId)));
     }
 
     /**

@@ -173,6 +173,22 @@ class ConsoleTest {
     }
 
     @Test
+    void aClientsPageCountsItsMessages() throws Exception {
+        try (Probe probe = cluster.probe(2, Mqtt.V5)) {
+            Wire counted = probe.client("counted")
+                    .publish("count/out", "m", 1)
+                    .publish("count/out", "m", 1)
+                    .subscribe("count/in", 1);
+            probe.client("publisher").publish("count/in", "m", 1);
+            counted.accept(counted.receive("count/in", "m"));
+
+            browser.go("client?id=" + probe.id("counted"));
+            browser.awaitText("2 published, 1 received");
+            assertThat(get("clients/nobody/counters").getBoolean("connected")).isFalse();
+        }
+    }
+
+    @Test
     void theConfigurationStartsWithChangesAndLinksToItsSections() {
         browser.go("configuration");
         assertThat(browser.find(".settings").getText())

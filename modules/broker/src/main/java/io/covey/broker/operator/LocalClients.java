@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -71,6 +72,12 @@ public final class LocalClients {
             }
         }
         answer.accept(counts);
+    }
+
+    /** Returns the message counts of a client if it is connected to this shard. */
+    public Optional<ManagedClient.MessageCounts> messageCounts(String clientId) {
+        ManagedClient connection = registry.current(clientId);
+        return connection != null && connection.isOpen() ? Optional.of(connection.messageCounts()) : Optional.empty();
     }
 
     /** Reports this shard's diagnostics for a client and a topic. */

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection as an operator sees and changes it. */
 public interface ManagedClient extends Receiver {
+    /** The numbers of PUBLISH packets that the broker has received and sent on one connection. */
+    record MessageCounts(long received, long sent) {}
+
+    /** Returns the message counts of this connection. */
+    MessageCounts messageCounts();
+
     /** Returns a snapshot for the management API, or null while the session is not open. */
     @Nullable
     LiveConnection live();

@@ -42,6 +42,7 @@ import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.packet.Publish;
 import io.covey.routing.Subscription;
 import java.util.List;
 import java.util.Objects;
@@ -95,6 +96,7 @@ public final class ShardConnection
     private Phase phase = Phase.NEW;
     private String clientId = "";
     private boolean persistent;
+    private long publishesReceived;
     private boolean hasWill;
     private boolean isV5;
     private int receiveMaximum;
@@ -262,6 +264,9 @@ public final class ShardConnection
             Tracer tracer = tracer();
             if (tracer != null && phase == Phase.OPEN) {
                 tracer.packetReceived(effects, packet);
+            }
+            if (packet instanceof Publish) {
+                publishesReceived++;
             }
             connection.packet(packet, clock.nowMillis());
             subscriptions.canSendNow(); // the packet may have been an acknowledgement
@@ -697,5 +702,10 @@ public final class ShardConnection
                 effects.drops(),
                 progress.sentAtMillis(),
                 progress.stuck());
+    }
+
+    @Override
+    public MessageCounts messageCounts() {
+        return new MessageCounts(publishesReceived, output.publishesSent());
     }
 }

@@ -29,6 +29,7 @@ public final class WireOutput implements PacketOutput {
     private boolean paused;
     private boolean reads = true;
     private boolean closed;
+    private long publishesSent;
 
     WireOutput(ObservedClient client, ClientConnection wire, BrokerEvents events, DeliveryProgress progress) {
         this.client = client;
@@ -58,9 +59,14 @@ public final class WireOutput implements PacketOutput {
             if (tracer != null) {
                 tracer.sent(client.name(), delivery, packetId, dup);
             }
+            publishesSent++;
             wire.sendPublish(delivery, packetId, dup, topicAlias);
         }
         progress.sent(delivery, dup);
+    }
+
+    long publishesSent() {
+        return publishesSent;
     }
 
     /** See {@link ClientConnection#addPublishBytes}. */

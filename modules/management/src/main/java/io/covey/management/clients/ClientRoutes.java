@@ -48,6 +48,7 @@ public final class ClientRoutes implements Routes {
     private final SortedClients sorted;
     private final ClientDetails one;
     private final ClientActions actions;
+    private final MessageCountLookup counts;
 
     /** @param vertx provides the management event loop */
     public ClientRoutes(
@@ -61,6 +62,7 @@ public final class ClientRoutes implements Routes {
         this.pages = new ClientPages(vertx, broker, endpoints, health);
         this.sorted = new SortedClients(new Rankings(vertx, broker), pages);
         this.one = new ClientDetails(broker, endpoints, histories, health);
+        this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
         this.actions = new ClientActions(vertx, broker, clusterRpc);
     }
 
@@ -71,6 +73,7 @@ public final class ClientRoutes implements Routes {
                 .on(ClientsApi.ACT_ON_ALL, this::actOnAll)
                 .on(ClientsApi.SHOW, one::show)
                 .on(ClientsApi.QUEUE, one::showQueue)
+                .on(ClientsApi.COUNTERS, counts::show)
                 .on(ClientsApi.ACT, this::actOnOne);
     }
 

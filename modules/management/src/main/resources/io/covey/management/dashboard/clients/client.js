@@ -21,11 +21,13 @@ function Facts({facts}) {
 
 function Connection({client}) {
   const connection = client.connection ?? {};
+  const counters = useAnswer(client.connection && `clients/${encodeURIComponent(client.clientId)}/counters`, ALIVE_SECONDS).answer;
   return html`<${Card} title=${t('client.connection')}>
     <${Facts} facts=${[
       [t('common.state'), html`<${State} state=${client.state} id=${client.clientId} />`],
       [t('client.delivery'), told('sending', client.sending.state, client.sending.reason)],
       [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
+      [t('frame.messages'), counters?.connected ? t('client.messageCounts', {published: counters.received, received: counters.sent}) : null],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
       [t('common.address'), client.contactKnown ? client.address : html`<span class="faint">${t('client.unknown')}</span>`],
       [t('common.listener'), client.listener],

@@ -90,6 +90,7 @@ const messages = {
   'client.anotherConnectionSame': '另一个使用相同客户端 ID 的连接接管了会话，该连接随后也已结束。',
   'client.brokerClosedConnection': '它违反了协议，连接已被服务器关闭。',
   'client.keepAliveOff': '已关闭',
+  'client.messageCounts': '本次连接已发布 {published} 条，已接收 {received} 条',
   'client.noSession': '没有此客户端 ID 的会话',
   'client.clientLastConnection': '它尝试过连接，但被拒绝了。',
   'client.clientNoSubscriptions': '没有订阅，收不到任何消息。',

@@ -91,6 +91,7 @@ const messages = {
   'client.anotherConnectionSame': 'Another connection with the same client id took over the session and has since closed.',
   'client.brokerClosedConnection': 'The broker closed the connection because of a protocol violation.',
   'client.keepAliveOff': 'off',
+  'client.messageCounts': '{published} published, {received} received on this connection',
   'client.noSession': 'This client id has no session',
   'client.clientLastConnection': 'The client\'s last connection attempt was refused.',
   'client.clientNoSubscriptions': 'The client has no subscriptions.',
