@@ -29,7 +29,7 @@ final class Voters {
     /** Members of releases before this format version publish nothing, and always vote. */
     private static final int FIRST_FORMAT = 9;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Voters.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.Voters");
 
     private final HazelcastInstance hazelcast;
     private final IMap<String, Object> marks;

@@ -36,7 +36,7 @@ final class OverloadThrottle {
     /** While the lanes have a backlog, one connection is resumed at this interval. */
     private static final int BACKLOG_POLL_MICROS = 4_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(OverloadThrottle.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.wire.OverloadThrottle");
 
     private final LogThrottle log = new LogThrottle(TimeUnit.MINUTES.toNanos(1));
     private final VertxEventLoop loop;
