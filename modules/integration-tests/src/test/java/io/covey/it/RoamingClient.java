@@ -3,8 +3,11 @@ package io.covey.it;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,11 @@ abstract class RoamingClient implements Closeable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
     private static final long PAUSE_MILLIS = 50;
     private static final int CLEAN_START = 0x02;
+    private static final ExecutorService PINGS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "ping");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     final String clientId;
     private final Mqtt mqtt;
@@ -26,6 +34,7 @@ abstract class RoamingClient implements Closeable {
     private final Thread thread;
     private final CountDownLatch begun = new CountDownLatch(1);
     private final List<String> faults = new CopyOnWriteArrayList<>();
+    private volatile CompletableFuture<?> ping = CompletableFuture.completedFuture(true);
     private volatile boolean closed;
     private volatile boolean stays;
     private volatile boolean offline;
@@ -150,11 +159,20 @@ abstract class RoamingClient implements Closeable {
         try {
             if (silentNanos > PATIENCE_NANOS) {
                 open.drop();
-            } else if (silentNanos > PING_AFTER_NANOS) {
-                send(open, ClientBytes.PINGREQ);
+            } else if (silentNanos > PING_AFTER_NANOS && ping.isDone()) {
+                // A write to a dead host can block, and the caller must stay free to close the connection.
+                ping = CompletableFuture.runAsync(() -> sendPing(open), PINGS);
             }
         } catch (IOException ended) {
             // The reading thread learns it, too.
+        }
+    }
+
+    private void sendPing(Wire open) {
+        try {
+            send(open, ClientBytes.PINGREQ);
+        } catch (IOException closed) {
+            // The reading thread also fails, and reconnects.
         }
     }
 
