@@ -149,7 +149,8 @@ public final class Replicas {
     /** Does nothing while the member merges or compares what it brings: another merge would begin then. */
     public static void look(TestMember member) {
         ClusterServiceImpl cluster = (ClusterServiceImpl) engine(member).getClusterService();
-        boolean merges = !member.node.waitsFor().isEmpty();
+        String status = member.node.waitsFor();
+        boolean merges = !status.isEmpty() && !status.contains("may be stale"); // that wait follows the comparison
         if (!merges && cluster.isJoined() && cluster.isMaster()) {
             engine(member).getNode().getJoiner().searchForOtherClusters();
         }

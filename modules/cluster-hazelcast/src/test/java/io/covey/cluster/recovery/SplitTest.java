@@ -68,7 +68,7 @@ class SplitTest {
         ownersHaveWhatAMergeDidNotBring(each -> {});
     }
 
-    /** A node that is alone finds no buckets, and counts, but has no majority. The next merge must not rely on that. */
+    /** A node that is alone finds no buckets to compare with. The next merge must not rely on that. */
     @Test // [durable before ack]
     void aNodeThatAMergeHasLeftAloneComparesWithTheOwnersAfterTheNextMerge() {
         ownersHaveWhatAMergeDidNotBring(Replicas::nextMergeLeavesAlone);
