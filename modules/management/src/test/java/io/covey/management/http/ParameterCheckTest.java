@@ -66,7 +66,7 @@ class ParameterCheckTest {
     }
 
     private List<String> audited() throws Exception {
-        return port.get("/api/v1/audit").getJsonArray("changes").stream()
+        return port.get("/api/v1/audit?limit=1000").getJsonArray("changes").stream()
                 .map(change -> ((JsonObject) change).getString("request"))
                 .toList();
     }
@@ -127,7 +127,8 @@ class ParameterCheckTest {
     @Test
     void aDryRunOrAConditionInTheBodyIsRejected() throws Exception {
         for (Operation operation : changes()) {
-            if (!operation.path.endsWith("/configuration")) { // its handler rejects unknown keys
+            // These bodies hold configuration keys, and their handlers reject unknown ones.
+            if (!operation.path.matches(".*/(configuration|(bridges|sinks)/[^/]+/test)")) {
                 String uri = operation.path + (operation.path.endsWith("/sessions") ? "?match=*" : "");
                 assertThat(port.send(operation.method, uri, "{\"dryRun\": true}")
                                 .statusCode())
