@@ -129,6 +129,11 @@ class RestRequestsTest {
                     "site");
             assertThat(node.api("POST", "bridges/hub/test", bridge).getBoolean("ok"))
                     .isTrue();
+            for (String section : List.of("bridges", "sinks")) {
+                assertThat(node.send("POST", "/api/v1/" + section + "/hub/test", "{\"dryRun\": true}")
+                                .status())
+                        .isEqualTo(400);
+            }
             assertThat(node.send("POST", "/api/v1/bridges/hub/test", "").status())
                     .isEqualTo(404);
             node.await("/api/v1/clients/site-test", "no session");
