@@ -44,6 +44,7 @@ final class SoakLedger {
     private final Map<String, Long> reported = new TreeMap<>();
     private final Map<String, Long> unverifiable = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
+    private long purged;
     private long rejected;
     private boolean outage;
     private boolean wasDenied;
@@ -171,10 +172,16 @@ final class SoakLedger {
         inboxes.get(receiver).accounts.values().forEach(account -> account.setDenied(denied));
     }
 
+    /** Records that an action is about to purge this many dead letters, which nodes report as deleted. */
+    synchronized void purging(int count) {
+        purged += count;
+    }
+
     /** Records drops that a node has reported. */
     synchronized void reported(String reason, long count) {
         reported.merge(reason, count, Long::sum);
-        if (!reason.equals("expired") && !(reason.equals("not_authorized") && wasDenied)) {
+        boolean wasPurged = reason.equals("deleted") && reportedDrops(reason) <= purged;
+        if (!reason.equals("expired") && !wasPurged && !(reason.equals("not_authorized") && wasDenied)) {
             violation("dropped without cause: reason=" + reason + " count=" + count);
         }
     }

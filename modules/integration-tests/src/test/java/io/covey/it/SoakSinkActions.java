@@ -120,6 +120,7 @@ final class SoakSinkActions {
                     .isEqualTo(IntStream.range(0, DEVICES * READINGS).boxed().toList());
         });
         site.targets.query("DELETE FROM readings");
+        site.ledger.purging(READINGS / 2);
         assertThat(node(site).delete(DEAD_LETTERS)).contains("purged");
     }
 }
