@@ -24,7 +24,7 @@ run_harness() {
   work=$(mktemp -d "${TMPDIR:-/tmp}/covey-$name.XXXXXX")
   cp -r "$root/modules/cli/target/dist" "$work/dist"
   java -ea -XX:TieredStopAtLevel=1 -Dcovey.dist="$work/dist/lib" -Dcovey.work="$work/nodes" \
-    -cp "$module/target/test-classes:$root/modules/testkit/target/classes:$module/target/harness-lib/*" \
+    -cp "$module/target/test-classes:$root/modules/testkit/target/classes:$module/target/harness-lib/*:$work/dist/lib/*" \
     "io.covey.it.$main" "$@" || status=$?
   # Status 1 is a failed check, which the logs and data of the nodes explain.
   if [ "$status" -ne 1 ]; then rm -rf "$work"; fi
