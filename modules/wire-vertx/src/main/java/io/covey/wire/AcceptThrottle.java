@@ -30,14 +30,9 @@ import java.util.function.Consumer;
  * <p>Confined to the acceptor thread, except for {@link #left} and {@link #verdict}, which are thread-safe.
  */
 final class AcceptThrottle {
-    /** The maximum number of pending handovers per event loop. */
-    static final int PER_LOOP = LoopLoad.ADMISSIONS_MAX;
 
     /** The additional handovers for refusals, which are cheap. */
     private static final int REFUSALS_MAX = 64;
-
-    /** A client that closes sooner may have sent its messages without waiting for CONNACK, so it is served. */
-    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** TCP_ESTABLISHED in Linux's {@code tcp_info}. */
     private static final int ESTABLISHED = 1;
@@ -118,7 +113,7 @@ final class AcceptThrottle {
                 verdict = Verdict.HALF_OPEN;
             }
             waiting.remove();
-            if (waitedNanos >= ABANDONED_NANOS && isClosedByPeer(next.connection)) {
+            if (waitedNanos >= ConnectionGate.ABANDONED_NANOS && isClosedByPeer(next.connection)) {
                 abandoned.accept(next.connection);
             } else {
                 pending.incrementAndGet();

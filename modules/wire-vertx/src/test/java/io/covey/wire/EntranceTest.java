@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.control.EventLoop;
 import io.covey.wire.channel.ConnectionAcceptor;
+import io.covey.wire.loop.LoopLoad;
 import io.covey.wire.loop.VertxEventLoops;
 import io.covey.wire.settings.ListenerSettings;
 import io.vertx.core.Vertx;
@@ -57,7 +58,7 @@ class EntranceTest {
             loop.submit(() -> loop.atEndOfTurn(done::countDown));
             done.await();
             assertThat(turns.stream().mapToInt(Integer::intValue).sum()).isEqualTo(CLIENTS);
-            assertThat(turns).allMatch(taken -> taken <= AcceptThrottle.PER_LOOP);
+            assertThat(turns).allMatch(taken -> taken <= LoopLoad.ADMISSIONS_MAX);
             assertThat(turns)
                     .as("a storm is not accepted one connection per turn")
                     .hasSizeLessThan(CLIENTS * 2 / 3);

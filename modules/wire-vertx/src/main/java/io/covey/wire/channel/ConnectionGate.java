@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionGate {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
+    /** A client that has closed after a shorter wait is still served: it may not have waited for its CONNACK. */
+    public static final long ABANDONED_NANOS = 2 * NANOS_PER_SECOND;
+
     private volatile Limits limits;
     private volatile ClientLimits clientLimits;
 

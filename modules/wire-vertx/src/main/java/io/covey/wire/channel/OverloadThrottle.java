@@ -117,7 +117,7 @@ final class OverloadThrottle {
         if (resumeScheduled && load.hasBacklog()) {
             loop.schedule(BACKLOG_POLL_MICROS, () -> loop.atEndOfTurn(this::resumeSome));
         } else if (resumeScheduled) {
-            loop.submit(() -> loop.atEndOfTurn(this::resumeSome)); // lets the loop poll its sockets first
+            loop.atEndOfNextTurn(this::resumeSome);
         }
     }
 

@@ -38,7 +38,7 @@ public final class CloseThrottle {
         }
         resumeScheduled = !waiting.isEmpty();
         if (resumeScheduled) {
-            loop.submit(() -> loop.atEndOfTurn(this::closeSome)); // lets the loop poll its sockets first
+            loop.atEndOfNextTurn(this::closeSome);
         }
     }
 

@@ -41,7 +41,7 @@ public final class HandshakeThrottle {
         } while (!waiting.isEmpty() && System.nanoTime() - startedNanos < SLICE_NANOS);
         scheduled = !waiting.isEmpty();
         if (scheduled) {
-            loop.submit(() -> loop.atEndOfTurn(this::runSlice)); // lets the loop poll its sockets first
+            loop.atEndOfNextTurn(this::runSlice);
         }
     }
 }

@@ -124,6 +124,11 @@ public final class VertxEventLoop implements EventLoop {
         awaitTurnEnd();
     }
 
+    /** Continues an end-of-turn task in the next iteration, so that the loop polls its sockets first. */
+    public void atEndOfNextTurn(Runnable task) {
+        submit(() -> atEndOfTurn(task));
+    }
+
     /**
      * Schedules {@link DeferredFlush#endTurn} as the last step of this iteration. Call this at most once per channel and
      * iteration.

@@ -9,15 +9,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Holds back what a client sends during its TLS handshake until the {@link HandshakeThrottle} has time for it. Any
  * message can be the expensive one: after a HelloRetryRequest, it is the second ClientHello.
  */
 public final class HandshakeGate extends ChannelInboundHandlerAdapter {
-    /** A client that closes sooner may have sent MQTT packets with its last handshake message, so it is served. */
-    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final HandshakeThrottle throttle;
     private final ConnectionGate gate;
@@ -65,7 +62,8 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
     private void proceed(ChannelHandlerContext context, long waitedNanos) {
         List<ByteBuf> reads = List.copyOf(held);
         held.clear();
-        boolean abandoned = !context.channel().isActive() || inputClosed && waitedNanos >= ABANDONED_NANOS;
+        boolean abandoned =
+                !context.channel().isActive() || inputClosed && waitedNanos >= ConnectionGate.ABANDONED_NANOS;
         if (abandoned || waitedNanos >= gate.admissionTimeoutNanos()) {
             reads.forEach(ByteBuf::release);
             gate.refused(listener, abandoned ? ConnectionGate.Refusal.ABANDONED : ConnectionGate.Refusal.BUSY);
