@@ -38,6 +38,7 @@
     <module>modules/config</module>
     <module>modules/tls</module>
     <module>modules/bridge</module>
+    <module>modules/plugin-api</module>
     <module>modules/rules</module>
     <module>modules/targets</module>
     <module>modules/sink</module>
@@ -433,6 +434,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-sink</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-plugin-api</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
