@@ -31,10 +31,13 @@ final class ExpressionCompiler {
     /** Shared by all regular expressions of the rule, so that one budget bounds the load time. */
     private final Scope constants;
 
+    private final FunctionTable functions;
+
     private int nodes;
     private int references;
 
-    ExpressionCompiler(Names names, ZoneId localZone) {
+    ExpressionCompiler(Names names, ZoneId localZone, FunctionTable functions) {
+        this.functions = functions;
         this.names = names;
         this.constants = new Scope(null, localZone);
     }
@@ -232,7 +235,7 @@ final class ExpressionCompiler {
 
     private Expression call(CallContext context) {
         String name = context.name.getText();
-        SqlFunction function = FunctionTable.BUILT_IN.find(name.toLowerCase(Locale.ROOT));
+        SqlFunction function = functions.find(name.toLowerCase(Locale.ROOT));
         if (function == null) {
             throw SyntaxCheck.error(context.name, "the function " + Values.excerpt(name) + "() is not supported");
         }

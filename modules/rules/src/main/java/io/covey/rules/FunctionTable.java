@@ -4,12 +4,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The built-in functions by name. */
-final class FunctionTable {
-    static final FunctionTable BUILT_IN = builtIn();
+/** The functions that a rule can call, by name. Immutable once it is built. */
+public final class FunctionTable {
+    public static final FunctionTable BUILT_IN = builtIn();
 
     private final Map<String, SqlFunction> functions = new TreeMap<>();
 
@@ -26,6 +27,23 @@ final class FunctionTable {
         EncodingFunctions.addTo(table);
         TimeFunctions.addTo(table);
         return table;
+    }
+
+    /** Returns a copy with a plugin's function, which replaces any function of that name. */
+    public FunctionTable with(String name, int argumentsMin, int argumentsMax, Consumer<FunctionCall> body) {
+        FunctionTable table = new FunctionTable();
+        table.functions.putAll(functions);
+        table.add(name, argumentsMin, argumentsMax, arguments -> {
+            FunctionCall call = new FunctionCall(arguments);
+            body.accept(call);
+            return call.result();
+        });
+        return table;
+    }
+
+    /** Returns whether there is a function with this lower-case name. */
+    public boolean contains(String name) {
+        return functions.containsKey(name);
     }
 
     void add(String name, int arguments, Function<Arguments, Object> body) {

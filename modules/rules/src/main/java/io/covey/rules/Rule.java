@@ -35,9 +35,18 @@ public final class Rule {
 
     /** Like {@link #parse(String)}, with the time zone that the time functions call {@code 'local'}. */
     public static Rule parse(String sql, ZoneId localZone) {
+        return parse(sql, localZone, FunctionTable.BUILT_IN);
+    }
+
+    /** Like {@link #parse(String)}, with the functions of plugins. */
+    public static Rule parse(String sql, FunctionTable functions) {
+        return parse(sql, ZoneId.systemDefault(), functions);
+    }
+
+    private static Rule parse(String sql, ZoneId localZone, FunctionTable functions) {
         RuleSqlParser.StatementContext tree = SyntaxCheck.parse(sql);
         List<String> filters = StatementCompiler.topicFilters(tree);
-        StatementCompiler compiler = new StatementCompiler(localZone, filters);
+        StatementCompiler compiler = new StatementCompiler(localZone, filters, functions);
         Statement statement = compiler.statement(tree);
         return new Rule(filters, compiler.output(), statement::run);
     }

@@ -17,6 +17,8 @@ public final class RuleException extends RuntimeException {
         DEPTH_LIMIT,
         /** The rule produced too many rows or bytes. */
         OUTPUT_LIMIT,
+        /** A plugin's function threw an exception, or returned a value that rules do not support. */
+        PLUGIN_ERROR,
         /** A bug in Covey. The exception has a cause, which should be logged. */
         INTERNAL_ERROR;
 

@@ -3,7 +3,7 @@ package io.covey.rules;
 import java.util.function.Function;
 
 /**
- * A built-in function.
+ * A function of a {@link FunctionTable}.
  *
  * @param regexArgument the index of the argument that is compiled to a {@link Regex} at load time, or -1
  */

@@ -31,10 +31,10 @@ final class StatementCompiler {
     /** The name of the FOREACH item, once DO is being compiled. */
     private @Nullable String item;
 
-    StatementCompiler(ZoneId localZone, List<String> topicFilters) {
+    StatementCompiler(ZoneId localZone, List<String> topicFilters, FunctionTable functions) {
         this.selected = new OutputColumns(topicFilters);
         this.perItem = new OutputColumns(topicFilters);
-        this.expressions = new ExpressionCompiler(names, localZone);
+        this.expressions = new ExpressionCompiler(names, localZone, functions);
         this.localZone = localZone;
     }
 
