@@ -39,9 +39,13 @@ public final class AuthKeys {
 
     public static final Key<List<String>> CHAIN = KEYS.define("auth.chain")
             .describe("order in which the authentication methods are tried until one recognizes the client:"
-                    + " certificate, signature, jwt, password-file, sql, http; empty: all configured methods,"
+                    + " certificate, signature, jwt, password-file, sql, http, plugins; empty: all configured methods,"
                     + " in that order")
             .knownAs("authentication", "", "")
+            .list("");
+
+    public static final Key<List<String>> PLUGINS = KEYS.define("auth.plugins")
+            .describe("plugins whose authenticators are tried, in this order")
             .list("");
 
     public static final Key<String> SIGNATURE_FILE = KEYS.define("auth.signature-file")

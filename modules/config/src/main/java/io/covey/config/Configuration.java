@@ -161,10 +161,16 @@ public final class Configuration {
         SortedSet<String> names = new TreeSet<>();
         for (String key : keys) {
             if (key.startsWith(section + ".")) {
-                names.add(key.substring(section.length() + 1, key.lastIndexOf('.')));
+                names.add(entryOf(key).substring(section.length() + 1));
             }
         }
         return names;
+    }
+
+    /** Returns the first two levels of a key, such as {@code sinks.alarms}. Options have more than one further level. */
+    public static String entryOf(String key) {
+        int end = key.indexOf('.', key.indexOf('.') + 1);
+        return end < 0 ? key : key.substring(0, end);
     }
 
     /** Returns the names of all keys, including those of each listener and bridge. */

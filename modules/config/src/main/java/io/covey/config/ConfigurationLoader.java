@@ -108,6 +108,10 @@ public final class ConfigurationLoader {
                         + ") is not allowed; expected nested keys, one per line as" + " 'key: value' with a space after"
                         + " the colon");
             }
+            String directory = Configuration.entryOf(entry.key()) + ".directory";
+            if (entry.key().startsWith(PluginKeys.SECTION + ".") && !values.containsKey(directory)) {
+                put(directory, "", source); // a plugin that is only named must be reported as missing
+            }
         } else if (setting != null && entry.isList() && !setting.isList()) {
             throw new ConfigurationException(
                     entry.key() + ": a list (from " + source + ") is not allowed; expected " + setting.allowedValues());
@@ -120,7 +124,8 @@ public final class ConfigurationLoader {
         int dot = key.indexOf('.');
         boolean isNamed = dot > 0 && dot == key.lastIndexOf('.') && Settings.NAMED.contains(key.substring(0, dot));
         String named = isNamed ? key.substring(0, dot) + ".*" : key;
-        return Settings.ALL.stream().anyMatch(setting -> setting.key().startsWith(named + "."));
+        return OptionSection.isSection(key)
+                || Settings.ALL.stream().anyMatch(setting -> setting.key().startsWith(named + "."));
     }
 
     /**
@@ -217,7 +222,7 @@ public final class ConfigurationLoader {
         String key = TextFile.strip(assignment.substring(0, equals));
         put(key, assignment.substring(equals + 1), "--set");
         Setting setting = Settings.find(key);
-        if (setting != null && setting.isSecret()) {
+        if (setting != null && setting.type() == Setting.Type.SECRET) {
             warnings.add(key + ": a secret passed with --set is visible to all users in the process list; put it into a"
                     + " file and set " + Variables.nameOf(key) + "_FILE");
         }
@@ -303,9 +308,13 @@ public final class ConfigurationLoader {
         String anonymous = ListenerKeys.ALLOW_ANONYMOUS.named(name).name();
         String passwordKey = ListenerKeys.PASSWORD_FILE.named(name).name();
         Value passwordFile = values.get(passwordKey);
+        String pluginsKey = ListenerKeys.AUTH_PLUGINS.named(name).name();
+        Value plugins = values.get(pluginsKey);
         Value nodeWide = values.get(AuthKeys.ALLOW_ANONYMOUS.name());
         if (passwordFile != null && !passwordFile.text().isEmpty()) {
             values.putIfAbsent(anonymous, new Value("false", DEFAULT + " with " + passwordKey));
+        } else if (plugins != null && !plugins.text().isEmpty()) {
+            values.putIfAbsent(anonymous, new Value("false", DEFAULT + " with " + pluginsKey));
         } else if (nodeWide != null) {
             values.putIfAbsent(anonymous, new Value(nodeWide.text(), DEFAULT + " with " + AuthKeys.ALLOW_ANONYMOUS));
         }

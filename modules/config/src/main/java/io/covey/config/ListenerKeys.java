@@ -38,6 +38,11 @@ public final class ListenerKeys {
                     + " listener has a password-file, and otherwise to auth.allow-anonymous")
             .bool(true);
 
+    public static final Key<List<String>> AUTH_PLUGINS = KEYS.define("listeners.*.auth-plugins")
+            .describe("plugins whose authenticators replace the node-wide authentication methods on this listener;"
+                    + " tried after its password-file")
+            .list("");
+
     public static final Key<String> PASSWORD_FILE = KEYS.define("listeners.*.password-file")
             .describe("password file for the clients of this listener, in place of the authentication methods under"
                     + " auth and the stored users; reloaded when it changes")

@@ -49,10 +49,12 @@ record Setting(
             "true", "true", "yes", "true", "on", "true", "1", "true", "false", "false", "no", "false", "off", "false",
             "0", "false");
 
-    /** The type of a value. Values of type SECRET are never shown. */
+    /** The type of a value. Values of the types SECRET and OPTION are never shown. */
     enum Type {
         TEXT,
         SECRET,
+        /** A key of an {@link OptionSection}. */
+        OPTION,
         NUMBER,
         SWITCH,
         CHOICE,
@@ -107,11 +109,11 @@ record Setting(
     }
 
     boolean isList() {
-        return type == Type.LIST || type == Type.LINES;
+        return type == Type.LIST || type == Type.LINES || type == Type.OPTION;
     }
 
     boolean isSecret() {
-        return type == Type.SECRET;
+        return type == Type.SECRET || type == Type.OPTION;
     }
 
     /** Returns the values of a choice or a switch, and an empty list for other types. */
@@ -150,7 +152,7 @@ record Setting(
     /** Returns the normalized value, or null if it is invalid. */
     private @Nullable String normal(String value) {
         return switch (type) {
-            case TEXT, SECRET, LIST, LINES -> value;
+            case TEXT, SECRET, OPTION, LIST, LINES -> value;
             case SWITCH -> SWITCHES.get(value.toLowerCase(Locale.ROOT));
             case CHOICE -> {
                 String choice = value.toLowerCase(Locale.ROOT).replace('_', '-');
@@ -170,7 +172,7 @@ record Setting(
     private String unquoted(String value) {
         boolean isWhole =
                 switch (type) {
-                    case TEXT, SECRET -> false;
+                    case TEXT, SECRET, OPTION -> false;
                     case LINES -> QUOTED_AS_A_WHOLE.matcher(value).matches();
                     default -> PLAINLY_QUOTED.matcher(value).matches();
                 };
@@ -215,7 +217,7 @@ record Setting(
     /** Describes the allowed values, for error messages and the reference. */
     String allowedValues() {
         return switch (type) {
-            case TEXT, SECRET -> "a string";
+            case TEXT, SECRET, OPTION -> "a string";
             case LIST -> "a list, separated by commas";
             case LINES -> "a list, separated by semicolons or newlines";
             case SWITCH -> "true or false";

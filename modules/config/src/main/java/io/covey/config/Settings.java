@@ -17,6 +17,7 @@ final class Settings {
             AuthKeys.JWT_KEY_FILE.name(),
             AuthKeys.JWT_JWKS_URL.name(),
             AuthKeys.SQL_URL.name(),
+            AuthKeys.PLUGINS.name(),
             AuthKeys.HTTP_URL.name());
 
     static final List<Setting> ALL = Stream.of(
@@ -30,6 +31,7 @@ final class Settings {
                     MqttKeys.KEYS,
                     SharedSubscriptionKeys.KEYS,
                     DelayedPublishKeys.KEYS,
+                    PluginKeys.KEYS,
                     BridgeKeys.KEYS,
                     SinkKeys.KEYS,
                     TargetKeys.KEYS,
@@ -59,7 +61,7 @@ final class Settings {
                 return setting;
             }
         }
-        return null;
+        return OptionSection.find(key);
     }
 
     /**

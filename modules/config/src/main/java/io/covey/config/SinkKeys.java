@@ -13,7 +13,7 @@ public final class SinkKeys {
     public static final Key<String> TYPE = KEYS.define("sinks.*.type")
             .describe("where the sink delivers to; see docs/sinks.md")
             .reloadable()
-            .choice("http", List.of("http", "sql", "kafka", "republish"));
+            .choice("http", List.of("http", "sql", "kafka", "republish", "plugin"));
 
     public static final Key<String> SQL = KEYS.define("sinks.*.sql")
             .describe("the rule that selects and transforms messages; set either sql or topics")

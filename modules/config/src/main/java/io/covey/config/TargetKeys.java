@@ -9,6 +9,12 @@ import java.util.stream.Stream;
 public final class TargetKeys {
     static final KeyGroup KEYS = new KeyGroup();
 
+    public static final Key<String> PLUGIN = KEYS.define("sinks.*.plugin")
+            .describe("plugin: the plugin and its sink type, as PLUGIN/TYPE; the type's own keys go into the section"
+                    + " options beside this key")
+            .reloadable()
+            .text("");
+
     public static final Key<String> URL = KEYS.define("sinks.*.url")
             .describe("http: the URL, whose path and query may contain placeholders; sql: the JDBC URL, such as"
                     + " jdbc:postgresql://HOST/DATABASE")
@@ -60,13 +66,15 @@ public final class TargetKeys {
             .secret();
 
     public static final Key<Duration> TIMEOUT = KEYS.define("sinks.*.timeout")
-            .describe("time limit for one HTTP request, database transaction or Kafka batch, which is then retried")
+            .describe("time limit for one HTTP request, database transaction, Kafka batch or call of a plugin,"
+                    + " which is then retried")
             .tuning()
             .reloadable()
             .duration(Unit.MILLISECONDS, 30_000, 100, 600_000);
 
     public static final Key<Integer> BATCH_SIZE = KEYS.define("sinks.*.batch-size")
-            .describe("maximum number of records in one HTTP request, database transaction or Kafka batch")
+            .describe("maximum number of records in one HTTP request, database transaction, Kafka batch or call of a"
+                    + " plugin")
             .tuning()
             .reloadable()
             .integer(1000, 1, 50_000);
@@ -86,6 +94,9 @@ public final class TargetKeys {
      * @throws ConfigurationException for the first other key that is set
      */
     public static void allowOnly(Configuration configuration, String sink, String type, Collection<Key<?>> allowed) {
+        if (!allowed.contains(PLUGIN)) {
+            new OptionSection(configuration, SinkKeys.TYPE.named(sink)).rejectUnread();
+        }
         List<String> names = allowed.stream().map(Key::name).toList();
         Stream.of(KEYS, HttpSinkKeys.KEYS, SqlSinkKeys.KEYS, KafkaSinkKeys.KEYS)
                 .flatMap(group -> group.settings().stream())

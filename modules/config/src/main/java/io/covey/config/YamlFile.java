@@ -160,6 +160,9 @@ final class YamlFile {
     private void add(String key, Node value, int line) {
         if (value instanceof MappingNode mapping) {
             flatten(key + ".", mapping);
+            if (mapping.getValue().isEmpty() && key.startsWith(PluginKeys.SECTION + ".")) {
+                entries.add(new Entry(key, null, false, line));
+            }
         } else if (value instanceof SequenceNode list) {
             entries.add(new Entry(key, items(key, list), true, line));
         } else {

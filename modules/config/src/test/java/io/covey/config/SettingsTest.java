@@ -25,7 +25,7 @@ class SettingsTest {
 
     static Stream<Setting> checked() {
         return all().filter(setting -> switch (setting.type()) {
-            case TEXT, SECRET, PATH, LIST, LINES -> false;
+            case TEXT, SECRET, OPTION, PATH, LIST, LINES -> false;
             case NUMBER, SWITCH, CHOICE, HOST -> true;
         });
     }
@@ -46,8 +46,9 @@ class SettingsTest {
     @ParameterizedTest
     @MethodSource("all")
     void withoutAnythingAKeyHasItsDefault(Setting setting) {
-        boolean needsEntry =
-                setting.key().startsWith("bridges.") || setting.key().startsWith("sinks.");
+        boolean needsEntry = setting.key().startsWith("bridges.")
+                || setting.key().startsWith("sinks.")
+                || setting.key().startsWith("plugins.");
         Configuration configuration =
                 ConfigurationLoader.load(null, Map.of(), needsEntry ? List.of(anotherKey(setting)) : List.of());
 
@@ -103,6 +104,9 @@ class SettingsTest {
 
     /** An assignment to another key of the same bridge or sink, since there is none by default. */
     private static String anotherKey(Setting setting) {
+        if (setting.key().startsWith("plugins.")) {
+            return "plugins.tcp.options.any=1";
+        }
         if (setting.key().startsWith("sinks.")) {
             return setting.key().endsWith(".sql") ? "sinks.tcp.topics=x" : "sinks.tcp.sql=x";
         }
@@ -115,7 +119,7 @@ class SettingsTest {
 
     private static String otherThanDefault(Setting setting) {
         return switch (setting.type()) {
-            case TEXT, SECRET, PATH -> "some text";
+            case TEXT, SECRET, OPTION, PATH -> "some text";
             case LIST -> "one:1,two:2";
             case LINES -> "allow all, really; deny all";
             case SWITCH -> setting.defaultValue().equals("true") ? "false" : "true";
