@@ -42,6 +42,7 @@
     <module>modules/rules</module>
     <module>modules/targets</module>
     <module>modules/sink</module>
+    <module>modules/plugin-host</module>
     <module>modules/server</module>
     <module>modules/cli</module>
     <module>modules/embedded</module>
@@ -439,6 +440,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-plugin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-plugin-host</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-plugin-host</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-server</artifactId>
     </dependency>
     <dependency>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-plugin-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-wire-vertx</artifactId>
     </dependency>
     <dependency>

@@ -69,6 +69,14 @@
     </dependency>
     <dependency>
       <groupId>io.covey</groupId>
+      <artifactId>covey-plugin-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
+      <artifactId>covey-plugin-host</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.covey</groupId>
       <artifactId>covey-storage</artifactId>
     </dependency>
     <dependency>

@@ -36,7 +36,12 @@ final class ClientAclParser {
     /** Parses the rules in a JSON object. Returns null if it has no {@code acl} field. */
     static @Nullable RuleTree of(String json, ClientIdentity client) {
         try {
-            Object acl = JsonUtil.parseJson(json).get(ClientIdentity.ACL);
+            Map<String, Object> fields = JsonUtil.parseJson(json);
+            if (fields.size() == 1 && fields.get(ClientIdentity.PLUGIN_RULES) instanceof List<?> lines) {
+                return tree(
+                        lines.stream().map(line -> parse(String.valueOf(line))).toList(), client);
+            }
+            Object acl = fields.get(ClientIdentity.ACL);
             return acl == null ? null : tree(rules(acl), client);
         } catch (JoseException | ConfigurationException error) {
             String why = String.valueOf(error.getMessage());

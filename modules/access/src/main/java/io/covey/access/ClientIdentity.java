@@ -16,6 +16,9 @@ public record ClientIdentity(
     /** The attribute that holds per-client rules. Its value is a JSON object with a field of the same name. */
     public static final String ACL = "acl";
 
+    /** The field that {@link #ACL} has instead if its rules are from a plugin: a list of rules in Covey's syntax. */
+    public static final String PLUGIN_RULES = "pluginRules";
+
     /** A value of {@link #ACL} without rules. Like any value, it replaces the request to {@code access.http.url}. */
     public static final String EMPTY_ACL = "{}";
 

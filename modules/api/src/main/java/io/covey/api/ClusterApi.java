@@ -103,9 +103,9 @@ public final class ClusterApi {
 
     /** An element of {@link ClusterStatus#differences}. */
     public record ConfigurationDifference(
-            @Doc("a configuration key, or a listener, bridge or sink such as bridges.cloud") String key,
-            @Doc("value: the key's value; content: the file that it names; presence: only some nodes have "
-                            + "the listener, bridge or sink")
+            @Doc("a configuration key, or a listener, bridge, sink or plugin such as bridges.cloud") String key,
+            @Doc("value: the key's value; content: the file that it names, or a plugin's version or jars; "
+                            + "presence: only some nodes have the listener, bridge, sink or plugin")
                     @OneOf({"value", "content", "presence"})
                     String kind,
             @Doc("the names of the nodes, grouped by agreement") List<List<String>> groups) {}
@@ -125,7 +125,8 @@ public final class ClusterApi {
             @JsonUnwrapped @Nullable NodeLoad load,
             @JsonUnwrapped NodeMemory memory,
             @Doc("the queued messages on the disk of this node; omitted if it has no disk") @OmitIfNull @Nullable
-                    QueuesOnDisk queuesOnDisk) {
+                    QueuesOnDisk queuesOnDisk,
+            @Doc("the plugins of the node; omitted if it has none") @OmitIfNull @Nullable List<PluginStatus> plugins) {
         /** Describes a node that has not reported anything. */
         public static NodeStatus unreachable(String name, String state, String reason) {
             return new NodeStatus(
@@ -137,9 +138,19 @@ public final class ClusterApi {
                     new NodeCounts(null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null),
+                    null,
                     null);
         }
     }
+
+    /** An element of {@link NodeStatus#plugins}. */
+    public record PluginStatus(
+            String name,
+            String version,
+            @Doc("of the plugin's jars") String checksum,
+            @Doc("whether the plugin has an authenticator") boolean authenticator,
+            List<String> sinkTypes,
+            @Doc("its functions for SQL rules") List<String> functions) {}
 
     /** The build and the process of a node. */
     public record NodeProcess(

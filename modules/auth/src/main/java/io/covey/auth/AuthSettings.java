@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class AuthSettings {
     private final boolean allowAnonymous;
     private final List<ListenerAuthSettings> listeners;
     private final Map<String, String> passwords;
+    private final Map<String, AuthProvider> plugins;
 
     /** The providers in their default order, cheapest first. */
     private enum Method {
@@ -60,7 +62,8 @@ public final class AuthSettings {
         JWT("auth.jwt.key-file or auth.jwt.jwks-url"),
         PASSWORD_FILE("auth.password-file"),
         SQL("auth.sql.url"),
-        HTTP("auth.http.url");
+        HTTP("auth.http.url"),
+        PLUGINS("auth.plugins");
 
         private final String condition;
 
@@ -73,7 +76,9 @@ public final class AuthSettings {
         }
     }
 
-    private AuthSettings(Configuration configuration, Map<String, String> passwords) {
+    private AuthSettings(
+            Configuration configuration, Map<String, String> passwords, Map<String, AuthProvider> plugins) {
+        this.plugins = Map.copyOf(plugins);
         this.configuration = configuration;
         this.passwords = Map.copyOf(passwords);
         this.chain = chain();
@@ -83,8 +88,10 @@ public final class AuthSettings {
                 .map(listener -> new ListenerAuthSettings(configuration, listener.name()))
                 .toList();
         listeners.forEach(ListenerAuthSettings::validate);
+        pluginsIn(AuthKeys.PLUGINS);
+        listeners.forEach(listener -> pluginsIn(listener.plugins()));
         if (!hasMethod()
-                && listeners.stream().noneMatch(ListenerAuthSettings::hasPasswordFile)
+                && listeners.stream().noneMatch(ListenerAuthSettings::hasOwnMethods)
                 && listeners.stream().allMatch(listener -> listener.allowsAnonymous(allowAnonymous))
                 && configuration.get(AuthKeys.BIND_SESSIONS)) {
             throw configuration.notAllowed(
@@ -114,7 +121,29 @@ public final class AuthSettings {
      * @param passwords the password of each of those users. They are checked first
      */
     public static AuthSettings of(Configuration configuration, Map<String, String> passwords) {
-        return new AuthSettings(configuration, passwords);
+        return of(configuration, passwords, Map.of());
+    }
+
+    /** Like {@link #of(Configuration, Map)}, with the authenticator of each plugin that has one, by its name. */
+    public static AuthSettings of(
+            Configuration configuration, Map<String, String> passwords, Map<String, AuthProvider> plugins) {
+        return new AuthSettings(configuration, passwords, plugins);
+    }
+
+    private List<AuthProvider> pluginsIn(Key<List<String>> key) {
+        List<AuthProvider> providers = new ArrayList<>();
+        for (String name : configuration.get(key)) {
+            AuthProvider provider = plugins.get(name);
+            if (provider == null) {
+                throw configuration.notAllowed(
+                        key,
+                        name,
+                        "a configured plugin that has an authenticator; this node has "
+                                + (plugins.isEmpty() ? "none" : String.join(", ", new TreeSet<>(plugins.keySet()))));
+            }
+            providers.add(provider);
+        }
+        return providers;
     }
 
     private List<Method> chain() {
@@ -167,6 +196,7 @@ public final class AuthSettings {
             case PASSWORD_FILE -> has(AuthKeys.PASSWORD_FILE);
             case SQL -> has(AuthKeys.SQL_URL);
             case HTTP -> has(AuthKeys.HTTP_URL);
+            case PLUGINS -> !configuration.get(AuthKeys.PLUGINS).isEmpty();
         };
     }
 
@@ -284,7 +314,7 @@ public final class AuthSettings {
         Map<String, List<AuthProvider>> ownMethods = new HashMap<>();
         try {
             for (ListenerAuthSettings listener : listeners) {
-                if (listener.hasPasswordFile()) {
+                if (listener.hasOwnMethods()) {
                     ownMethods.put(listener.name(), ownMethods(listener, accounts.deletionsOnly(), threads, verified));
                 } else if (!hasMethod() && !listener.allowsAnonymous(allowAnonymous)) {
                     LOG.info(
@@ -296,20 +326,22 @@ public final class AuthSettings {
                 }
             }
             for (Method method : chain) {
-                methods.add(open(method, accounts, threads, verified, method == chain.get(chain.size() - 1)));
+                methods.addAll(open(method, accounts, threads, verified, method == chain.get(chain.size() - 1)));
             }
         } catch (ConfigurationException invalid) { // an embedding program outlives the failed start
             methods.forEach(AuthProvider::close);
             access.close();
             throw invalid;
         }
-        if (!chain.contains(Method.PASSWORD_FILE)) { // in the file's default position: before SQL and HTTP
-            long later = chain.stream()
+        if (!chain.contains(Method.PASSWORD_FILE)) { // in the file's default position: before SQL, HTTP and plugins
+            int later = chain.stream()
                     .dropWhile(method -> method.compareTo(Method.PASSWORD_FILE) < 0)
-                    .count();
+                    .mapToInt(method -> method == Method.PLUGINS
+                            ? configuration.get(AuthKeys.PLUGINS).size()
+                            : 1)
+                    .sum();
             methods.add(
-                    methods.size() - (int) later,
-                    PasswordFileAuthProvider.withoutFile(accounts, threads, verified, false));
+                    methods.size() - later, PasswordFileAuthProvider.withoutFile(accounts, threads, verified, false));
         }
         Policy nodeWide = new Policy(List.copyOf(methods), AnonymousAccess.of(allowAnonymous, hasMethod()), false);
         return new AuthenticatorChain(
@@ -329,8 +361,7 @@ public final class AuthSettings {
                     new Policy(
                             ownMethods.getOrDefault(listener.name(), nodeWide.methods()),
                             AnonymousAccess.of(
-                                    listener.allowsAnonymous(allowAnonymous),
-                                    hasMethod() || listener.hasPasswordFile()),
+                                    listener.allowsAnonymous(allowAnonymous), hasMethod() || listener.hasOwnMethods()),
                             listener.userNameIsClientId()));
         }
         return policies;
@@ -341,17 +372,23 @@ public final class AuthSettings {
         return !chain.isEmpty() || !passwords.isEmpty();
     }
 
-    /** Opens the providers that replace the node-wide ones on a listener with its own password file. */
+    /** Opens the providers that replace the node-wide ones on a listener with its own password file or plugins. */
     private List<AuthProvider> ownMethods(
             ListenerAuthSettings listener,
             ClusterAccounts accounts,
             AuthThreadPool threads,
             VerifiedPasswordCache verified) {
         Key<String> key = listener.passwordFile();
-        // The cache can be shared, because an entry holds only for the hash that the password has matched.
-        return List.of(
-                new CertificateAuthProvider(listenersThatNameUsers()),
-                opened(key, () -> PasswordFileAuthProvider.open(path(key), accounts, threads, verified, true)));
+        List<AuthProvider> last = pluginsIn(listener.plugins());
+        List<AuthProvider> methods = new ArrayList<>();
+        methods.add(new CertificateAuthProvider(listenersThatNameUsers()));
+        if (listener.hasPasswordFile()) {
+            // The cache can be shared, because an entry holds only for the hash that the password has matched.
+            methods.add(opened(
+                    key, () -> PasswordFileAuthProvider.open(path(key), accounts, threads, verified, last.isEmpty())));
+        }
+        methods.addAll(last);
+        return List.copyOf(methods);
     }
 
     private int passwordThreads() {
@@ -359,24 +396,25 @@ public final class AuthSettings {
         return requested > 0 ? requested : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    private AuthProvider open(
+    private List<AuthProvider> open(
             Method method,
             ClusterAccounts accounts,
             AuthThreadPool threads,
             VerifiedPasswordCache verified,
             boolean isLast) {
         return switch (method) {
-            case CERTIFICATE -> new CertificateAuthProvider(listenersThatNameUsers());
+            case CERTIFICATE -> List.of(new CertificateAuthProvider(listenersThatNameUsers()));
             case SIGNATURE ->
-                opened(AuthKeys.SIGNATURE_FILE, () -> SignatureAuthProvider.open(path(AuthKeys.SIGNATURE_FILE)));
-            case JWT -> new JwtAuthProvider(keys(), tokenSettings(), threads);
+                List.of(opened(
+                        AuthKeys.SIGNATURE_FILE, () -> SignatureAuthProvider.open(path(AuthKeys.SIGNATURE_FILE))));
+            case JWT -> List.of(new JwtAuthProvider(keys(), tokenSettings(), threads));
             case PASSWORD_FILE ->
-                opened(
+                List.of(opened(
                         AuthKeys.PASSWORD_FILE,
                         () -> PasswordFileAuthProvider.open(
-                                path(AuthKeys.PASSWORD_FILE), accounts, threads, verified, isLast));
+                                path(AuthKeys.PASSWORD_FILE), accounts, threads, verified, isLast)));
             case SQL ->
-                new SqlAuthProvider(
+                List.of(new SqlAuthProvider(
                         new Database(JdbcSettings.read(configuration)),
                         verified,
                         new SqlAuthProvider.Settings(
@@ -385,8 +423,9 @@ public final class AuthSettings {
                                 configuration.get(AuthKeys.SQL_CONNECTIONS),
                                 passwordThreads(),
                                 configuration.seconds(AuthKeys.SQL_CACHE),
-                                isLast));
-            case HTTP -> service();
+                                isLast)));
+            case HTTP -> List.of(service());
+            case PLUGINS -> pluginsIn(AuthKeys.PLUGINS);
         };
     }
 

@@ -29,7 +29,6 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
-import io.covey.sink.SinkSettings;
 import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
 import java.util.Arrays;
@@ -263,15 +262,19 @@ public final class Main {
         @CommandLine.Mixin
         ConfigurationOptions options = new ConfigurationOptions();
 
+        @CommandLine.Option(
+                names = "--start-plugins",
+                description = "also start and stop the plugins, which may conflict with a running node; by default they"
+                        + " are only loaded and configured")
+        boolean startPlugins;
+
         @Override
         public void run() {
             Configuration configuration = options.load();
-            ServerProcess.check(configuration);
+            List<String> warnings = ServerProcess.check(configuration, startPlugins);
             CommandLine command = Terminal.commandLine(spec);
             configuration.warnings().forEach(warning -> command.getErr().println("covey: " + warning));
-            SinkSettings.all(configuration).stream()
-                    .flatMap(sink -> sink.warnings().stream())
-                    .forEach(warning -> command.getErr().println("covey: " + warning));
+            warnings.forEach(warning -> command.getErr().println("covey: " + warning));
             command.getOut().println("# " + options.source().description());
             command.getOut().print(configuration.describe());
             command.getOut().flush();

@@ -80,6 +80,14 @@ class ArchitectureTest {
             .belongToAnyOf(Random.class, ThreadLocalRandom.class, Clock.class);
 
     @ArchTest
+    static final ArchRule thePluginApiNeedsOnlyTheJdk = classes()
+            .that()
+            .resideInAPackage("io.covey.plugin")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage("io.covey.plugin", "java..", "org.jspecify..");
+
+    @ArchTest
     static final ArchRule vertxMqttIsKnownToTheWireOnly = noClasses()
             .that()
             .resideOutsideOfPackage("io.covey.wire..")

@@ -1,6 +1,7 @@
 package io.covey.embedded;
 
 import io.covey.config.ConfigurationException;
+import io.covey.plugin.Plugin;
 import io.covey.server.EmbeddedNode;
 import io.covey.wire.ListenerFailure;
 import java.time.Duration;
@@ -33,15 +34,17 @@ public final class Covey implements AutoCloseable {
 
     private final Map<String, String> values;
     private final Map<String, String> passwords;
+    private final Map<String, Plugin> plugins;
     private final Map<String, Integer> ports;
     private @Nullable EmbeddedNode running;
     private @Nullable EmbeddedNode stopped;
     private boolean closed;
 
-    private Covey(Map<String, String> values, Map<String, String> passwords) {
+    private Covey(Map<String, String> values, Map<String, String> passwords, Map<String, Plugin> plugins) {
+        this.plugins = plugins;
         this.values = values;
         this.passwords = passwords;
-        EmbeddedNode first = startNode(values, passwords, null);
+        EmbeddedNode first = startNode(null);
         running = first;
         ports = first.ports();
         ports.forEach((listener, port) -> values.put("listeners." + listener + ".port", port.toString()));
@@ -55,17 +58,16 @@ public final class Covey implements AutoCloseable {
     /**
      * Starts a broker with the given options. Clients can connect when this method returns.
      *
-     * @throws IllegalArgumentException if an option is invalid; the message lists the allowed values
+     * @throws IllegalArgumentException if an option is invalid or a plugin fails; the message gives the reason
      * @throws IllegalStateException if the broker cannot start, for example because a configured port is in use
      */
     public static Covey start(CoveyOptions options) {
-        return new Covey(options.values(), options.passwords());
+        return new Covey(options.values(), options.passwords(), options.plugins());
     }
 
-    private static EmbeddedNode startNode(
-            Map<String, String> values, Map<String, String> passwords, @Nullable EmbeddedNode before) {
+    private EmbeddedNode startNode(@Nullable EmbeddedNode before) {
         try {
-            return EmbeddedNode.start(values, passwords, before);
+            return EmbeddedNode.start(values, passwords, plugins, before);
         } catch (ConfigurationException mistake) {
             throw new IllegalArgumentException(mistake.getMessage(), mistake);
         } catch (ListenerFailure failure) {
@@ -167,7 +169,7 @@ public final class Covey implements AutoCloseable {
             throw new IllegalStateException("the broker is closed; call Covey.start() for a new one");
         }
         stop();
-        running = startNode(values, passwords, stopped);
+        running = startNode(stopped);
         stopped = null;
     }
 

@@ -1,6 +1,8 @@
 package io.covey.embedded;
 
+import io.covey.plugin.Plugin;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Map;
 public final class CoveyOptions {
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Map<String, String> passwords = new LinkedHashMap<>();
+    private final Map<String, Plugin> plugins = new LinkedHashMap<>();
 
     /** Creates the default options: a free port on localhost and no authentication. */
     public CoveyOptions() {}
@@ -48,6 +51,32 @@ public final class CoveyOptions {
     public CoveyOptions user(String name, String password) {
         passwords.put(name, password);
         return this;
+    }
+
+    /**
+     * Adds an instance of a plugin, with the class loader that it already has. Set its options with
+     * {@code set("plugins.NAME.options.KEY", value)}, and enable its authenticator with {@code set("auth.plugins", name)}.
+     * Each start or restart of a broker configures and starts this same instance.
+     *
+     * @return these options
+     */
+    public CoveyOptions plugin(String name, Plugin plugin) {
+        plugins.put(name, plugin);
+        return set("plugins." + name + ".directory", "");
+    }
+
+    /**
+     * Adds the plugin in a directory of jars or classes. It gets its own class loader, as on a regular node.
+     *
+     * @return these options
+     */
+    public CoveyOptions plugin(String name, Path directory) {
+        plugins.remove(name);
+        return set("plugins." + name + ".directory", directory);
+    }
+
+    Map<String, Plugin> plugins() {
+        return Map.copyOf(plugins);
     }
 
     Map<String, String> values() {

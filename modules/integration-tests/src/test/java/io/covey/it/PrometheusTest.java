@@ -99,6 +99,11 @@ class PrometheusTest {
                 "covey_sink_orphaned_rows", // SinkOperationsTest
                 "covey_sink_orphaned_bytes",
                 "covey_sink_missing", // MissingSinksTest
+                "covey_plugin_info", // PluginClusterTest
+                "covey_plugin_failures_total",
+                "covey_plugin_stuck_calls",
+                "covey_plugin_slow_function_calls_total",
+                "covey_plugin_events_total",
                 "mqtt_publishes_refused_total",
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest

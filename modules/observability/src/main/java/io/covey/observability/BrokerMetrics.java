@@ -242,6 +242,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         registry.getPrometheusRegistry().register(SinkMetrics.collector(source));
     }
 
+    /** Registers the metrics of the plugins, which are loaded before this registry exists. */
+    public void addPlugins(Meters ofPlugins) {
+        registry.getPrometheusRegistry().register(ofPlugins);
+    }
+
     /** Registers the time until a listener's certificate revocation lists (CRLs) expire. */
     public void addRevocationLists(String listener, Supplier<Instant> expire) {
         meters.register(Metric.REVOCATION_LIST_EXPIRY, () -> secondsUntil(expire.get()), listener);

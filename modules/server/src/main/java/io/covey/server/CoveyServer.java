@@ -142,6 +142,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         this.backend = environment.backend(settings, load, metrics);
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
+        metrics.addPlugins(settings.plugins().meters());
         this.administration = new NodeAdministration(running, settings.cluster() != null);
         load.dropOnlyIf(() -> administration.state().pending().isEmpty());
         this.management = new ManagementPort(
@@ -187,6 +188,8 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                         this::deadLettersOfBridge,
                         new NodeBackup(settings.partitions(), backend, running)));
             }
+            settings.plugins().warnings().forEach(LOG::warn);
+            settings.plugins().start(environment::logProgress);
             if (settings.cluster() != null) {
                 environment.waitingForCluster(); // do not block a caller that starts several nodes sequentially
             }
@@ -247,6 +250,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             users.close();
         }
         administration.state().close();
+        settings.plugins().close();
         management.close();
         LocalBackend.close(managementVertx);
         metrics.close();
@@ -336,7 +340,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
 
     @Override
     public void checkSinkChange(Configuration now) {
-        sinks.sinks().checkChange(now);
+        sinks.sinks().checkChange(now, settings.plugins().sinkExtensions());
     }
 
     @Override
@@ -426,6 +430,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                 mayOpen = !complete && (!configured || gracefulLeave.acceptsClients()) && !running.isStopping();
                 if (complete && gracefulLeave.acceptsClients() && !running.isStopping()) {
                     bridges().serve(current);
+                    settings.plugins().serve(current, running.operatorLoop());
                     sinks.serve();
                     descriptors.measure();
                     listeners = await(MqttListeners.open(
@@ -455,6 +460,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             health.listening(false);
             readinessProbe.probe(null);
             sinks.suspend();
+            settings.plugins().suspend();
             stop(current);
             gracefulLeave.markDrained(backend.leavePermanently());
         }
@@ -520,6 +526,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         readinessProbe.probe(null);
         bridges().suspend();
         sinks.suspend();
+        settings.plugins().suspend();
         if (event == Event.RESTART) {
             environment.waitingForCluster();
         }

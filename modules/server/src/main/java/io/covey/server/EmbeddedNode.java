@@ -8,6 +8,7 @@ import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
+import io.covey.plugin.Plugin;
 import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
 import io.covey.routing.ShardAddress;
@@ -60,12 +61,16 @@ public final class EmbeddedNode {
      *
      * @param values configuration keys and their values
      * @param passwords the password of each user; if empty, anonymous clients may connect
+     * @param plugins instances of plugins by name; each needs a section in the values
      * @param before a stopped node whose sessions and retained messages the new node inherits, or null
      * @throws ConfigurationException if a key or value is invalid
      */
     public static EmbeddedNode start(
-            Map<String, String> values, Map<String, String> passwords, @Nullable EmbeddedNode before) {
-        ServerSettings settings = ServerSettings.of(configuration(values), passwords);
+            Map<String, String> values,
+            Map<String, String> passwords,
+            Map<String, Plugin> plugins,
+            @Nullable EmbeddedNode before) {
+        ServerSettings settings = ServerSettings.of(configuration(values), passwords, plugins);
         EmbeddedNode started =
                 new EmbeddedNode(settings, before == null ? LocalBackend.emptyBuckets(settings) : before.buckets);
         Thread thread = new Thread(started::run, "covey-node");

@@ -11,6 +11,7 @@ import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.BuildInfo;
+import io.covey.pluginhost.Plugins;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClusterBackend;
 import io.covey.server.backend.LocalBackend;
@@ -55,14 +56,24 @@ public final class ServerProcess {
     /**
      * Validates a configuration and the files it names, without starting a node.
      *
+     * @param startPlugins whether to start and stop the plugins, which may have side effects
+     * @return the warnings about sinks and plugins
      * @throws io.covey.config.ConfigurationException for the first error
      */
-    public static void check(Configuration configuration) {
+    public static List<String> check(Configuration configuration, boolean startPlugins) {
         ServerSettings settings = ServerSettings.of(configuration);
-        settings.auth().check();
-        settings.management().check(configuration);
-        AccessRules.check(configuration);
-        LogOutput.check(configuration);
+        try (Plugins plugins = settings.plugins()) {
+            settings.auth().check();
+            settings.management().check(configuration);
+            AccessRules.check(configuration);
+            LogOutput.check(configuration);
+            if (startPlugins) {
+                plugins.start(LOG::info);
+            }
+            List<String> warnings = new ArrayList<>(plugins.warnings());
+            settings.sinks().forEach(sink -> warnings.addAll(sink.warnings()));
+            return warnings;
+        }
     }
 
     /**

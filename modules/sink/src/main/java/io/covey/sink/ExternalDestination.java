@@ -8,7 +8,7 @@ import io.covey.targets.WriteResult;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Writes to an HTTP, SQL or Kafka target. */
+/** Writes to an HTTP, SQL, Kafka or plugin target. */
 record ExternalDestination(SinkTarget target) implements Destination {
     /** A request or transaction costs far more than a row, so a fast target must not get a few rows at a time. */
     private static final int LINGER_MICROS = 20_000;

@@ -10,6 +10,7 @@ import io.covey.protocol.QoS;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
+import io.covey.targets.SinkExtensions;
 import io.covey.targets.SinkRecord;
 import io.covey.targets.TargetFactory;
 import java.time.Duration;
@@ -39,24 +40,26 @@ final class SinkReader {
 
     private final Configuration configuration;
     private final String name;
+    private final SinkExtensions extensions;
     private final Set<SinkSettings.Warning> warnings = new LinkedHashSet<>();
 
-    private SinkReader(Configuration configuration, String name) {
+    private SinkReader(Configuration configuration, String name, SinkExtensions extensions) {
+        this.extensions = extensions;
         this.configuration = configuration;
         this.name = name;
     }
 
-    static List<SinkSettings> all(Configuration configuration) {
+    static List<SinkSettings> all(Configuration configuration, SinkExtensions extensions) {
         Map<String, Map<String, String>> bySink = new TreeMap<>();
         String prefix = SinkKeys.SECTION + ".";
         for (String key : configuration.keys()) {
             if (key.startsWith(prefix)) {
-                bySink.computeIfAbsent(key.substring(prefix.length(), key.lastIndexOf('.')), sink -> new HashMap<>())
+                bySink.computeIfAbsent(Configuration.entryOf(key).substring(prefix.length()), sink -> new HashMap<>())
                         .put(key, configuration.text(key));
             }
         }
         return bySink.entrySet().stream()
-                .map(sink -> new SinkReader(configuration, sink.getKey()).read(sink.getValue()))
+                .map(sink -> new SinkReader(configuration, sink.getKey(), extensions).read(sink.getValue()))
                 .toList();
     }
 
@@ -124,7 +127,7 @@ final class SinkReader {
             throw notAllowed(SinkKeys.TOPICS, "either sql or topics; a rule names its topics after FROM");
         }
         try {
-            return sql.isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql);
+            return sql.isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql, extensions.functions());
         } catch (IllegalArgumentException invalid) {
             throw invalid(sql.isEmpty() ? SinkKeys.TOPICS : SinkKeys.SQL, invalid);
         }
@@ -149,8 +152,9 @@ final class SinkReader {
                         + ") does not apply to a sink of type " + type + "; remove it");
             }
         }
-        TargetFactory factory =
-                TargetFactory.read(configuration, name, type, (key, template) -> bind(key, template, rule));
+        TargetFactory factory = type.equals(SinkExtensions.TYPE)
+                ? extensions.read(configuration, name)
+                : TargetFactory.read(configuration, name, type, (key, template) -> bind(key, template, rule));
         return () -> new ExternalDestination(factory.create());
     }
 

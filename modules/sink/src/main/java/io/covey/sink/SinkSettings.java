@@ -4,6 +4,7 @@ import io.covey.bucket.model.Partitions;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.rules.Rule;
+import io.covey.targets.SinkExtensions;
 import io.covey.targets.WriteResult;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +84,12 @@ public final class SinkSettings {
      * @throws ConfigurationException if a sink is invalid
      */
     public static List<SinkSettings> all(Configuration configuration) {
-        return SinkReader.all(configuration);
+        return all(configuration, SinkExtensions.NONE);
+    }
+
+    /** Like {@link #all(Configuration)}, with the sink types and functions of plugins. May block. */
+    public static List<SinkSettings> all(Configuration configuration, SinkExtensions extensions) {
+        return SinkReader.all(configuration, extensions);
     }
 
     /** Returns the placeholders that the rule can never supply, and the Topic Filters that can never match. */

@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.targets.SinkExtensions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -77,12 +78,12 @@ public final class Sinks {
      *
      * @throws ConfigurationException with the first new warning
      */
-    public void checkChange(Configuration now) {
+    public void checkChange(Configuration now, SinkExtensions extensions) {
         Set<String> known = sinks.values().stream()
                 .flatMap(sink -> sink.settings().selection.warnings().stream())
                 .map(SinkSettings.Warning::subject)
                 .collect(Collectors.toSet());
-        for (SinkSettings sink : SinkSettings.all(now)) {
+        for (SinkSettings sink : SinkSettings.all(now, extensions)) {
             for (SinkSettings.Warning warning : sink.selection.warnings()) {
                 if (!known.contains(warning.subject())) {
                     throw new ConfigurationException(warning.message());

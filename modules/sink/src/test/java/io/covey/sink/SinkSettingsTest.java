@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.targets.SinkExtensions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -73,8 +74,8 @@ class SinkSettingsTest {
                 .singleElement()
                 .asString()
                 .contains(message);
-        running(key).checkChange(republishing(key, "paused=true"));
-        assertThatThrownBy(() -> running().checkChange(republishing(key)))
+        running(key).checkChange(republishing(key, "paused=true"), SinkExtensions.NONE);
+        assertThatThrownBy(() -> running().checkChange(republishing(key), SinkExtensions.NONE))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
     }

@@ -16,4 +16,9 @@ public final class AclAttribute {
     public static String object(List<Object> rules) {
         return JsonUtil.toJson(Map.of(ClientIdentity.ACL, rules));
     }
+
+    /** Encodes the rules that a plugin has returned, which are in Covey's syntax. */
+    public static String ofPlugin(List<String> rules) {
+        return JsonUtil.toJson(Map.of(ClientIdentity.PLUGIN_RULES, rules));
+    }
 }

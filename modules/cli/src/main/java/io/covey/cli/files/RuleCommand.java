@@ -2,8 +2,12 @@ package io.covey.cli.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
+import io.covey.pluginhost.Plugins;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -29,14 +33,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code covey rule test}: evaluates a rule on one message. Needs no running node and no configuration. */
+/** {@code covey rule test}: evaluates a rule on one message. Needs no running node. */
 @Command(
         name = "rule",
         customSynopsis = "covey rule test --sql SQL --topic TOPIC [--payload TEXT] [OPTION...]",
         description = {
             "Tests a SQL rule on one message, without a broker, and prints one JSON object per output row."
                     + " Exit status 0: evaluated, even without output; 1: the rule failed on the message;"
-                    + " 2: the rule is invalid.",
+                    + " 2: the rule is invalid. The rule can call the functions of the configured plugins.",
             "Example: covey rule test --sql 'SELECT payload.temp AS t FROM \"a/#\"' --topic a/b --payload '{\"temp\":81}'"
         })
 public final class RuleCommand implements Callable<Integer> {
@@ -89,9 +93,30 @@ public final class RuleCommand implements Callable<Integer> {
     @Option(names = "--template", paramLabel = "TEXT", description = "print this template for each row instead of JSON")
     String template = "${.}";
 
+    @CommandLine.Mixin
+    ConfigurationOptions options = new ConfigurationOptions();
+
     @Override
     public Integer call() {
-        Rule rule = parse("--sql", sql, Rule::parse);
+        try (Plugins plugins = Plugins.load(configuration(), "test", Map.of())) {
+            return evaluate(parse("--sql", sql, text -> Rule.parse(text, plugins.functions())));
+        }
+    }
+
+    /** Tolerates a default configuration that this user cannot read, because most rules need no plugin. */
+    private Configuration configuration() {
+        try {
+            return options.load();
+        } catch (ConfigurationException unusable) {
+            if (options.isExplicit()) {
+                throw unusable;
+            }
+            Terminal.commandLine(spec).getErr().println("covey: testing without plugins: " + unusable.getMessage());
+            return ConfigurationLoader.load(null, Map.of(), List.of());
+        }
+    }
+
+    private int evaluate(Rule rule) {
         Template format = parse("--template", template, Template::parse);
         RuleInput input = input();
         CommandLine command = Terminal.commandLine(spec);

@@ -103,7 +103,7 @@ public final class ImportCommand implements Runnable {
                 write(generated.getKey(), generated.getValue(), created);
             }
             Configuration configuration = result.configuration("the import of " + file);
-            ServerProcess.check(configuration);
+            ServerProcess.check(configuration, false);
             configuration.warnings().forEach(warning -> err.println("covey: warning: " + warning));
             if (output != null) {
                 writeOutput(output, HEADER + result.yaml());

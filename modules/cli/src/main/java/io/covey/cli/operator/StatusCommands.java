@@ -11,6 +11,7 @@ import io.covey.api.ClusterApi.ConfigurationDifference;
 import io.covey.api.ClusterApi.NodeCounts;
 import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeStatus;
+import io.covey.api.ClusterApi.PluginStatus;
 import io.covey.api.ClusterApi.QueueOnDisk;
 import io.covey.api.ClusterApi.QueuesOnDisk;
 import io.covey.api.ConnectionTestApi.TestRequest;
@@ -71,6 +72,7 @@ public final class StatusCommands {
             if (!json()) {
                 printStopSafety(cluster);
                 printFormat(nodes);
+                nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
                 printDifferences(cluster.differences());
             }
@@ -101,6 +103,16 @@ public final class StatusCommands {
             if (version > 0) {
                 System.out.println("Format version: " + version
                         + (version < supported ? " (" + supported + " is supported; " + waitsFor + ")" : ""));
+            }
+        }
+
+        private static void printPlugins(NodeStatus node) {
+            List<PluginStatus> plugins = node.plugins();
+            if (plugins != null && !plugins.isEmpty()) {
+                System.out.println(printable("Plugins of " + node.name() + ": "
+                        + plugins.stream()
+                                .map(each -> each.name() + " " + each.version() + " (" + each.checksum() + ")")
+                                .collect(Collectors.joining(", "))));
             }
         }
 

@@ -17,6 +17,7 @@ final class AccessScope {
     private final Configuration started;
     private final List<String> withPasswordFile;
     private final List<String> withAclFile;
+    private final List<String> withPlugins;
 
     /** @param started the configuration at startup, since the keys of listeners are not reloadable */
     AccessScope(AuthenticatorChain chain, Users users, Configuration started) {
@@ -25,12 +26,13 @@ final class AccessScope {
         this.started = started;
         this.withPasswordFile = listenersWith(started, ListenerKeys.PASSWORD_FILE);
         this.withAclFile = listenersWith(started, ListenerKeys.ACCESS_FILE);
+        this.withPlugins = listenersWith(started, ListenerKeys.AUTH_PLUGINS);
     }
 
-    private static List<String> listenersWith(Configuration configuration, Key<String> key) {
+    private static List<String> listenersWith(Configuration configuration, Key<?> key) {
         return configuration.listeners().stream()
                 .map(Configuration.Listener::name)
-                .filter(name -> !configuration.get(key.named(name)).isEmpty())
+                .filter(name -> !configuration.text(key.named(name)).isEmpty())
                 .toList();
     }
 
@@ -46,10 +48,15 @@ final class AccessScope {
     }
 
     List<String> ofPasswords() {
-        return withPasswordFile.stream()
+        Stream<String> ofFiles = withPasswordFile.stream()
                 .map(name -> "the listener '" + name + "' ignores stored passwords, and still accepts those in "
                         + started.get(ListenerKeys.PASSWORD_FILE.named(name))
-                        + "; change that file with `covey passwd`")
+                        + "; change that file with `covey passwd`");
+        return Stream.concat(
+                        ofFiles,
+                        withPlugins.stream()
+                                .map(name -> "the listener '" + name
+                                        + "' ignores stored passwords, because it has auth-plugins"))
                 .toList();
     }
 
@@ -82,7 +89,7 @@ final class AccessScope {
     /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
     List<String> ofDeletion(String user, List<String> widening) {
         List<String> warnings = new ArrayList<>(ofOldNodes());
-        if (chain.hasExternalUsers()) {
+        if (chain.hasExternalUsers() || !withPlugins.isEmpty()) {
             warnings.add("'" + user + "' can still connect if another authentication method knows it, such as a"
                     + " certificate or a JWT; `covey ban user` prevents that");
             warnings.addAll(widening);

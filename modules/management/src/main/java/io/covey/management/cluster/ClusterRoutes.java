@@ -9,6 +9,7 @@ import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeMemory;
 import io.covey.api.ClusterApi.NodeProcess;
 import io.covey.api.ClusterApi.NodeStatus;
+import io.covey.api.ClusterApi.PluginStatus;
 import io.covey.api.ClusterApi.QueueOnDisk;
 import io.covey.api.ClusterApi.QueuesOnDisk;
 import io.covey.api.ClusterApi.Zone;
@@ -62,6 +63,7 @@ public final class ClusterRoutes implements Routes {
     private final ConfigurationDigests digests;
     private final Supplier<SpillUsage> spill;
     private final Supplier<NodeFormat> format;
+    private final List<PluginStatus> plugins;
     private final long startedNanos = System.nanoTime();
 
     /**
@@ -95,7 +97,9 @@ public final class ClusterRoutes implements Routes {
             Health health,
             Drain drain,
             Supplier<SpillUsage> spill,
-            Supplier<NodeFormat> format) {
+            Supplier<NodeFormat> format,
+            List<PluginStatus> plugins) {
+        this.plugins = plugins;
         this.clusterName = clusterName;
         this.broker = broker;
         this.clusterRpc = clusterRpc;
@@ -141,7 +145,8 @@ public final class ClusterRoutes implements Routes {
                         Runtime.getRuntime().maxMemory(),
                         (long) meters.sum(Metric.BUCKETS_BYTES),
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES)),
-                onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null);
+                onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
+                plugins.isEmpty() ? null : plugins);
     }
 
     private static NodeCounts counts(Meters meters) {
@@ -196,7 +201,11 @@ public final class ClusterRoutes implements Routes {
             }
         }
         boolean allAgree = byNode.values().stream().allMatch(own.byKey()::equals);
-        return allAgree ? List.of() : ConfigurationDigests.differences(byNode);
+        List<ConfigurationDifference> differences =
+                new ArrayList<>(allAgree ? List.of() : ConfigurationDigests.differences(byNode));
+        differences.addAll(ConfigurationDigests.pluginDifferences(
+                reports.stream().map(NodeReport::status).toList()));
+        return differences;
     }
 
     private void nodes(Reply<ClusterStatus> reply) {

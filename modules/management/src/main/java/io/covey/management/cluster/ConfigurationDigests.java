@@ -1,9 +1,12 @@
 package io.covey.management.cluster;
 
 import io.covey.api.ClusterApi.ConfigurationDifference;
+import io.covey.api.ClusterApi.NodeStatus;
+import io.covey.api.ClusterApi.PluginStatus;
 import io.covey.auth.hash.Digest;
 import io.covey.config.Configuration;
 import io.covey.config.FileStamp;
+import io.covey.config.OptionSection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +19,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,8 +44,10 @@ public final class ConfigurationDigests {
     private static final Pattern CERTIFICATE =
             Pattern.compile("(?!auth\\.).*\\.(certificate-file|key-file|key-password|certificates)");
 
-    private static final Pattern FILE = Pattern.compile(".*[.-]file");
-    private static final Pattern NAMED_SECTION = Pattern.compile("(listeners|bridges|sinks)\\..*");
+    /** Excludes the options of plugins, which may name a file that they write. */
+    private static final Pattern FILE = Pattern.compile("(?![^.]+\\.[^.]+\\.options\\.).*[.-]file");
+
+    private static final Pattern NAMED_SECTION = Pattern.compile("(listeners|bridges|sinks|plugins)\\..*");
 
     /** Enough to notice a difference, and too few to identify a secret. */
     private static final int DIGEST_BYTES = 4;
@@ -138,9 +144,8 @@ public final class ConfigurationDigests {
         Map<String, Set<String>> sections = new TreeMap<>();
         nodes.forEach((node, digests) -> digests.keySet().stream()
                 .filter(key -> NAMED_SECTION.matcher(key).matches())
-                .forEach(
-                        key -> sections.computeIfAbsent(key.substring(0, key.lastIndexOf('.')), name -> new TreeSet<>())
-                                .add(node)));
+                .forEach(key -> sections.computeIfAbsent(Configuration.entryOf(key), name -> new TreeSet<>())
+                        .add(node)));
         List<ConfigurationDifference> differences = new ArrayList<>();
         sections.forEach((section, owners) ->
                 addIfDifferent(differences, section, "presence", nodes.keySet(), owners::contains));
@@ -148,13 +153,30 @@ public final class ConfigurationDigests {
             if (nodes.values().stream().noneMatch(digests -> OVERRIDDEN.equals(digests.get(key)))) {
                 boolean isFile =
                         FILE.matcher(key).matches() && !CERTIFICATE.matcher(key).matches();
-                // A node without the key lacks its section, or runs another release.
-                addIfDifferent(
-                        differences, key, isFile ? "content" : "value", nodes.keySet(), node -> nodes.getOrDefault(
-                                        node, Map.of())
-                                .get(key));
+                // A node without the key lacks its section, or runs another release. Only options have no default.
+                Set<String> expected = OptionSection.isOption(key)
+                        ? sections.getOrDefault(Configuration.entryOf(key), Set.of())
+                        : Set.of();
+                addIfDifferent(differences, key, isFile ? "content" : "value", nodes.keySet(), node -> {
+                    Object digest = nodes.getOrDefault(node, Map.of()).get(key);
+                    return digest == null && expected.contains(node) ? "" : digest;
+                });
             }
         }
+        return differences;
+    }
+
+    /** Lists the plugins whose version or jars differ between the nodes that have them. */
+    static List<ConfigurationDifference> pluginDifferences(List<NodeStatus> nodes) {
+        Map<String, Map<String, String>> builds = new TreeMap<>();
+        for (NodeStatus node : nodes) {
+            for (PluginStatus plugin : Objects.requireNonNullElse(node.plugins(), List.<PluginStatus>of())) {
+                builds.computeIfAbsent("plugins." + plugin.name(), first -> new TreeMap<>())
+                        .put(node.name(), plugin.version() + " " + plugin.checksum());
+            }
+        }
+        List<ConfigurationDifference> differences = new ArrayList<>();
+        builds.forEach((key, byNode) -> addIfDifferent(differences, key, "content", byNode.keySet(), byNode::get));
         return differences;
     }
 

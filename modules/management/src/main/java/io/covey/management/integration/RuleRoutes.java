@@ -10,6 +10,7 @@ import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageViews;
 import io.covey.protocol.Message;
 import io.covey.protocol.packet.Publish;
+import io.covey.rules.FunctionTable;
 import io.covey.rules.Row;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleException;
@@ -25,8 +26,10 @@ import java.util.SplittableRandom;
 public final class RuleRoutes implements Routes {
 
     private final String nodeName;
+    private final FunctionTable functions;
 
-    public RuleRoutes(String nodeName) {
+    public RuleRoutes(String nodeName, FunctionTable functions) {
+        this.functions = functions;
         this.nodeName = nodeName;
     }
 
@@ -70,10 +73,10 @@ public final class RuleRoutes implements Routes {
                 random::nextLong);
     }
 
-    private static RuleOutcome evaluate(String sql, RuleInput input) {
+    private RuleOutcome evaluate(String sql, RuleInput input) {
         List<String> rows = new ArrayList<>();
         try {
-            Rule rule = Rule.parse(sql);
+            Rule rule = Rule.parse(sql, functions);
             for (Row row : rule.evaluate(input)) {
                 rows.add(
                         new String(row.toJson(), StandardCharsets.UTF_8)); // as text, so that no client rounds a number

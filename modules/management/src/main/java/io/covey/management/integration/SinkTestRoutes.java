@@ -12,6 +12,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.sink.SinkSettings;
+import io.covey.targets.SinkExtensions;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
@@ -27,8 +28,10 @@ public final class SinkTestRoutes implements Routes {
 
     private final String node;
     private final RunningSettings settings;
+    private final SinkExtensions extensions;
 
-    public SinkTestRoutes(String node, RunningSettings settings) {
+    public SinkTestRoutes(String node, RunningSettings settings, SinkExtensions extensions) {
+        this.extensions = extensions;
         this.node = node;
         this.settings = settings;
     }
@@ -51,7 +54,7 @@ public final class SinkTestRoutes implements Routes {
         try {
             Configuration configuration =
                     request.values().isEmpty() ? settings.effective() : settings.preview(request.values());
-            SinkSettings sink = SinkSettings.all(configuration).stream()
+            SinkSettings sink = SinkSettings.all(configuration, extensions).stream()
                     .filter(each -> each.name().equals(request.name()))
                     .findFirst()
                     .orElseThrow(
@@ -85,6 +88,7 @@ public final class SinkTestRoutes implements Routes {
             case "sql" -> "connected, and the database accepts the statement";
             case "http" -> "connected; no request was sent, so the path and the credentials are untested";
             case "kafka" -> "connected and read the metadata; the permission to write is untested";
+            case "plugin" -> "the plugin has opened and checked the sink; nothing was written";
             default -> "the rule and the templates are valid";
         };
     }

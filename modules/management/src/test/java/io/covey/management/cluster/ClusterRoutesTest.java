@@ -62,7 +62,8 @@ class ClusterRoutesTest {
                         port.health,
                         (Drain) port.health,
                         () -> usage,
-                        () -> new NodeFormat(9, 10, "held back")));
+                        () -> new NodeFormat(9, 10, "held back"),
+                        List.of()));
         return port.get("/api/v1/nodes").getJsonArray("nodes").getJsonObject(0);
     }
 

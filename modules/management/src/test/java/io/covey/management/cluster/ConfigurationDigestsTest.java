@@ -50,6 +50,16 @@ class ConfigurationDigestsTest {
     }
 
     @Test
+    void reportsAPluginOrAnOptionThatANodeLacks() {
+        assertThat(differences(
+                        node("plugins.p.directory=d", "plugins.p.options.log.output-file=x"),
+                        node("plugins.p.directory=d"),
+                        node()))
+                .containsExactly(
+                        "plugins.p presence [[n1,n2],[n3]]", "plugins.p.options.log.output-file value [[n1],[n2]]");
+    }
+
+    @Test
     void ignoresKeysThatAreMeantToDiffer() {
         ConfigurationDigests one =
                 node("node.name=a", "management.certificate-file=a.crt", "management.key-file=a.key");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
+import io.covey.rules.FunctionTable;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +18,7 @@ class RuleRoutesTest {
 
     @BeforeEach
     void open() throws Exception {
-        port.open(new NamedOperators(), new RuleRoutes("a"));
+        port.open(new NamedOperators(), new RuleRoutes("a", FunctionTable.BUILT_IN));
     }
 
     @AfterEach

@@ -139,7 +139,7 @@ public final class NodeSinks {
      * @throws ConfigurationException if they cannot be applied
      */
     public synchronized Runnable prepare(Configuration now) {
-        List<SinkSettings> changed = SinkSettings.all(now);
+        List<SinkSettings> changed = SinkSettings.all(now, settings.plugins().sinkExtensions());
         configured |= !changed.isEmpty();
         try {
             readDataId();

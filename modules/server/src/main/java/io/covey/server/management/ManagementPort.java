@@ -1,6 +1,7 @@
 package io.covey.server.management;
 
 import io.covey.api.ClusterApi.NodeFormat;
+import io.covey.api.ClusterApi.PluginStatus;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
@@ -236,7 +237,8 @@ public final class ManagementPort {
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
                 new OpenApiRoutes(settings.nodeName(), cluster),
-                new ClusterRoutes(cluster, node, rpc, metrics, load, digests, health, drain, spill, this::nodeFormat),
+                new ClusterRoutes(
+                        cluster, node, rpc, metrics, load, digests, health, drain, spill, this::nodeFormat, plugins()),
                 new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), settings.configuration()),
                 new NodeRemovalRoutes(vertx, node, backend::removeNode),
                 new BridgeRoutes(rpc, metrics, bridges, changeable),
@@ -250,7 +252,7 @@ public final class ManagementPort {
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
-                new RuleRoutes(settings.nodeName()),
+                new RuleRoutes(settings.nodeName(), settings.plugins().functions()),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
         ExpectedNodes roster = roster(rpc, node);
@@ -262,7 +264,8 @@ public final class ManagementPort {
         OverrideRoutes overrides = null;
         if (changed != null) {
             SettingsRoutes unreplicated = new SettingsRoutes(vertx, settings.nodeName(), rpc, roster, changed);
-            all.add(new SinkTestRoutes(settings.nodeName(), changed));
+            all.add(new SinkTestRoutes(
+                    settings.nodeName(), changed, settings.plugins().sinkExtensions()));
             overrides = new OverrideRoutes(requests, changed, unreplicated, administration.chain());
             all.addAll(List.of(
                     overrides,
@@ -325,5 +328,17 @@ public final class ManagementPort {
         if (opened != null) {
             opened.refresh();
         }
+    }
+
+    private List<PluginStatus> plugins() {
+        return settings.plugins().describe().stream()
+                .map(each -> new PluginStatus(
+                        each.name(),
+                        each.version(),
+                        each.checksum(),
+                        each.authenticator(),
+                        each.sinkTypes(),
+                        each.functions()))
+                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.server.reload;
 
 import io.covey.config.Configuration;
+import io.covey.config.OptionSection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +27,7 @@ final class OrphanedOverrides {
     static Set<String> find(Map<String, String> overrides, Set<String> requested, Supplier<Configuration> files) {
         Set<String> orphans = new TreeSet<>();
         for (String key : overrides.keySet()) {
-            String entry = key.substring(0, key.lastIndexOf('.') + 1);
+            String entry = Configuration.entryOf(key) + ".";
             if (!isComplete(
                             entry,
                             name -> overrides.getOrDefault(entry + name, "").strip())
@@ -35,8 +36,9 @@ final class OrphanedOverrides {
             }
         }
         if (!orphans.isEmpty()) {
-            Set<String> configured = files.get().keys(); // has every key of each entry
-            orphans.removeAll(configured);
+            Set<String> configured = files.get().keys(); // has every key of each entry, except options
+            orphans.removeIf(key ->
+                    configured.contains(OptionSection.isOption(key) ? Configuration.entryOf(key) + ".type" : key));
         }
         return orphans;
     }
@@ -56,6 +58,7 @@ final class OrphanedOverrides {
                     case "http" -> has.test("url");
                     case "sql" -> has.test("url") && has.test("statement");
                     case "kafka" -> has.test("servers") && has.test("topic");
+                    case "plugin" -> has.test("plugin");
                     case "republish" -> has.test("topic");
                     default -> true; // validation reports it
                 };

@@ -16,6 +16,8 @@ import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.local.BucketMemoryTracker;
+import io.covey.plugin.Plugin;
+import io.covey.pluginhost.Plugins;
 import io.covey.sink.SinkSettings;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param connections the node-wide connection limits
  * @param clients the limits per client and per address
  * @param bucketMemoryBytes the memory limit for all buckets on this node
+ * @param plugins the loaded plugins, which the owner of these settings starts and closes
  * @param storage the disk settings, or null if buckets are kept in memory only
  * @param cluster the cluster settings, or null for a standalone node
  * @param bridges the bridges; their default client ids are provisional until {@code Backend.dataId} is known
@@ -54,6 +57,7 @@ public record ServerSettings(
         BucketLimits buckets,
         long bucketMemoryBytes,
         ManagementSettings management,
+        Plugins plugins,
         AuthSettings auth,
         @Nullable StorageSettings storage,
         @Nullable ClusterSettings cluster,
@@ -62,17 +66,32 @@ public record ServerSettings(
     private static final int DEFAULT_PARTITIONS = 31;
 
     public static ServerSettings of(Configuration configuration) {
-        return of(configuration, Map.of());
+        return of(configuration, Map.of(), Map.of());
     }
 
-    /** @param passwords additional users and their passwords, supplied by an embedding program */
-    public static ServerSettings of(Configuration configuration, Map<String, String> passwords) {
+    /**
+     * Loads the plugins, and reads the settings of an embedded broker.
+     *
+     * @param passwords additional users and their passwords
+     * @param supplied instances of plugins by name
+     */
+    public static ServerSettings of(
+            Configuration configuration, Map<String, String> passwords, Map<String, Plugin> supplied) {
+        Plugins plugins = Plugins.load(configuration, nameOf(configuration), supplied);
+        try {
+            return read(configuration, passwords, plugins);
+        } catch (RuntimeException invalid) {
+            plugins.close();
+            throw invalid;
+        }
+    }
+
+    private static ServerSettings read(Configuration configuration, Map<String, String> passwords, Plugins plugins) {
         PortConflicts.check(configuration);
         List<ListenerSettings> listeners = ListenerReader.read(configuration);
         if (passwords.isEmpty()) {
             ListenerReader.rejectUnprotected(configuration, listeners);
         }
-        String name = configuration.get(NodeKeys.NAME);
         int configuredLoops = configuration.get(NodeKeys.EVENT_LOOPS);
         int loops = configuredLoops > 0
                 ? configuredLoops
@@ -80,7 +99,7 @@ public record ServerSettings(
         int configured = configuration.get(ClusterKeys.PARTITIONS);
         int partitions = configured > 0 ? configured : DEFAULT_PARTITIONS;
         BucketLimits buckets = LimitReader.buckets(configuration, partitions);
-        String nodeName = name.isEmpty() ? defaultName(configuration) : name;
+        String nodeName = nameOf(configuration);
         return new ServerSettings(
                 configuration,
                 nodeName,
@@ -98,13 +117,14 @@ public record ServerSettings(
                 buckets,
                 LimitReader.bucketMemory(configuration),
                 ManagementSettings.of(configuration),
-                AuthSettings.of(configuration, passwords),
+                plugins,
+                AuthSettings.of(configuration, passwords, plugins.authenticators()),
                 storage(configuration),
                 configuration.get(ClusterKeys.ENABLED)
                         ? ClusterReader.read(configuration, partitions, buckets).withNodeName(nodeName)
                         : null,
                 BridgeSettings.all(configuration, ""),
-                SinkSettings.all(configuration));
+                SinkSettings.all(configuration, plugins.sinkExtensions()));
     }
 
     private static @Nullable StorageSettings storage(Configuration configuration) {
@@ -124,8 +144,11 @@ public record ServerSettings(
                 durability, configuration.get(StorageKeys.RESERVE), defaults.logBytesMin(), defaults.segmentBytes());
     }
 
-    private static String defaultName(Configuration configuration) {
-        return configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT);
+    private static String nameOf(Configuration configuration) {
+        String name = configuration.get(NodeKeys.NAME);
+        return !name.isEmpty()
+                ? name
+                : configuration.get(ClusterKeys.HOST) + ":" + configuration.text(ClusterKeys.PORT);
     }
 
     private static NodeSettings node(Configuration configuration) {

@@ -1,0 +1,112 @@
+package io.covey.pluginhost;
+
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.PluginKeys;
+import io.covey.config.TextFile;
+import io.covey.plugin.Plugin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The code of one plugin.
+ *
+ * @param loader sees the JDK, the plugin API, the directory's jars by name, and then the directory itself
+ * @param checksum of the jars, to detect nodes with different builds of one version
+ */
+record PluginDirectory(URLClassLoader loader, String checksum) {
+    /** Opens the directory that a key names, or throws a {@link ConfigurationException}. */
+    static PluginDirectory open(Configuration configuration, String plugin) {
+        Key<String> key = PluginKeys.DIRECTORY.named(plugin);
+        String name = configuration.get(key);
+        Path directory = Path.of(name);
+        if (name.isEmpty() || !Files.isDirectory(directory)) {
+            throw configuration.notAllowed(key, name, "an existing directory with the plugin's jars");
+        }
+        Path current = directory;
+        try (Stream<Path> files = Files.list(directory)) {
+            List<URL> urls = new ArrayList<>();
+            CRC32 checksum = new CRC32();
+            for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList()) {
+                current = jar;
+                new JarFile(jar.toFile()).close(); // a class loader would skip a damaged jar silently
+                try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), checksum)) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                }
+                urls.add(jar.toUri().toURL());
+            }
+            urls.add(directory.toUri().toURL());
+            return new PluginDirectory(
+                    new URLClassLoader("plugin-" + plugin, urls.toArray(URL[]::new), new ApiLoader()),
+                    HexFormat.of().toHexDigits((int) checksum.getValue()));
+        } catch (IOException unreadable) {
+            throw configuration.notAllowed(
+                    key, name, "readable jars, but " + current + " cannot be read: " + TextFile.reason(unreadable));
+        }
+    }
+
+    /** Creates the plugin, which runs its code. */
+    Plugin instantiate(Configuration configuration, String plugin) {
+        List<ServiceLoader.Provider<Plugin>> found =
+                ServiceLoader.load(Plugin.class, loader).stream().toList();
+        if (found.size() != 1) {
+            Key<String> key = PluginKeys.DIRECTORY.named(plugin);
+            throw configuration.notAllowed(
+                    key,
+                    configuration.get(key),
+                    "jars that name exactly one class in META-INF/services/" + Plugin.class.getName() + "; found "
+                            + (found.isEmpty()
+                                    ? "none"
+                                    : found.stream()
+                                            .map(each -> each.type().getName())
+                                            .collect(Collectors.joining(", "))));
+        }
+        return found.get(0).get();
+    }
+
+    /**
+     * Hides the broker's class path, except the API. The system loader is its nominal parent, because {@link ServiceLoader}
+     * finds some providers of the JDK, such as the random generators, only by following the parents to it.
+     */
+    private static final class ApiLoader extends ClassLoader {
+        private static final String API = Plugin.class.getPackageName();
+
+        ApiLoader() {
+            super("plugin-api", getSystemClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            boolean isApi = name.startsWith(API) && name.lastIndexOf('.') == API.length();
+            return (isApi ? Plugin.class.getClassLoader() : getPlatformClassLoader()).loadClass(name);
+        }
+
+        @Override
+        public @Nullable URL getResource(String name) {
+            return getPlatformClassLoader().getResource(name);
+        }
+
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+            return getPlatformClassLoader().getResources(name);
+        }
+    }
+}
