@@ -40,6 +40,7 @@
     <module>modules/bridge</module>
     <module>modules/plugin-api</module>
     <module>modules/rules</module>
+    <module>modules/validation</module>
     <module>modules/targets</module>
     <module>modules/sink</module>
     <module>modules/plugin-host</module>
@@ -81,6 +82,7 @@
     <kafka.version>4.4.0</kafka.version>
     <h2.version>2.3.232</h2.version>
     <antlr.version>4.13.2</antlr.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
@@ -313,6 +315,18 @@
         <version>${protobuf.version}</version>
       </dependency>
       <dependency>
+        <!-- The 3.x releases need Jackson 3. -->
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <artifactId>jackson-dataformat-yaml</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
@@ -420,6 +434,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-outbound</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-validation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

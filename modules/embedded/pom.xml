@@ -111,8 +111,6 @@
                   <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
                   <exclude>org.webjars.npm:*</exclude>
                   <exclude>io.covey:covey-api</exclude>
-                  <exclude>com.fasterxml.jackson.core:jackson-annotations</exclude>
-                  <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
                   <exclude>com.fasterxml.jackson.dataformat:*</exclude>
                   <exclude>com.fasterxml:classmate</exclude>
                   <exclude>com.github.victools:*</exclude>
@@ -181,6 +179,18 @@
                 <relocation>
                   <pattern>org.antlr</pattern>
                   <shadedPattern>io.covey.lib.antlr</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.networknt</pattern>
+                  <shadedPattern>io.covey.lib.networknt</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.ethlo</pattern>
+                  <shadedPattern>io.covey.lib.ethlo</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>jsv-messages</pattern>
+                  <shadedPattern>io.covey.lib.networknt.jsv-messages</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>com.ongres</pattern>

@@ -2,6 +2,7 @@ package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
@@ -24,6 +25,11 @@ public final class DiagnosisApi {
             .id("getExplain")
             .summary("Diagnose why a client cannot connect, or receives messages late or not at all")
             .build(ExplainQuery.class, Explanation.class);
+
+    public static final Endpoint<PayloadTrial, Explanation> EXPLAIN_PAYLOAD = Endpoint.post("/api/v1/explain")
+            .id("postExplain")
+            .summary("Diagnose a client and a topic, and validate a payload without publishing it")
+            .build(PayloadTrial.class, Explanation.class);
 
     public static final Endpoint<TraceQuery, TraceEvent> TRACE = Endpoint.get("/api/v1/trace")
             .id("getTrace")
@@ -74,6 +80,13 @@ public final class DiagnosisApi {
             @Doc("the client id") String client,
             @Doc("a Topic Name that the client should receive") @Nullable String topic) {}
 
+    /** The request of {@link #EXPLAIN_PAYLOAD}. */
+    @Body
+    public record PayloadTrial(
+            @Doc("the client id, which conditions see as the publisher") String client,
+            @Doc("a Topic Name") String topic,
+            @Doc("the payload as text; it is validated as a QoS 1 message without properties") String payload) {}
+
     /** The response of {@link #EXPLAIN}. */
     public record Explanation(
             String client,
@@ -108,7 +121,7 @@ public final class DiagnosisApi {
             @Doc("the time of the step, with microseconds (RFC 3339)") Instant at,
             String node,
             @Doc("for connections: connected, disconnected, subscribed, unsubscribed, refused; for "
-                            + "messages: received, refused, stored, matched and failed (the rule of a sink), queued, "
+                            + "messages: received, refused, stored, matched (a rule), failed (a rule or validation), queued, "
                             + "sent, acknowledged, dropped; for the trace itself: lost (steps were dropped), missing (a"
                             + " node did not respond), ended")
                     String step,

@@ -9,6 +9,7 @@ import io.covey.broker.operator.QueueMove;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.retained.RetainedMessages;
@@ -58,6 +59,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,7 +182,12 @@ public final class Node {
         shards.forEach(shard -> shard.admission.authorizeWills(authorizer));
     }
 
-    /** Returns why a publish through the REST API would be rejected, or null. Call it on the operator's event loop. */
+    /** Gives each shard a validator of message content. Call it before {@link #start}. */
+    public void validateWith(Supplier<MessageValidator> validators) {
+        shards.forEach(shard -> shard.admission.validateWith(validators.get()));
+    }
+
+    /** Returns the protocol rule or limit that a REST publish violates, or null. Call it on the operator's event loop. */
     public @Nullable Violation previewPublish(Publish packet) {
         return shards.get(operatorShard()).admission.preview(packet);
     }

@@ -31,6 +31,7 @@ final class Settings {
                     MqttKeys.KEYS,
                     SharedSubscriptionKeys.KEYS,
                     DelayedPublishKeys.KEYS,
+                    ValidationKeys.KEYS,
                     PluginKeys.KEYS,
                     BridgeKeys.KEYS,
                     SinkKeys.KEYS,

@@ -158,7 +158,9 @@ final class YamlFile {
     }
 
     private void add(String key, Node value, int line) {
-        if (value instanceof MappingNode mapping) {
+        if (!(value instanceof ScalarNode) && YamlToJson.appliesTo(key)) {
+            entries.add(new Entry(key, YamlToJson.convert(value, file + " line " + line + ": " + key), false, line));
+        } else if (value instanceof MappingNode mapping) {
             flatten(key + ".", mapping);
             if (mapping.getValue().isEmpty() && key.startsWith(PluginKeys.SECTION + ".")) {
                 entries.add(new Entry(key, null, false, line));

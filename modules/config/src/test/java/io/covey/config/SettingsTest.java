@@ -47,6 +47,7 @@ class SettingsTest {
     @MethodSource("all")
     void withoutAnythingAKeyHasItsDefault(Setting setting) {
         boolean needsEntry = setting.key().startsWith("bridges.")
+                || setting.key().startsWith("validations.")
                 || setting.key().startsWith("sinks.")
                 || setting.key().startsWith("plugins.");
         Configuration configuration =
@@ -104,6 +105,9 @@ class SettingsTest {
 
     /** An assignment to another key of the same bridge or sink, since there is none by default. */
     private static String anotherKey(Setting setting) {
+        if (setting.key().startsWith("validations.")) {
+            return setting.key().endsWith(".topics") ? "validations.tcp.schema=x" : "validations.tcp.topics=x";
+        }
         if (setting.key().startsWith("plugins.")) {
             return "plugins.tcp.options.any=1";
         }

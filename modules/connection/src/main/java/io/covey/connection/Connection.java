@@ -14,10 +14,12 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;
+import io.covey.connection.spi.OpenRequest;
 import io.covey.connection.spi.PacketOutput;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.SharedDeliveryCallback;
+import io.covey.connection.spi.WillRejection;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.connection.transport.ClientOutput;
 import io.covey.connection.transport.KeepAlive;
@@ -245,8 +247,33 @@ public final class Connection {
         if (client.isWillDenied()) {
             effects.report(ConnectionEvent.PUBLISH_REFUSED, ReasonCode.NOT_AUTHORIZED);
         }
+        OpenRequest request = client.openRequest(nowMillis);
+        WillRejection invalid = request.will() == null
+                ? null
+                : publishes.validateWill(request.clientId(), request.will().message());
+        if (invalid != null) {
+            if (parameters().isV5() || invalid.disconnectsV3()) {
+                refuseWill(invalid.detail());
+                return;
+            }
+            client.discardWill();
+            effects.report(ConnectionEvent.PUBLISH_REFUSED, ReasonCode.PAYLOAD_FORMAT_INVALID);
+            request = client.openRequest(nowMillis);
+        }
         phase = ConnectionPhase.OPENING;
-        effects.open(client.openRequest(nowMillis));
+        effects.open(request);
+    }
+
+    private void refuseWill(String detail) {
+        ReasonCode reason = ReasonCode.PAYLOAD_FORMAT_INVALID;
+        ConnectionParameters client = parameters();
+        if (client.isV5()) { // [MQTT-3.2.2-19]
+            ConnAck refusal = new ClientOutput(output, client)
+                    .withReasonString(detail, properties -> new ConnAck(false, reason, properties));
+            refuse(refusal, reason, client.maximumPacketBytes());
+        } else {
+            refuseConnect(reason, client.version(), client.maximumPacketBytes());
+        }
     }
 
     /** Handles the result of {@link ConnectionEffects#open}. */
@@ -405,6 +432,13 @@ public final class Connection {
     public void published(long token, ReasonCode reason, long nowMillis) {
         if (phase == ConnectionPhase.CONNECTED) {
             closeIfNeeded(live().inbound.published(token, reason));
+        }
+    }
+
+    /** Sets the Reason String with which a publish is rejected. Call it before {@link #published}. */
+    public void explainRejection(long token, String detail) {
+        if (phase == ConnectionPhase.CONNECTED) {
+            live().inbound.explainRejection(token, detail);
         }
     }
 

@@ -70,7 +70,14 @@ class DashboardTest {
                 "anna:$7$101$jjZ4j/vNQb/JqT6z$0/dCcnrH2R3qxdA7tsUpxxYaQJMnYEhKlIj6y5DkkyqshYFKUVTagDvctvzafj5vHSiMSEikobVWgYhh3Lm5dg==\n");
         int[] ports = LoopbackPorts.free(2);
         node = NodeProcess.start(
-                "dashboard", ports[0], ports[1], List.of("auth.password-file=" + users, "auth.allow-anonymous=true"));
+                "dashboard",
+                ports[0],
+                ports[1],
+                List.of(
+                        "auth.password-file=" + users,
+                        "auth.allow-anonymous=true",
+                        "validations.lamp.topics=home/lamp",
+                        "validations.lamp.condition=payload = 'on'"));
         node.awaitReady();
         browser = DashboardBrowser.open(node.managementPort(), "en-US");
     }
@@ -237,6 +244,9 @@ class DashboardTest {
             browser.named("Diagnose").click();
             browser.awaitText("lamp is subscribed to Home/Lamp, which differs from home/lamp in letter case.");
             browser.awaitText("Topics are case-sensitive. Use the same case in both.");
+            browser.type("Payload to validate", "{}");
+            browser.named("Diagnose").click();
+            browser.awaitText("The validation lamp rejects this payload: the condition is not met.");
             lamp.disconnect();
         }
     }

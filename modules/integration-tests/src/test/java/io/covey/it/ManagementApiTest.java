@@ -143,6 +143,7 @@ class ManagementApiTest {
                 404 DELETE /users/schema/override
                 200 DELETE /roles/schema
                 200 POST /reload
+                200 POST /explain {"client": "nobody", "topic": "t", "payload": "1"}
                 200 DELETE /sessions?match=nobody
                 200 DELETE /sessions/nobody?dryRun=true
                 404 GET /sessions/nobody

@@ -98,6 +98,8 @@ class PrometheusTest {
                 "covey_bridge_dead_letters", // BridgeRejectionsTest
                 "covey_sink_orphaned_rows", // SinkOperationsTest
                 "covey_sink_orphaned_bytes",
+                "covey_validation_checks_total", // MessageValidationTest
+                "covey_validation_failures_total",
                 "covey_sink_missing", // MissingSinksTest
                 "covey_plugin_info", // PluginClusterTest
                 "covey_plugin_failures_total",

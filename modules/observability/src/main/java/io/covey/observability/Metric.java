@@ -134,6 +134,20 @@ public enum Metric {
             "messages whose topic a sink selects",
             "Flat while messages are published: check the sink's topic filters.",
             "sink"),
+    VALIDATION_CHECKS(
+            Kind.COUNTER,
+            "covey_validation_checks_total",
+            "messages that a validation has checked, valid or not",
+            "If it stays at 0, check the Topic Filters with `covey explain`.",
+            "validation"),
+    VALIDATION_FAILURES(
+            Kind.COUNTER,
+            "covey_validation_failures_total",
+            "messages that failed a validation; in the mode `report` they were still accepted",
+            "The log and `covey trace` name the client and the cause. The reasons are in docs/validation.md.",
+            "validation",
+            "mode",
+            "reason"),
     SINK_RULE_FAILURES(
             Kind.COUNTER,
             "covey_sink_rule_failures_total",

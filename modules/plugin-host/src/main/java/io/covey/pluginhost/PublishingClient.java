@@ -135,7 +135,7 @@ final class PublishingClient extends InProcessClient {
     }
 
     @Override
-    public void completedAtQos0(ReasonCode reason) {
+    public void completedAtQos0(ReasonCode reason, String detail) {
         loop.submit(() -> {
             finish(atQos0.poll(), ReasonCode.SUCCESS, Properties.EMPTY);
             proceed();

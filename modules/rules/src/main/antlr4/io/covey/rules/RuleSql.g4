@@ -9,6 +9,8 @@ statement
       FROM source (',' source)* (WHERE where=expression)? ';'? EOF
     ;
 
+condition   : expression ';'? EOF ;
+
 source      : QUOTED_NAME | STRING | NAME ;
 fields      : field (',' field)* ;
 field       : '*' | expression (AS? alias=path)? ;

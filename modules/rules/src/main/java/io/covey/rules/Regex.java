@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** A regular expression in RE2 syntax, which never backtracks. Matching charges the budget for each character read. */
-final class Regex {
+public final class Regex {
     private final Pattern pattern;
 
     /** In the worst case, every instruction runs for every character and copies the groups. */
@@ -19,6 +19,11 @@ final class Regex {
         this.stepsPerCharacter = 1 + pattern.programSize() * (1 + pattern.groupCount() / 16) / 4;
     }
 
+    /** Compiles a pattern for a caller that has its own budget, or throws a {@link RuleException}. */
+    public static Regex compile(String source) {
+        return compile(source, Budget.unlimited());
+    }
+
     static Regex compile(String source, Budget budget) {
         budget.charge(RegexCheck.size(source));
         try {
@@ -27,6 +32,16 @@ final class Regex {
             throw RuleException.invalid("invalid regular expression: " + e.getDescription() + ": "
                     + Values.excerpt(e.getPattern()) + "; RE2 syntax has no lookaround or backreferences");
         }
+    }
+
+    /** Returns the worst-case cost of {@link #isFoundIn(String)} for each character of the text. */
+    public int stepsPerCharacter() {
+        return stepsPerCharacter;
+    }
+
+    /** Returns whether a part of the text matches. The caller accounts for the cost. */
+    public boolean isFoundIn(String text) {
+        return pattern.matcher(text).find();
     }
 
     boolean isFoundIn(String text, Budget budget) {

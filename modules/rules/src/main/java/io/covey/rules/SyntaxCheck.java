@@ -22,6 +22,18 @@ final class SyntaxCheck extends DefaultErrorStrategy {
     private SyntaxCheck() {}
 
     static RuleSqlParser.StatementContext parse(String sql) {
+        return parser(sql).statement();
+    }
+
+    static RuleSqlParser.ExpressionContext parseExpression(String sql) {
+        RuleSqlParser parser = parser(sql);
+        if (parser.getCurrentToken().getType() == RuleSqlLexer.SELECT) {
+            throw error(parser.getCurrentToken(), "unexpected SELECT; write only the expression after WHERE");
+        }
+        return parser.condition().expression();
+    }
+
+    private static RuleSqlParser parser(String sql) {
         if (sql.length() > LENGTH_MAX) {
             throw RuleSyntaxException.at(sql, LENGTH_MAX, "a rule can have at most " + LENGTH_MAX + " characters");
         }
@@ -36,7 +48,7 @@ final class SyntaxCheck extends DefaultErrorStrategy {
         };
         parser.removeErrorListeners();
         parser.setErrorHandler(new SyntaxCheck());
-        return parser.statement();
+        return parser;
     }
 
     static RuleSyntaxException error(Token token, String problem) {

@@ -43,6 +43,7 @@ import io.covey.server.settings.ListenerCertificates;
 import io.covey.server.settings.ServerSettings;
 import io.covey.sink.DeadLetterQueue;
 import io.covey.storage.chunk.ChunkStore;
+import io.covey.validation.Validations;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.loop.VertxEventLoops;
@@ -55,6 +56,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -99,6 +101,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final ActiveLimits limits;
     private final Backend backend;
     private final NodeSinks sinks;
+    private final Validations validations;
     private final GracefulLeave gracefulLeave;
     private final ReadinessProbe readinessProbe = new ReadinessProbe(System::nanoTime);
     private final NodeHealth health;
@@ -144,9 +147,11 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         metrics.addSinks(sinks::report);
         metrics.addPlugins(settings.plugins().meters());
         this.administration = new NodeAdministration(running, settings.cluster() != null);
+        this.validations = new Validations(
+                settings.configuration(), settings.plugins().functions(), settings.nodeName(), metrics.meters());
         load.dropOnlyIf(() -> administration.state().pending().isEmpty());
         this.management = new ManagementPort(
-                managementVertx, settings, metrics, passwords, administration, sinks.sinks(), backend);
+                managementVertx, settings, metrics, passwords, administration, sinks.sinks(), validations, backend);
         this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
         this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe, administration.state());
         this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
@@ -218,6 +223,9 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             });
             CertificateWatch.start(settings, opened, metrics, managementVertx);
             watchRevocations(chain);
+            managementVertx.setPeriodic(
+                    Validations.POLL_MILLIS,
+                    timer -> managementVertx.executeBlocking(Executors.callable(validations::poll)));
             while (runIncarnation(incarnation, users, deployed)) {
                 metrics.countRestart();
                 administration.state().invalidate();
@@ -349,6 +357,11 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     }
 
     @Override
+    public Runnable prepareValidations(Configuration now) {
+        return validations.prepare(now);
+    }
+
+    @Override
     public void changeRules(Configuration configuration) {
         AuthenticatorChain users = authenticatorChain;
         if (users == null) {
@@ -408,6 +421,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
         current.setName(settings.nodeName());
         current.state().setConfigured(false);
         current.authorizeWills(new WillAcl(Objects.requireNonNull(authenticatorChain)));
+        current.validateWith(validations::newValidator);
         running.use(current, loops.loops());
         sinks.sinks().attach(current);
         health.markJoining();

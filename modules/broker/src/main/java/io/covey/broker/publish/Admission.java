@@ -3,6 +3,7 @@ package io.covey.broker.publish;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
@@ -44,6 +45,7 @@ public final class Admission {
     private final BrokerEvents events;
     private final ActiveTracer tracing;
     private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
+    private volatile @Nullable MessageValidator validator;
 
     public Admission(NodeState state, ShardLimits limits, BrokerEvents events, ActiveTracer tracing) {
         this.state = state;
@@ -55,6 +57,11 @@ public final class Admission {
     /** Sets the ACL for wills that are due. Thread-safe. */
     public void authorizeWills(WillAuthorizer authorizer) {
         wills = authorizer;
+    }
+
+    /** Sets the validator of message content. Thread-safe. */
+    public void validateWith(MessageValidator content) {
+        validator = content;
     }
 
     /**
@@ -72,7 +79,7 @@ public final class Admission {
             int delaySeconds) {
         Publication publication = new Publication(owner, message, connection.clientId(), token, packetId, null);
         publication.delaySeconds = delaySeconds;
-        publication.violation = validate(source, message);
+        publication.violation = validate(source, publication);
         if (publication.violation != null) {
             return publication;
         }
@@ -123,7 +130,7 @@ public final class Admission {
     }
 
     private Publication admit(MessageSource source, Publication publication) {
-        publication.violation = validate(source, publication.message);
+        publication.violation = validate(source, publication);
         if (publication.violation == null) {
             events.admitted(
                     source, source == MessageSource.EVENT ? EVENTS : publication.publisher, publication.message);
@@ -155,7 +162,7 @@ public final class Admission {
                 : message.expiringBy(message.publishedAtMillis() + 1_000 * secondsMax);
     }
 
-    /** Returns why a publish through the REST API would be rejected, or null. Publishes nothing. */
+    /** Returns why a publish through the REST API would be rejected regardless of its content, or null. */
     public @Nullable Violation preview(Publish packet) {
         String topic = packet.topic();
         if (DelayedTopic.isDelayed(topic, limits.sessionSettings())) {
@@ -165,14 +172,47 @@ public final class Admission {
             }
             topic = delayed.target();
         }
-        return validate(
+        return checkProtocol(
                 MessageSource.REST,
                 new Message(
                         topic, packet.payload(), packet.qos(), packet.retain(), packet.properties(), 0, Message.NEVER));
     }
 
     /** Applies the rules that the message has not passed yet, except those from which its source is exempt. */
-    private @Nullable Violation validate(MessageSource source, Message message) {
+    private @Nullable Violation validate(MessageSource source, Publication publication) {
+        Violation violation = checkProtocol(source, publication.message);
+        MessageValidator content = violation == null ? validatorOf(publication.message) : null;
+        return content != null && hasNewContent(source)
+                ? content.validate(publication.owner.sinkInput(publication), tracing.get())
+                : violation;
+    }
+
+    private static boolean hasNewContent(MessageSource source) {
+        return switch (source) {
+            case CLIENT, BRIDGE, REST, REPUBLISH -> true;
+            // Validated when they were accepted. A validation that has changed since must not drop them.
+            case WILL, DELAYED -> false;
+            case EVENT, CERTIFICATE -> false;
+        };
+    }
+
+    /** Validates the content of a Will Message at CONNECT. */
+    @Nullable
+    Violation validateWill(String clientId, ClientName client, Message will) {
+        MessageValidator content = validatorOf(will);
+        return content == null
+                ? null
+                : content.validate(
+                        new SinkInput(will, clientId, client.userName(), client.remoteAddress(), List.of()),
+                        tracing.get());
+    }
+
+    private @Nullable MessageValidator validatorOf(Message message) {
+        MessageValidator content = validator;
+        return content != null && content.matches(message.topic()) && !isDeletion(message) ? content : null;
+    }
+
+    private @Nullable Violation checkProtocol(MessageSource source, Message message) {
         return switch (source) {
             // The decoder and PublishChecks have applied the same rules to the packet, and cache the result per topic.
             case CLIENT, WILL, DELAYED -> null;

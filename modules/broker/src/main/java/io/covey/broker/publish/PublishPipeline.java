@@ -18,7 +18,9 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
+import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
+import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
@@ -182,6 +184,13 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                             true,
                             publication);
         }
+    }
+
+    @Override
+    public @Nullable WillRejection validateWill(String clientId, Message will) {
+        // A bridge's will is its own state notification, and a refusal would stop the bridge.
+        Violation violation = wire.isInternal() ? null : admission.validateWill(clientId, connection.name(), will);
+        return violation == null ? null : new WillRejection(violation.detail(), violation.disconnectsV3());
     }
 
     /**
@@ -372,22 +381,24 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void finished(Publication publication) {
-        if (publication.refused != null && publication.packetId != 0 && connection.reportsRejections()) {
+        boolean rejected = publication.refused != null || publication.violation != null;
+        ReasonCode rejection =
+                publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
+        if (rejected && publication.packetId != 0 && connection.reportsRejections()) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
-            // number, so that buckets that already have the message drop it.
+            // number, so that buckets that already have the message drop it. An invalid message has a number if an
+            // earlier transmission passed the validations of that time.
             connection
                     .lane()
                     .submit(
                             new Command.ReleaseQos2(connection.clientId(), connection.epoch(), publication.packetId),
                             true,
-                            released -> answer(publication, ReasonCode.QUOTA_EXCEEDED));
+                            released -> answer(publication, rejection));
             return;
         }
-        if (publication.violation != null) {
-            answer(publication, publication.violation.reason());
-        } else if (publication.refused != null) {
-            answer(publication, ReasonCode.QUOTA_EXCEEDED);
+        if (rejected) {
+            answer(publication, rejection);
         } else {
             // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
             boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
@@ -407,7 +418,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                 connection.events().dropped(DropReason.INVALID, 1);
             }
             if (wire.source() == MessageSource.REST) {
-                wire.completedAtQos0(reason);
+                wire.completedAtQos0(reason, publication.violation == null ? "" : publication.violation.detail());
             }
         } else {
             long nowMicros = clock.monotonicMicros();
@@ -427,7 +438,23 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         }
         connection.countInFlight(publication.message, false);
         inFlight--;
-        connection.published(publication.token, reason);
+        if (publication.violation == null) {
+            connection.published(publication.token, reason);
+        } else {
+            reject(publication, publication.violation);
+        }
+    }
+
+    private void reject(Publication publication, Violation violation) {
+        if (connection.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
+            connection.explainRejection(publication.token, violation.detail());
+            connection.published(publication.token, violation.reason());
+            return;
+        }
+        if (publication.message.qos() != QoS.AT_MOST_ONCE) {
+            connection.events().dropped(DropReason.INVALID, 1);
+        }
+        connection.published(publication.token, ReasonCode.SUCCESS); // MQTT 3 has no negative acknowledgement
     }
 
     @Override

@@ -14,6 +14,9 @@ public interface Publisher extends SessionHandle, ObservedClient {
     /** Counts a large message of this client in the node's memory for publishes in flight, or stops counting it. */
     void countInFlight(Message message, boolean inFlight);
 
+    /** Sets the Reason String of a rejected publish, before {@link #published}. */
+    void explainRejection(long token, String detail);
+
     /** Acknowledges a completed publish. */
     void published(long token, ReasonCode reason);
 

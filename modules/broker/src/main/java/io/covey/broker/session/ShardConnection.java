@@ -454,6 +454,11 @@ public final class ShardConnection
     }
 
     @Override
+    public void explainRejection(long token, String detail) {
+        connection.explainRejection(token, detail);
+    }
+
+    @Override
     public void published(long token, ReasonCode reason) {
         if (phase == Phase.OPEN) {
             connection.published(token, reason, clock.lastMillis());

@@ -78,7 +78,7 @@ public interface ClientConnection extends PacketOutput {
     }
 
     /** Reports the outcome of a QoS 0 publish, which no packet carries. Only called for {@link MessageSource#REST}. */
-    default void completedAtQos0(ReasonCode reason) {}
+    default void completedAtQos0(ReasonCode reason, String detail) {}
 
     /** Returns whether this client appears in traces. */
     default boolean isTraced() {

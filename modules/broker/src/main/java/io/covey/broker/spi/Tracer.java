@@ -36,6 +36,9 @@ public interface Tracer extends QueueObserver, SinkTracer {
      */
     void done(ClientName client, Message message, ReasonCode reason);
 
+    /** Reports a message whose content has failed a validation, which rejects it only if it is enforced. */
+    void invalid(String publisher, String address, Message message, String detail, boolean enforced);
+
     /** Reports a message that the broker publishes by itself, on behalf of a client. */
     void published(MessageSource source, String clientId, Message message);
 

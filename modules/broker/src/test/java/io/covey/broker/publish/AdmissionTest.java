@@ -18,6 +18,7 @@ import io.covey.broker.spi.InProcessClient;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SinkTracer;
+import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.TracerTest;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.FormatVersion;
@@ -70,6 +71,8 @@ class AdmissionTest {
         RESERVED_TOPICS(EVENT, CERTIFICATE),
         /** An event has no Payload Format Indicator. */
         PAYLOAD_FORMAT(EVENT),
+        /** A certificate is rejected with its birth. */
+        CONTENT(EVENT),
         EXPIRY,
         /** A sink's queue keeps the client id only. */
         IDENTITY(REPUBLISH),
@@ -125,6 +128,9 @@ class AdmissionTest {
     @MethodSource("table")
     void everyRuleAppliesToEverySourceUnlessListed(MessageSource source, Rule rule) {
         Message message = message(source, rule);
+        if (rule == Rule.CONTENT) {
+            rejectAllContent();
+        }
         send(source, message);
 
         String topic =
@@ -138,7 +144,7 @@ class AdmissionTest {
                 .toList();
         boolean applied =
                 switch (rule) {
-                    case SYNTAX, PACKET_SIZE, TOPIC_LIMITS, RESERVED_TOPICS, PAYLOAD_FORMAT ->
+                    case SYNTAX, PACKET_SIZE, TOPIC_LIMITS, RESERVED_TOPICS, PAYLOAD_FORMAT, CONTENT ->
                         seen.isEmpty() && !isRetained(topic);
                     case EXPIRY ->
                         seen.get(0).message().expiresAtMillis()
@@ -205,6 +211,33 @@ class AdmissionTest {
 
         assertThat(republished).containsExactly("1: Topic Name has more than 4 levels");
         assertThat(routed).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WILL", "DELAYED"})
+    void aLaterValidationDoesNotDropAnAcceptedMessage(MessageSource source) {
+        node.node.state().setConfigured(false);
+        send(source, message(source, Rule.CONTENT));
+        assertThat(routed).isEmpty();
+
+        rejectAllContent();
+        node.node.state().setConfigured(true);
+        cluster.deliverOutboxes();
+        assertThat(routed).hasSize(1);
+    }
+
+    private void rejectAllContent() {
+        node.node.validateWith(() -> new MessageValidator() {
+            @Override
+            public boolean matches(String topic) {
+                return true;
+            }
+
+            @Override
+            public Violation validate(SinkInput input, @Nullable Tracer tracer) {
+                return new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, "invalid");
+            }
+        });
     }
 
     /** Returns a message that violates the rule, if a message can. */

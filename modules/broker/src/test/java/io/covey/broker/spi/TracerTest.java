@@ -30,6 +30,11 @@ public class TracerTest {
         public final List<String> all = new ArrayList<>();
 
         @Override
+        public void invalid(String publisher, String address, Message message, String detail, boolean enforced) {
+            all.add(publisher + " invalid " + detail);
+        }
+
+        @Override
         public void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
             all.add(client.clientId() + " " + event + " " + reason);
         }

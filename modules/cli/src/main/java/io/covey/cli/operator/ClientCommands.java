@@ -241,9 +241,26 @@ public final class ClientCommands {
         @Nullable
         String topic;
 
+        @Option(
+                names = "--payload",
+                paramLabel = "TEXT",
+                description = "validate this payload as if the client published it to TOPIC")
+        @Nullable
+        String payload;
+
+        private ApiResponse<Explanation> explain() throws InterruptedException {
+            if (payload == null) {
+                return client().send(DiagnosisApi.EXPLAIN, new ExplainQuery(clientId, topic));
+            }
+            if (topic == null) {
+                throw new ConfigurationException("--payload requires a TOPIC");
+            }
+            return client().send(DiagnosisApi.EXPLAIN_PAYLOAD, new DiagnosisApi.PayloadTrial(clientId, topic, payload));
+        }
+
         @Override
         public Integer call() throws InterruptedException {
-            ApiResponse<Explanation> response = client().send(DiagnosisApi.EXPLAIN, new ExplainQuery(clientId, topic));
+            ApiResponse<Explanation> response = explain();
             if (json()) {
                 System.out.println(response.text());
                 return reportMissing(response.value().missing());

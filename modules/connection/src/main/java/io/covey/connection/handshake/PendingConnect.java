@@ -92,6 +92,11 @@ public final class PendingConnect {
         return willDenied && !permissions.connectsWithoutDeniedWill() ? ReasonCode.NOT_AUTHORIZED : null;
     }
 
+    /** Lets the client connect without its Will. */
+    public void discardWill() {
+        willDenied = true;
+    }
+
     public boolean isWillDenied() {
         return willDenied;
     }

@@ -20,6 +20,8 @@ import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import io.covey.protocol.packet.Publish;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,9 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final PendingPublishes pending = new PendingPublishes();
     private @Nullable ArrayDeque<DeferredAck> deferredAcks;
     private int releasesPending;
+
+    /** The Reason Strings of rejected publishes that wait for earlier acknowledgements, by token. */
+    private @Nullable Map<Long, String> reasonStrings;
 
     public InboundPublishes(
             ConnectionEffects effects,
@@ -257,6 +262,19 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         }
     }
 
+    /** Sets the Reason String for the acknowledgement of a pending publish. */
+    public void explainRejection(long token, String detail) {
+        if (reasonStrings == null) {
+            reasonStrings = new HashMap<>();
+        }
+        reasonStrings.put(token, detail);
+    }
+
+    private String takeReasonString(long token) {
+        String detail = reasonStrings == null ? null : reasonStrings.remove(token);
+        return detail == null ? "" : detail;
+    }
+
     /**
      * Records the outcome of a publish, and sends the acknowledgements that are now next in order.
      *
@@ -270,13 +288,15 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             int packetId = pending.oldestPacketId();
             QoS qos = pending.oldestQos();
             pending.removeOldest();
-            if (qos != QoS.AT_MOST_ONCE && !parameters.isV5() && !isAcknowledgedBeforeV5(outcome)) {
+            String detail = outcome.isError() ? takeReasonString(done) : "";
+            boolean mayClose = qos != QoS.AT_MOST_ONCE || outcome == ReasonCode.PAYLOAD_FORMAT_INVALID;
+            if (mayClose && !parameters.isV5() && !isAcknowledgedBeforeV5(outcome)) {
                 return outcome; // [MQTT311-4.8.0-2]
             }
             switch (qos) {
                 case AT_MOST_ONCE -> {}
-                case AT_LEAST_ONCE -> acknowledge(packetId, outcome); // [MQTT-2.2.1-5] [MQTT-3.3.4-1]
-                case EXACTLY_ONCE -> acknowledgeReceipt(packetId, outcome);
+                case AT_LEAST_ONCE -> acknowledge(packetId, outcome, detail); // [MQTT-2.2.1-5] [MQTT-3.3.4-1]
+                case EXACTLY_ONCE -> acknowledgeReceipt(packetId, outcome, detail);
             }
             sendDeferredAcks(done);
             outcome = pending.oldestOutcome();
@@ -285,36 +305,40 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         return null;
     }
 
-    private void acknowledge(int packetId, ReasonCode outcome) {
+    private void acknowledge(int packetId, ReasonCode outcome, String detail) {
         if (parameters.isV5()) {
             packetIds.remove(packetId);
         }
-        sendPubAck(packetId, outcome);
+        sendPubAck(packetId, outcome, detail);
     }
 
-    private void sendPubAck(int packetId, ReasonCode reason) {
-        if (parameters.isV5()) {
+    private void sendPubAck(int packetId, ReasonCode reason, String detail) {
+        if (parameters.isV5() && !detail.isEmpty()) { // [MQTT-3.4.2-2]
+            output.send(output.withReasonString(detail, properties -> new PubAck(packetId, reason, properties)));
+        } else if (parameters.isV5()) {
             output.send(new PubAck(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.2-4]
         } else if (isAcknowledgedBeforeV5(reason)) {
             output.send(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         }
     }
 
-    private void acknowledgeReceipt(int packetId, ReasonCode outcome) {
+    private void acknowledgeReceipt(int packetId, ReasonCode outcome, String detail) {
         boolean releasedEarly = packetIds.state(packetId) == RELEASED_EARLY;
         if (outcome.isError()) {
             packetIds.remove(packetId); // [MQTT-4.3.3-9]
         } else {
             packetIds.put(packetId, RECEIVED);
         }
-        sendPubRec(packetId, outcome);
+        sendPubRec(packetId, outcome, detail);
         if (releasedEarly) {
             release(packetId);
         }
     }
 
-    private void sendPubRec(int packetId, ReasonCode reason) {
-        if (parameters.isV5()) {
+    private void sendPubRec(int packetId, ReasonCode reason, String detail) {
+        if (parameters.isV5() && !detail.isEmpty()) { // [MQTT-3.5.2-2]
+            output.send(output.withReasonString(detail, properties -> new PubRec(packetId, reason, properties)));
+        } else if (parameters.isV5()) {
             output.send(new PubRec(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.3-8]
         } else if (isAcknowledgedBeforeV5(reason)) {
             output.send(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
@@ -353,10 +377,10 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     private void sendDeferred(DeferredAck ack) {
         if (ack.qos == QoS.AT_LEAST_ONCE) {
-            sendPubAck(ack.packetId, ack.reason);
+            sendPubAck(ack.packetId, ack.reason, "");
         } else if (ack.reason.isError() || packetIds.state(ack.packetId) == RECEIVED) {
             // A duplicate needs no PUBREC once its PUBREL has arrived.
-            sendPubRec(ack.packetId, ack.reason);
+            sendPubRec(ack.packetId, ack.reason, "");
         }
     }
 

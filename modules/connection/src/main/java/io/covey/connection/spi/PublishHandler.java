@@ -1,6 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.protocol.Message;
+import org.jspecify.annotations.Nullable;
 
 /** Receives a client's publishes from its {@code Connection}. */
 public interface PublishHandler {
@@ -23,4 +24,9 @@ public interface PublishHandler {
      * {@code Connection.released}.
      */
     void release(int packetId);
+
+    /** Validates the content of an authenticated client's Will Message. Returns null if it is accepted. */
+    default @Nullable WillRejection validateWill(String clientId, Message will) {
+        return null;
+    }
 }

@@ -14,6 +14,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.codec.PacketEncoder;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Disconnect;
+import java.util.function.Function;
 
 /** Sends packets to one client, and enforces its Maximum Packet Size [MQTT-3.1.2-24]. */
 public final class ClientOutput {
@@ -74,17 +75,23 @@ public final class ClientOutput {
         if (!parameters.isV5()) {
             return;
         }
-        Disconnect packet = new Disconnect(reason, Properties.EMPTY);
+        send(withReasonString(reasonString, properties -> new Disconnect(reason, properties))); // [MQTT-3.14.2-3]
+    }
+
+    /**
+     * Builds an MQTT 5.0 packet with a Reason String. Omits it if the client has not requested problem information
+     * [MQTT-3.1.2-29], or if the packet would exceed the client's Maximum Packet Size.
+     */
+    public <P extends ControlPacket> P withReasonString(String reasonString, Function<Properties, P> packet) {
         if (parameters.problemInformation() && !reasonString.isEmpty()) {
-            Properties properties = Properties.builder()
+            P explained = packet.apply(Properties.builder()
                     .add(Property.REASON_STRING, reasonString)
-                    .build();
-            Disconnect explained = new Disconnect(reason, properties);
-            if (encodedBytes(explained) <= parameters.maximumPacketBytes()) { // [MQTT-3.14.2-3]
-                packet = explained;
+                    .build());
+            if (encodedBytes(explained) <= parameters.maximumPacketBytes()) {
+                return explained;
             }
         }
-        send(packet);
+        return packet.apply(Properties.EMPTY);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SessionReport;
 import io.covey.protocol.Message;
+import io.covey.validation.Validations;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,13 @@ final class ClientDiagnostics {
 
     /** The names of the enabled sinks that select the topic. */
     List<String> sinks = List.of();
+
+    /** The payload to validate, or null. */
+    @Nullable
+    String payload;
+
+    /** The validations of the topic, with their results if there is a payload. */
+    List<Validations.Outcome> validations = List.of();
 
     /** The connected client's groups that match the topic, by filter. */
     final Map<String, GroupReport> groups = new TreeMap<>();

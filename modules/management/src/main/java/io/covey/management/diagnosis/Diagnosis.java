@@ -15,6 +15,7 @@ import io.covey.observability.MessageId;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
+import io.covey.validation.Validations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,6 +67,7 @@ final class Diagnosis {
         }
         if (facts.topic != null) {
             explainRetained();
+            explainValidations();
         }
         if (!facts.sinks.isEmpty()) {
             add(Finding.SINKS, "sinks", String.join(", ", facts.sinks));
@@ -438,6 +440,26 @@ final class Diagnosis {
             add(Finding.RETAINED, "at", time.apply(facts.retained.publishedAtMillis()));
         } else if (facts.retainedKnown) {
             add(Finding.NOT_RETAINED);
+        }
+    }
+
+    private void explainValidations() {
+        if (facts.payload != null && facts.validations.isEmpty()) {
+            add(Finding.NO_VALIDATION);
+        }
+        for (Validations.Outcome outcome : facts.validations) {
+            String name = outcome.validation();
+            if (facts.payload == null) {
+                add(
+                        outcome.enforced() ? Finding.VALIDATION_ENFORCED : Finding.VALIDATION_REPORTING,
+                        "validation",
+                        name);
+            } else if (outcome.failure() == null) {
+                add(Finding.VALIDATION_PASSED, "validation", name);
+            } else {
+                Finding finding = outcome.enforced() ? Finding.VALIDATION_REJECTS : Finding.VALIDATION_WOULD_REJECT;
+                add(finding, "validation", name, "detail", outcome.failure());
+            }
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.covey.management.diagnosis;
 
 import io.covey.api.DiagnosisApi;
-import io.covey.api.DiagnosisApi.ExplainQuery;
 import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.broker.Node;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.broker.publish.SinkInput;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.GroupQueuesQuery;
@@ -23,17 +23,21 @@ import io.covey.management.topics.TopicRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Sessions;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
+import io.covey.validation.Validations;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +62,7 @@ public final class ExplainRoutes implements Routes {
     private final RunningBroker broker;
     private final BrokerMetrics metrics;
     private final Sinks sinks;
+    private final Validations validations;
     private final SimilarClientIds near;
 
     /** Creates the route and registers the RPC handlers that serve other nodes' diagnoses. */
@@ -68,7 +73,8 @@ public final class ExplainRoutes implements Routes {
             Sessions sessions,
             RunningBroker broker,
             BrokerMetrics metrics,
-            Sinks sinks) {
+            Sinks sinks,
+            Validations validations) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.histories = histories;
@@ -76,27 +82,36 @@ public final class ExplainRoutes implements Routes {
         this.broker = broker;
         this.metrics = metrics;
         this.sinks = sinks;
+        this.validations = validations;
         this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
         clusterRpc.on(CLUES, this::respondWithDiagnostics);
     }
 
     @Override
     public void mount(Router router) {
-        new ApiRouter(router).on(DiagnosisApi.EXPLAIN, this::explain);
+        ApiRouter api = new ApiRouter(router);
+        api.on(
+                DiagnosisApi.EXPLAIN,
+                (query, reply) -> explain(new ClientDiagnostics(query.client(), query.topic()), reply));
+        api.on(DiagnosisApi.EXPLAIN_PAYLOAD, (trial, reply) -> {
+            ClientDiagnostics facts = new ClientDiagnostics(trial.client(), trial.topic());
+            facts.payload = trial.payload();
+            explain(facts, reply);
+        });
     }
 
-    private void explain(ExplainQuery query, Reply<Explanation> reply) {
-        ClientDiagnostics facts = new ClientDiagnostics(query.client(), query.topic());
+    private void explain(ClientDiagnostics facts, Reply<Explanation> reply) {
         if (facts.topic != null && !TopicFilters.isValidName(facts.topic)) {
             throw new ApiException("topic must be a Topic Name without + and #, not '" + facts.topic + "'");
         }
         Node node = broker.requireServing();
-        FactCollector gathering = new FactCollector(facts, () -> conclude(reply, facts));
+        FactCollector gathering = new FactCollector(facts, () -> validate(reply, facts));
         gathering.askSession();
         gathering.askHistory();
         gathering.askClues();
         if (facts.topic != null) {
             facts.sinks = sinksOf(facts.topic);
+            facts.validations = validations.of(facts.topic);
             gathering.askReceivers(node, facts.topic);
             gathering.askRetained(node, facts.topic);
         }
@@ -109,6 +124,33 @@ public final class ExplainRoutes implements Routes {
                 .filter(sink -> sink.topicFilters().stream().anyMatch(filter -> TopicFilters.matches(filter, topic)))
                 .map(SinkStatus::name)
                 .toList();
+    }
+
+    private void validate(Reply<Explanation> reply, ClientDiagnostics facts) {
+        if (facts.topic == null || facts.payload == null) {
+            conclude(reply, facts);
+            return;
+        }
+        Message message = new Message(
+                facts.topic,
+                facts.payload.getBytes(StandardCharsets.UTF_8),
+                QoS.AT_LEAST_ONCE,
+                false,
+                Properties.EMPTY,
+                broker.operatorLoop().clusterMillis(),
+                Message.NEVER);
+        SinkInput input = facts.events.stream()
+                .map(DiagnosisApi.HistoryEvent::details)
+                .filter(event -> event.event().equals("connected"))
+                .findFirst()
+                .map(event -> new SinkInput(message, facts.client, event.user(), event.address(), List.of()))
+                .orElseGet(() -> new SinkInput(message, facts.client, "", "", List.of()));
+        vertx.executeBlocking(() -> validations.test(input))
+                .onSuccess(outcomes -> {
+                    facts.validations = outcomes;
+                    conclude(reply, facts);
+                })
+                .onFailure(reply::fail);
     }
 
     private void conclude(Reply<Explanation> reply, ClientDiagnostics facts) {

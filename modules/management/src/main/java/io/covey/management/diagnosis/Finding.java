@@ -9,6 +9,12 @@ import java.util.Map;
  * lower-case names and the placeholders are part of the REST API, and the dashboard's message ids depend on them.
  */
 public enum Finding {
+    // Only if the request has a payload, which is then its subject.
+    VALIDATION_REJECTS(
+            Result.PROBLEM,
+            "The validation {validation} rejects this payload: {detail}.",
+            "Correct the payload, or change validations.{validation}."),
+
     // Reasons why the client is not connected or keeps being disconnected.
     REFUSED(Result.PROBLEM, "Node {node} refused {client} at {at}: {why}. Occurrences: {times}.", "{remedy}."),
     BROKE_PROTOCOL(
@@ -229,6 +235,13 @@ public enum Finding {
     NOT_RETAINED(
             Result.INFO,
             "{topic} has no retained message, so a new subscription receives nothing until the next publish."),
+    VALIDATION_ENFORCED(Result.INFO, "The validation {validation} rejects invalid messages on {topic}."),
+    VALIDATION_REPORTING(
+            Result.INFO, "The validation {validation} reports invalid messages on {topic}, but accepts them."),
+    VALIDATION_WOULD_REJECT(
+            Result.INFO, "The report-only validation {validation} would reject this payload: {detail}."),
+    VALIDATION_PASSED(Result.OK, "This payload passes the validation {validation}."),
+    NO_VALIDATION(Result.INFO, "No validation applies to {topic}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(
             Result.UNKNOWN,

@@ -7,6 +7,7 @@ import io.covey.control.EventLoop;
 import io.covey.observability.TopicTraffic;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
@@ -120,8 +121,11 @@ public final class OperatorClient extends InProcessClient {
     }
 
     @Override
-    public void completedAtQos0(ReasonCode reason) {
-        send(new PubAck(0, reason.isError() ? reason : ReasonCode.SUCCESS, Properties.EMPTY));
+    public void completedAtQos0(ReasonCode reason, String detail) {
+        Properties properties = detail.isEmpty()
+                ? Properties.EMPTY
+                : Properties.builder().add(Property.REASON_STRING, detail).build();
+        send(new PubAck(0, reason.isError() ? reason : ReasonCode.SUCCESS, properties));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
@@ -15,6 +16,7 @@ import io.covey.protocol.packet.Publish;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Publishes messages on behalf of the REST API and reports the result of each. Confined to the event loop. */
@@ -28,14 +30,16 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private int window;
     private int lastPacketId;
     private boolean completed;
+    private String rejection = "";
 
     /**
      * The result of publishing.
      *
      * @param reasons the reason code of each completed message
      * @param failure why the remaining messages did not complete, or the empty string
+     * @param rejection the Reason String of the last rejected message, or the empty string
      */
-    public record Outcome(List<ReasonCode> reasons, String failure) {}
+    public record Outcome(List<ReasonCode> reasons, String failure, String rejection) {}
 
     private OperatorPublisher(List<Publish> messages, Consumer<Outcome> done) {
         this.messages = messages.iterator();
@@ -86,10 +90,10 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     @Override
     public void answered(OperatorClient client, ControlPacket packet) {
         if (packet instanceof PubAck ack) {
-            finished(client, ack.reason());
+            finished(client, ack.reason(), ack.properties());
         } else if (packet instanceof PubRec received) {
             if (received.reason().isError()) {
-                finished(client, received.reason());
+                finished(client, received.reason(), received.properties());
             } else {
                 reasons.add(received.reason());
                 client.packet(new PubRel(received.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
@@ -100,7 +104,8 @@ public final class OperatorPublisher implements OperatorClient.Listener {
         }
     }
 
-    private void finished(OperatorClient client, ReasonCode reason) {
+    private void finished(OperatorClient client, ReasonCode reason, Properties properties) {
+        rejection = Objects.requireNonNullElse(properties.string(Property.REASON_STRING), rejection);
         reasons.add(reason);
         inFlight--;
         proceed(client);
@@ -119,7 +124,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private void complete(String failure) {
         if (!completed) {
             completed = true;
-            done.accept(new Outcome(reasons, failure));
+            done.accept(new Outcome(reasons, failure, rejection));
         }
     }
 }

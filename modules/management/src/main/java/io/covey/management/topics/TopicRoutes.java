@@ -320,7 +320,9 @@ public final class TopicRoutes implements Routes {
     private void publishValid(Publish message, Reply<PublishResult> reply) {
         publish(reply, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
-            if (reason.isError()) {
+            if (!outcome.rejection().isEmpty()) {
+                reply.error(BAD_REQUEST, "the broker rejected the message: " + outcome.rejection());
+            } else if (reason.isError()) {
                 reply.error(CONFLICT, "the broker rejected the message: " + reason);
             } else {
                 reply.send(new PublishResult(

@@ -229,6 +229,18 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
+    public void invalid(String publisher, String address, Message message, String detail, boolean enforced) {
+        publishing(
+                Kind.FAILED,
+                publisher,
+                address,
+                message,
+                enforced ? "validation" : "validation_report",
+                enforced ? "rejected by {}" : "would be rejected by {}",
+                detail);
+    }
+
+    @Override
     public void refused(ClientName client, String topic, QoS qos, ConnectionEvent event, ReasonCode reason) {
         String words = event == ConnectionEvent.PUBLISH_REFUSED
                 ? "publish rejected: {}"

@@ -63,6 +63,7 @@ import io.covey.server.settings.ManagementSettings;
 import io.covey.server.settings.ServerSettings;
 import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
+import io.covey.validation.Validations;
 import io.covey.wire.ListenerFailure;
 import io.covey.wire.MqttListeners;
 import io.vertx.core.Future;
@@ -85,6 +86,7 @@ public final class ManagementPort {
     private final VerifiedPasswordCache passwords;
     private final NodeAdministration administration;
     private final Sinks sinks;
+    private final Validations validations;
     private final Backend backend;
     private final LocalToken localToken;
     private final ListenerStatuses listeners;
@@ -105,9 +107,11 @@ public final class ManagementPort {
             VerifiedPasswordCache passwords,
             NodeAdministration administration,
             Sinks sinks,
+            Validations validations,
             Backend backend) {
         this.administration = administration;
         this.sinks = sinks;
+        this.validations = validations;
         this.backend = backend;
         this.passwords = passwords;
         this.vertx = vertx;
@@ -235,7 +239,7 @@ public final class ManagementPort {
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
-                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks),
+                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, validations),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(
                         cluster, node, rpc, metrics, load, digests, health, drain, spill, this::nodeFormat, plugins()),

@@ -57,6 +57,9 @@ public final class Reload implements Runnable, RunningSettings {
         /** Throws a {@link ConfigurationException} for a new error in a sink that is only a warning at startup. */
         default void checkSinkChange(Configuration now) {}
 
+        /** Compiles the validations and returns the action that applies them, or throws a {@link ConfigurationException}. */
+        Runnable prepareValidations(Configuration now);
+
         /** Applies the ACL rules, or throws a {@link ConfigurationException}. */
         void changeRules(Configuration now);
 
@@ -130,6 +133,7 @@ public final class Reload implements Runnable, RunningSettings {
     /** Applies a configuration completely, or not at all. */
     private void apply(Configuration now, boolean rereadRules) {
         Configuration before = effective;
+        Runnable applyValidations = target.prepareValidations(now);
         Runnable applySinks = target.prepareSinks(now);
         target.reconfigureBridges(now);
         try {
@@ -139,6 +143,7 @@ public final class Reload implements Runnable, RunningSettings {
             use(before, false);
             throw invalid;
         }
+        applyValidations.run();
         applySinks.run(); // last, because a rule that was removed for a moment would have missed messages
     }
 
@@ -215,8 +220,8 @@ public final class Reload implements Runnable, RunningSettings {
         Set<String> orphans = OrphanedOverrides.find(all, requested, () -> source.apply(Map.of()));
         if (!orphans.isEmpty()) {
             LOG.warn(
-                    "ignoring the overrides of bridges or sinks that are not configured; keys={}; remove them with"
-                            + " `covey configuration --reset KEY`",
+                    "ignoring the overrides of bridges, sinks or validations that are not configured; keys={}; remove"
+                            + " them with `covey configuration --reset KEY`",
                     String.join(",", orphans));
             all.keySet().removeAll(orphans);
         }

@@ -21,6 +21,7 @@ import io.covey.pluginhost.Plugins;
 import io.covey.sink.SinkSettings;
 import io.covey.storage.Durability;
 import io.covey.storage.StorageSettings;
+import io.covey.validation.Validations;
 import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.settings.ClientLimits;
 import io.covey.wire.settings.ListenerSettings;
@@ -92,6 +93,7 @@ public record ServerSettings(
         if (passwords.isEmpty()) {
             ListenerReader.rejectUnprotected(configuration, listeners);
         }
+        Validations.check(configuration, plugins.functions());
         int configuredLoops = configuration.get(NodeKeys.EVENT_LOOPS);
         int loops = configuredLoops > 0
                 ? configuredLoops

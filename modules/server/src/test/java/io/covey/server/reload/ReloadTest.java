@@ -43,6 +43,11 @@ class ReloadTest {
         public void checkUsers() {}
 
         @Override
+        public Runnable prepareValidations(Configuration now) {
+            return () -> {};
+        }
+
+        @Override
         public void reconfigureBridges(Configuration now) {
             bridges.add(now);
         }

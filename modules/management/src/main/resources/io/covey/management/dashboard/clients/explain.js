@@ -29,14 +29,16 @@ function Step({step}) {
 
 export function Explain({client}) {
   const [topic, setTopic] = useState('');
-  const work = useWork(() => ask(withQuery('explain', {client, topic})));
+  const [payload, setPayload] = useState('');
+  const work = useWork(() => (payload ? ask('explain', {method: 'POST', body: {client, topic, payload}}) : ask(withQuery('explain', {client, topic}))));
   const found = work.result;
   return html`<section class="card explain">
     <form class="row" onSubmit=${(event) => {
       event.preventDefault();
       work.run();
     }}>
-      <${Field} label=${t('diagnosis.expectedTopicOptional')}><input value=${topic} placeholder="home/kitchen" onInput=${(event) => setTopic(event.target.value)} /><//>
+      <${Field} label=${t('diagnosis.expectedTopicOptional')}><input required=${payload !== ''} value=${topic} placeholder="home/kitchen" onInput=${(event) => setTopic(event.target.value)} /><//>
+      <${Field} label=${t('diagnosis.payloadOptional')}><input value=${payload} onInput=${(event) => setPayload(event.target.value)} /><//>
       <button class="main" disabled=${work.busy}>${t('diagnosis.diagnose')}</button>
     </form>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}

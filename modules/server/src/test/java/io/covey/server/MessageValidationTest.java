@@ -1,0 +1,337 @@
+package io.covey.server;
+
+import static io.covey.protocol.ProtocolVersion.V3_1_1;
+import static io.covey.protocol.ProtocolVersion.V5;
+import static io.covey.protocol.ReasonCode.PAYLOAD_FORMAT_INVALID;
+import static io.covey.protocol.ReasonCode.SUCCESS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
+import io.covey.protocol.codec.PacketEncoder;
+import io.covey.protocol.codec.ServerPacketDecoder;
+import io.covey.protocol.packet.ConnAck;
+import io.covey.protocol.packet.Connect;
+import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.PubComp;
+import io.covey.protocol.packet.PubRec;
+import io.covey.protocol.packet.PubRel;
+import io.covey.protocol.packet.Publish;
+import io.covey.protocol.packet.Subscribe;
+import io.covey.protocol.packet.SubscriptionRequest;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** Validations as clients and operators see them. */
+@NullMarked
+@Timeout(120)
+class MessageValidationTest {
+    private static final String REASON = "validation small: must have a maximum value of 9";
+    private static final Properties EXPLAINED =
+            Properties.builder().add(Property.REASON_STRING, REASON).build();
+    private static ManagedNode node;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        node = new ManagedNode(
+                data,
+                "validations.small.topics=small/#",
+                "validations.small.schema={\"maximum\":9}",
+                "validations.strict.topics=strict",
+                "validations.strict.schema=true",
+                "validations.strict.mqtt3-action=disconnect",
+                "validations.trial.topics=trial",
+                "validations.trial.condition=payload = username",
+                "validations.trial.mode=report");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        node.close();
+    }
+
+    private static Publish publish(int qos, int packetId, String topic, String payload) {
+        return new Publish(
+                false, QoS.of(qos), true, topic, qos == 0 ? 0 : packetId, Properties.EMPTY, payload.getBytes(UTF_8));
+    }
+
+    private static Connect.Will will(String topic, String payload) {
+        return new Connect.Will(topic, payload.getBytes(UTF_8), QoS.AT_LEAST_ONCE, true, Properties.EMPTY);
+    }
+
+    private static JsonObject message(String topic, String payload, int qos) {
+        return JsonObject.of("topic", topic, "payload", payload, "qos", qos, "retain", true);
+    }
+
+    @Test
+    void rejectionsKeepTheirOrderAndAnEmptyRetainedMessageStillDeletes() throws Exception {
+        try (Client client = new Client(V5, "order")) {
+            client.send(
+                    publish(1, 1, "small/order/good", "1"),
+                    publish(0, 0, "small/order/bad", "10"),
+                    publish(2, 2, "small/order/bad", "10"),
+                    publish(1, 3, "$delayed/1/small/order/bad", "10"));
+            assertThat(((PubAck) client.receive()).reason().isError()).isFalse();
+            assertThat(client.receive()).isEqualTo(new PubRec(2, PAYLOAD_FORMAT_INVALID, EXPLAINED));
+            assertThat(client.receive()).isEqualTo(new PubAck(3, PAYLOAD_FORMAT_INVALID, EXPLAINED));
+            assertThat(node.await("/api/v1/retained", "order/good")).doesNotContain("order/bad");
+
+            client.exchange(publish(1, 1, "small/order/good", ""));
+            assertThat(node.await("/api/v1/retained", "{")).doesNotContain("order/good");
+        }
+    }
+
+    // [MQTT-3.1.2-29] [MQTT-3.2.2-19] [MQTT-3.4.2-2] [MQTT-3.5.2-2]
+    @ParameterizedTest
+    @CsvSource({"REQUEST_PROBLEM_INFORMATION, 0", "MAXIMUM_PACKET_SIZE, 40"})
+    void theReasonStringRespectsTheClient(Property property, int value) throws Exception {
+        Properties properties = Properties.builder().add(property, value).build();
+        try (Client client = new Client(V5, "terse", properties, null);
+                Client refused = new Client(V5, "terse", properties, will("small", "10"))) {
+            assertThat(refused.connAck).isEqualTo(new ConnAck(false, PAYLOAD_FORMAT_INVALID, Properties.EMPTY));
+            assertThat(client.exchange(publish(1, 1, "small", "10")))
+                    .isEqualTo(new PubAck(1, PAYLOAD_FORMAT_INVALID, Properties.EMPTY));
+            assertThat(client.exchange(publish(2, 1, "small", "10")))
+                    .isEqualTo(new PubRec(1, PAYLOAD_FORMAT_INVALID, Properties.EMPTY));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void anMqtt3ClientLosesItsMessageOrItsConnection(int qos) throws Exception {
+        try (Client client = new Client(V3_1_1, "old" + qos)) {
+            client.send(publish(qos, 1, "small/old", "10"));
+            if (qos == 1) {
+                assertThat(client.receive()).isInstanceOf(PubAck.class);
+            } else if (qos == 2) {
+                assertThat(client.receive()).isInstanceOf(PubRec.class);
+                assertThat(client.exchange(new PubRel(1, SUCCESS, Properties.EMPTY)))
+                        .isInstanceOf(PubComp.class);
+            }
+            assertThat(client.exchange(publish(1, 1, "small/next", "1"))).isInstanceOf(PubAck.class);
+            assertThat(client.exchange(publish(qos, 2, "strict", "{"))).isNull();
+            assertThat(node.await("/api/v1/retained", "small/next")).doesNotContain("small/old", "strict");
+        }
+    }
+
+    @Test
+    void aWillIsValidatedAtConnect() throws Exception {
+        try (Client current = new Client(V5, "will5", Properties.EMPTY, will("small/will", "10"));
+                Client refused = new Client(V3_1_1, "will3", Properties.EMPTY, will("strict", "{"));
+                Client without = new Client(V3_1_1, "will3", Properties.EMPTY, will("small/will", "10"));
+                Client successor = new Client(V3_1_1, "will3")) {
+            assertThat(current.connAck).isEqualTo(new ConnAck(false, PAYLOAD_FORMAT_INVALID, EXPLAINED));
+            assertThat(refused.connAck).isNull();
+            assertThat(without.connAck).isEqualTo(new ConnAck(false, SUCCESS, Properties.EMPTY));
+            successor.exchange(publish(1, 1, "successor", "1")); // waits for the wills of earlier connections
+            assertThat(node.await("/api/v1/retained", "successor")).doesNotContain("small/will");
+        }
+    }
+
+    @Test
+    void aQos2ResendThatBecameInvalidFreesItsPacketIdentifier() throws Exception {
+        try (Client subscriber = new Client(V5, "reader");
+                Client first = new Client(V5, "resender")) {
+            subscriber.exchange(new Subscribe(
+                    1,
+                    Properties.EMPTY,
+                    List.of(new SubscriptionRequest("resent", QoS.AT_LEAST_ONCE, false, false, 0))));
+            first.exchange(publish(2, 7, "resent", "old"));
+            assertThat(((Publish) subscriber.receive()).payload())
+                    .asString(UTF_8)
+                    .isEqualTo("old");
+            node.api(
+                    "PATCH",
+                    "configuration",
+                    JsonObject.of("validations.late.topics", "resent", "validations.late.schema", "true"));
+            assertThat(node.send("PATCH", "/api/v1/configuration", JsonObject.of("validations.late.schema", "{"))
+                            .status())
+                    .isEqualTo(400);
+
+            try (Client second = new Client(V5, "resender")) {
+                Publish resend =
+                        new Publish(true, QoS.EXACTLY_ONCE, true, "resent", 7, Properties.EMPTY, "old".getBytes(UTF_8));
+                assertThat(((PubRec) second.exchange(resend)).reason()).isEqualTo(PAYLOAD_FORMAT_INVALID);
+                second.exchange(publish(2, 7, "resent", "1"));
+                assertThat(((Publish) subscriber.receive()).payload())
+                        .asString(UTF_8)
+                        .isEqualTo("1");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theRestApiReturnsTheReason(int qos) throws Exception {
+        ManagedNode.Response response = node.send("POST", "/api/v1/publish", message("small", "10", qos));
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains(REASON);
+    }
+
+    @Test
+    void anInvalidMessageStallsNeitherABridgeNorASink(@TempDir Path data) throws Exception {
+        try (ManagedNode remote = new ManagedNode(data)) {
+            remote.api("POST", "publish", message("in/first", "1", 1));
+            node.api(
+                    "PATCH",
+                    "configuration",
+                    JsonObject.of(
+                            "bridges.hub.address",
+                            "mqtt://127.0.0.1:" + remote.port(),
+                            "bridges.hub.topics",
+                            "in/# in 2 small/ \"\"",
+                            "sinks.copy.type",
+                            "republish",
+                            "sinks.copy.topics",
+                            "copy/#",
+                            "sinks.copy.topic",
+                            "small/${topic}",
+                            "sinks.copy.retain",
+                            true));
+            node.await("/api/v1/retained", "small/in/first");
+            for (int qos = 0; qos <= 2; qos++) {
+                remote.api("POST", "publish", message("in/bad", "10", qos));
+            }
+            remote.api("POST", "publish", message("in/good", "1", 2));
+            node.api("POST", "publish", message("copy/bad", "10", 1));
+            node.api("POST", "publish", message("copy/good", "1", 1));
+
+            node.await("/api/v1/sinks/copy/dead-letters", REASON);
+            assertThat(node.await("/api/v1/retained", "small/in/good", "small/copy/good"))
+                    .doesNotContain("small/in/bad", "small/copy/bad");
+            node.api("DELETE", "configuration?key=bridges.hub", "");
+        }
+    }
+
+    @Test
+    void reportOnlyAcceptsAndExplainShowsTheResult() throws Exception {
+        try (Client client = new Client(V5, "ann")) {
+            assertThat(((PubAck) client.exchange(publish(1, 1, "trial", "bob")))
+                            .reason()
+                            .isError())
+                    .isFalse();
+            assertThat(explain("trial", "bob").encode()).contains("validation_would_reject");
+            assertThat(explain("trial", "ann").encode()).contains("validation_passed");
+            assertThat(explain("other", "").encode()).contains("no_validation");
+            assertThat(explain("small", "10").getJsonObject("verdict").getString("text"))
+                    .isEqualTo("The validation small rejects this payload: must have a maximum value of 9.");
+            node.await("/api/v1/explain?client=ann&topic=small/1", "validation_enforced");
+            node.await(
+                    "/metrics",
+                    "covey_validation_checks_total{validation=\"trial\"} 1.0",
+                    "covey_validation_failures_total{mode=\"report\",reason=\"condition\",validation=\"trial\"} 1.0");
+        }
+    }
+
+    @Test
+    void failuresAreLoggedWithARateLimit() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.covey.validation");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        node.api(
+                "PATCH",
+                "configuration",
+                JsonObject.of("validations.noisy.topics", "noisy", "validations.noisy.schema", "false"));
+        try (Client client = new Client(V5, "noisy")) {
+            client.send(publish(0, 0, "noisy", "1"));
+            client.exchange(publish(1, 1, "noisy", "2"));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .singleElement()
+                .asString()
+                .contains("validation=noisy count=1 clientId=noisy topic=noisy reason=schema");
+    }
+
+    private static JsonObject explain(String topic, String payload) throws Exception {
+        return node.api("POST", "explain", JsonObject.of("client", "ann", "topic", topic, "payload", payload));
+    }
+
+    /** A client whose User Name is its id. It receives null once the connection is closed. */
+    private static final class Client implements AutoCloseable {
+        private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
+        private final ByteBuffer received = ByteBuffer.allocate(1_024).flip();
+        private final ProtocolVersion version;
+        private final ServerPacketDecoder decoder;
+        private final @Nullable ControlPacket connAck;
+
+        Client(ProtocolVersion version, String id) throws IOException {
+            this(
+                    version,
+                    id,
+                    version.isV5()
+                            ? Properties.builder()
+                                    .add(Property.SESSION_EXPIRY_INTERVAL, 600)
+                                    .build()
+                            : Properties.EMPTY,
+                    null);
+        }
+
+        Client(ProtocolVersion version, String id, Properties properties, Connect.@Nullable Will will)
+                throws IOException {
+            this.version = version;
+            decoder = new ServerPacketDecoder(version, received.capacity());
+            socket.setSoTimeout(30_000);
+            connAck = exchange(new Connect(version, false, false, 0, properties, id, will, id, null));
+        }
+
+        void send(ControlPacket... packets) throws IOException {
+            ByteWriter out = new ByteWriter(128);
+            for (ControlPacket packet : packets) {
+                PacketEncoder.encode(packet, version, out);
+            }
+            socket.getOutputStream().write(out.toByteArray());
+        }
+
+        @Nullable
+        ControlPacket receive() throws IOException {
+            for (int next = socket.getInputStream().read();
+                    next >= 0;
+                    next = socket.getInputStream().read()) {
+                ControlPacket packet =
+                        decoder.decode(received.compact().put((byte) next).flip());
+                if (packet != null) {
+                    return packet;
+                }
+            }
+            return null;
+        }
+
+        @Nullable
+        ControlPacket exchange(ControlPacket packet) throws IOException {
+            send(packet);
+            return receive();
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.covey.validation;
+
+import com.networknt.schema.FailFastAssertionException;
+import com.networknt.schema.Schema;
+import io.covey.validation.ValidationFailure.Reason;
+
+/** A compiled JSON Schema. Immutable and thread-safe. */
+final class PayloadSchema {
+    private final Schema schema;
+
+    /**
+     * Compiles a schema.
+     *
+     * @param key its configuration key, for the log
+     * @throws IllegalArgumentException if it is invalid
+     */
+    PayloadSchema(String json, String key) {
+        try {
+            schema = new SchemaCompiler(key).compile(StrictJson.parse(json, new Evaluation()));
+        } catch (RuntimeException e) { // the library has no common type for an invalid schema
+            throw new IllegalArgumentException("invalid JSON Schema: " + e.getMessage(), e);
+        }
+    }
+
+    /** Throws a {@link ValidationFailure} unless the payload matches. */
+    void check(byte[] payload) {
+        Evaluation evaluation = new Evaluation();
+        try {
+            schema.validate(evaluation, StrictJson.parse(payload, evaluation));
+        } catch (FailFastAssertionException e) {
+            throw new ValidationFailure(Reason.SCHEMA, describe(e.getError()));
+        }
+        if (!evaluation.getErrors().isEmpty()) {
+            throw new ValidationFailure(
+                    Reason.SCHEMA, describe(evaluation.getErrors().get(0)));
+        }
+    }
+
+    static String describe(com.networknt.schema.Error error) {
+        String pointer = error.getInstanceLocation().toString();
+        return pointer.isEmpty() ? error.getMessage() : pointer + ": " + error.getMessage();
+    }
+
+    @Override
+    public String toString() {
+        return "dialect=" + schema.getSchemaContext().getDialect();
+    }
+}

@@ -1,0 +1,64 @@
+package io.covey.validation;
+
+import io.covey.observability.Meters;
+import io.covey.observability.Metric;
+import io.covey.rules.RuleInput;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts the results of one validation, and logs its failures with a rate limit. Thread-safe. */
+final class ValidationMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(ValidationMonitor.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    final Validation validation;
+    private final Meters meters;
+    private final LongAdder checks;
+    private final AtomicLong unlogged = new AtomicLong();
+    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+    ValidationMonitor(Validation validation, Meters meters) {
+        this.validation = validation;
+        this.meters = meters;
+        this.checks = meters.counter(Metric.VALIDATION_CHECKS, validation.name);
+    }
+
+    /** Validates a message and records the result. Returns why it is invalid, or null. */
+    @Nullable
+    ValidationFailure check(RuleInput input) {
+        checks.increment();
+        ValidationFailure failure = validation.check(input);
+        if (failure != null) {
+            meters.counter(
+                            Metric.VALIDATION_FAILURES,
+                            validation.name,
+                            validation.mode,
+                            failure.reason().label())
+                    .increment();
+            log(input, failure);
+        }
+        return failure;
+    }
+
+    private void log(RuleInput input, ValidationFailure failure) {
+        unlogged.incrementAndGet();
+        long now = System.nanoTime();
+        long next = nextLogNanos.get();
+        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "validation {} a message; validation={} count={} clientId={} topic={} reason={} detail={}",
+                    validation.isEnforced() ? "rejected" : "would reject",
+                    validation.name,
+                    unlogged.getAndSet(0),
+                    ValidationFailure.printable(input.clientId()),
+                    ValidationFailure.printable(input.message().topic()),
+                    failure.reason().label(),
+                    failure.getMessage(),
+                    failure.getCause());
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.covey.validation;
+
+import io.covey.broker.publish.MessageValidator;
+import io.covey.broker.publish.SinkInput;
+import io.covey.bucket.model.SelfTestClient;
+import io.covey.config.Configuration;
+import io.covey.config.ValidationKeys;
+import io.covey.observability.Meters;
+import io.covey.protocol.topic.TopicFilters;
+import io.covey.rules.FunctionTable;
+import io.covey.rules.RuleInput;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The message validations of a node, with hot reload. Thread-safe. */
+public final class Validations {
+    /** How often {@link #poll} should be called. */
+    public static final long POLL_MILLIS = 1_000;
+
+    /** The client id of the REST API, as in rules. */
+    private static final String OPERATOR = "$operator";
+
+    private final FunctionTable functions;
+    private final String node;
+    private final Meters meters;
+    private volatile List<ValidationMonitor> active = List.of();
+
+    /**
+     * A validation that applies to a topic.
+     *
+     * @param enforced false in report-only mode
+     * @param failure why the tested message is invalid; null if it is valid or there is none
+     */
+    public record Outcome(String validation, boolean enforced, @Nullable String failure) {}
+
+    /** Compiles and activates the configured validations, or throws a {@link ConfigurationException}. */
+    public Validations(Configuration configuration, FunctionTable functions, String node, Meters meters) {
+        this.functions = functions;
+        this.node = node;
+        this.meters = meters;
+        prepare(configuration).run();
+    }
+
+    /** Throws a {@link ConfigurationException} if a validation is invalid. */
+    public static void check(Configuration configuration, FunctionTable functions) {
+        read(configuration, functions);
+    }
+
+    private static List<Validation> read(Configuration configuration, FunctionTable functions) {
+        return configuration.names(ValidationKeys.SECTION).stream()
+                .map(name -> new Validation(name, configuration, functions))
+                .filter(Validation::isEnabled)
+                .toList();
+    }
+
+    /** Compiles the validations and returns the action that applies them, or throws a {@link ConfigurationException}. */
+    public Runnable prepare(Configuration configuration) {
+        List<Validation> compiled = read(configuration, functions);
+        return () -> active = compiled.stream()
+                .map(validation -> new ValidationMonitor(validation, meters))
+                .toList();
+    }
+
+    /** Reloads the schema files that have changed. Blocks on disk I/O. */
+    public void poll() {
+        active.forEach(monitor -> monitor.validation.refresh());
+    }
+
+    /** Returns a validator for one shard, which follows all later changes. */
+    public MessageValidator newValidator() {
+        return new ShardValidator(this);
+    }
+
+    /** Returns the validations that apply to a topic. */
+    public List<Outcome> of(String topic) {
+        return matching(topic)
+                .map(validation -> new Outcome(validation.name, validation.isEnforced(), null))
+                .toList();
+    }
+
+    /** Applies all validations of a message's topic, without counting or logging the results. */
+    public List<Outcome> test(SinkInput source) {
+        RuleInput input = inputOf(source);
+        return matching(source.message().topic())
+                .map(validation -> {
+                    ValidationFailure failure = validation.check(input);
+                    return new Outcome(
+                            validation.name, validation.isEnforced(), failure == null ? null : failure.getMessage());
+                })
+                .toList();
+    }
+
+    private Stream<Validation> matching(String topic) {
+        return active.stream().map(monitor -> monitor.validation).filter(validation -> validation.topicFilters.stream()
+                .anyMatch(filter -> TopicFilters.matches(filter, topic)));
+    }
+
+    List<ValidationMonitor> active() {
+        return active;
+    }
+
+    RuleInput inputOf(SinkInput source) {
+        return new RuleInput(
+                source.message(),
+                SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                source.userName().isEmpty() ? null : source.userName(),
+                source.peerAddress().isEmpty() ? null : source.peerAddress(),
+                node,
+                source.message().publishedAtMillis(),
+                random(),
+                Validations::random);
+    }
+
+    private static long random() {
+        return ThreadLocalRandom.current().nextLong();
+    }
+}
