@@ -17,6 +17,10 @@ final class PayloadSchema {
     PayloadSchema(String json, String key) {
         try {
             schema = new SchemaCompiler(key).compile(StrictJson.parse(json, new Evaluation()));
+        } catch (ValidationFailure e) {
+            String expected =
+                    e.reason() == Reason.INVALID_JSON ? "; expected JSON without comments or trailing commas" : "";
+            throw new IllegalArgumentException(e.getMessage() + expected, e);
         } catch (RuntimeException e) { // the library has no common type for an invalid schema
             throw new IllegalArgumentException("invalid JSON Schema: " + e.getMessage(), e);
         }

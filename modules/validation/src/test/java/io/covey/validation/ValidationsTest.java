@@ -244,6 +244,7 @@ class ValidationsTest {
                     """
             schema | {type: nummer} | /type: does not have a value in the enumeration
             schema | '{"type": }' | line 1, column 10
+            schema | '{"type": "number",}' | without comments or trailing commas
             schema | {type: number, type: string} | duplicate key
             schema | {pattern: '(?=a)'} | no lookaround
             schema | {pattern: '(a{999}){999}'} | too large
