@@ -40,7 +40,7 @@ public interface Plugin {
 
     /**
      * Releases the plugin's resources, after the node has closed its listeners and sinks. Also called if {@link #start}
-     * has failed. The node waits for two seconds at most.
+     * has failed, or is still running at a timeout or shutdown. The node waits for two seconds at most.
      *
      * @throws Exception which is logged
      */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><strong>It runs on the event loops, so it must be thread-safe and fast, and must not block.</strong> A call that
  * exceeds {@code plugins.NAME.slow-function} is logged and counted, and one that runs for a second is interrupted and
- * fails. After two consecutive timeouts, all calls fail immediately for ten seconds. A function may be called more than
+ * fails. After two timeouts within 30 s, all calls fail immediately for 10 s. A function may be called more than
  * once for a message, and {@code covey rule test} calls it without {@link Plugin#start}, so initialize what it needs in
  * {@link Plugin#configure}.
  */

@@ -23,7 +23,8 @@ final class GuardedFunction implements Consumer<FunctionCall> {
     private static final int TIMEOUT_TICKS = 10;
 
     private static final int SUSPENDED_TICKS = 100;
-    private static final int TIMEOUTS_MAX = 2;
+    /** Longer than a suspension, so that one more timeout after it suspends the function again. */
+    private static final int PROBATION_TICKS = 300;
 
     private final PluginRuntime runtime;
     private final RuleFunction function;
@@ -31,7 +32,7 @@ final class GuardedFunction implements Consumer<FunctionCall> {
     private final LongAdder slowCalls;
     private final FailureLog failures;
     private final Map<Thread, Caller> callers = new ConcurrentHashMap<>();
-    private final AtomicInteger consecutiveTimeouts = new AtomicInteger();
+    private final AtomicInteger probationTicks = new AtomicInteger();
     private final AtomicInteger suspendedTicks = new AtomicInteger();
 
     GuardedFunction(PluginRuntime runtime, String name, Duration slow, RuleFunction function) {
@@ -61,14 +62,12 @@ final class GuardedFunction implements Consumer<FunctionCall> {
         }
         if (timeout != null) {
             runtime.stuckCalls.decrement();
-            if (consecutiveTimeouts.incrementAndGet() >= TIMEOUTS_MAX) {
+            if (probationTicks.getAndSet(PROBATION_TICKS) > 0) {
                 suspendedTicks.set(SUSPENDED_TICKS);
             }
             throw ruleFailure(timeout);
         }
-        if (consecutiveTimeouts.get() != 0) {
-            consecutiveTimeouts.set(0);
-        }
+
         if (thrown instanceof RuleException rule) {
             if (rule.reason() == RuleException.Reason.PLUGIN_ERROR) {
                 throw reported(CallFailure.invalid(rule.getMessage()));
@@ -105,6 +104,7 @@ final class GuardedFunction implements Consumer<FunctionCall> {
 
     /** Runs the watchdog. Call it every {@link #TICK_MILLIS}. */
     void tick() {
+        probationTicks.updateAndGet(ticks -> Math.max(0, ticks - 1));
         suspendedTicks.updateAndGet(ticks -> Math.max(0, ticks - 1));
         callers.keySet().removeIf(thread -> !thread.isAlive());
         callers.values()

@@ -91,10 +91,10 @@ final class LoadedPlugin {
         }
     }
 
-    void start() {
+    void start() throws InterruptedException {
         startCalled = true;
         context.publisher.open();
-        running = await(origin() + " cannot start", () -> {
+        running = awaitInterruptibly(origin() + " cannot start", () -> {
             plugin().start();
             return true;
         });
@@ -106,7 +106,7 @@ final class LoadedPlugin {
     }
 
     /** Runs plugin code, and turns its failure into a configuration error that starts with the given text. */
-    private <T> T await(String problem, Callable<T> code) {
+    private <T> T awaitInterruptibly(String problem, Callable<T> code) throws InterruptedException {
         Callable<Supplier<T>> outcome = () -> {
             try {
                 T value = code.call();
@@ -125,6 +125,12 @@ final class LoadedPlugin {
         } catch (ExecutionException failed) {
             Throwable failure = Objects.requireNonNull(failed.getCause());
             throw new ConfigurationException(problem + ": the plugin " + failure.getMessage());
+        }
+    }
+
+    private <T> T await(String problem, Callable<T> code) {
+        try {
+            return awaitInterruptibly(problem, code);
         } catch (InterruptedException shutdown) {
             Thread.currentThread().interrupt();
             throw new ConfigurationException(problem + ": interrupted while waiting for the plugin");

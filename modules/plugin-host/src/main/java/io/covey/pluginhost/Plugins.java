@@ -135,7 +135,7 @@ public final class Plugins implements AutoCloseable {
      * @param progress receives a log line for each plugin
      * @throws ConfigurationException if one fails or times out; {@link #close} then stops those that have started
      */
-    public void start(Consumer<String> progress) {
+    public void start(Consumer<String> progress) throws InterruptedException {
         for (LoadedPlugin plugin : plugins) {
             plugin.start();
             Description started = plugin.describe();

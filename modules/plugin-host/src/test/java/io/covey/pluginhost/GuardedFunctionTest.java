@@ -145,7 +145,9 @@ class GuardedFunctionTest extends PluginFixture {
                     return 1;
                 }));
         FunctionTable table = FunctionTable.BUILT_IN.with("f", 1, 1, function.get());
-        for (String error : List.of("did not return", "did not return", "suspended")) {
+        assertThatThrownBy(() -> select(table, "f(11) AS x")).hasMessageContaining("did not return");
+        assertThat(select(table, "f(0) AS x")).as("a fast call in between").isEqualTo("{\"x\":1}");
+        for (String error : List.of("did not return", "suspended")) {
             assertThatThrownBy(() -> select(table, "f(11) AS x")).hasMessageContaining(error);
         }
         IntStream.range(0, 100).forEach(i -> function.get().tick());

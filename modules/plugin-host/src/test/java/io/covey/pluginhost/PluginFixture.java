@@ -22,7 +22,11 @@ abstract class PluginFixture {
     void start(Plugin plugin, String... assignments) {
         configuration = ConfigurationLoader.load(null, Map.of("COVEY_PLUGINS__P__DIRECTORY", ""), List.of(assignments));
         plugins = Plugins.load(configuration, "node", Map.of("p", plugin));
-        plugins.start(line -> {});
+        try {
+            plugins.start(line -> {});
+        } catch (InterruptedException timeout) {
+            throw new AssertionError(timeout);
+        }
     }
 
     long metric(Metric metric, String... labels) {

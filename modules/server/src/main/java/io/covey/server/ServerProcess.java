@@ -73,6 +73,9 @@ public final class ServerProcess {
             List<String> warnings = new ArrayList<>(plugins.warnings());
             settings.sinks().forEach(sink -> warnings.addAll(sink.warnings()));
             return warnings;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while the plugins started", e);
         }
     }
 
