@@ -5,6 +5,7 @@ import io.covey.broker.runtime.TopicCache;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.batch.RouteDelta;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.NodeState;
 import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteSink;
@@ -139,12 +140,16 @@ public final class RouteCache {
         return found;
     }
 
-    /** Returns the partition that distributes for a group. An ordered group's route may arrive after its members'. */
+    /**
+     * Returns the partition that distributes for a group. Its route may arrive after those of its members, and a message
+     * sent directly to a member meanwhile could be overtaken [message ordering].
+     */
     private int bucketOf(SharedRoute route) {
         if (spread.isSpread(route.filter())) {
             return SharedAppends.SPREAD;
         }
-        return policies.strategy(route.filter()).isOrdered()
+        return state.members().formatVersion() >= FormatVersion.GROUP_LEASES
+                        || policies.strategy(route.filter()).isOrdered()
                 ? lanes.partitionOfShared(route.filter())
                 : route.partition();
     }

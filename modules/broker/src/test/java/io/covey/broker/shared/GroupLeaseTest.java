@@ -2,11 +2,13 @@ package io.covey.broker.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SharedPolicies;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LeaseReport;
 import io.covey.bucket.command.SharedCommand;
@@ -384,5 +386,24 @@ class GroupLeaseTest {
         assertThat(members).allMatch(member -> member.payloads().size() <= 15);
         assertThat(members.stream().mapToInt(member -> member.payloads().size()).sum())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void aMessageTakesTheQueueEvenBeforeTheGroupsRouteHasArrived() {
+        GroupFixture groups = new GroupFixture(0);
+        TestClient member = groups.connect("a", 10, 0);
+        TestClient device = groups.connect("device");
+        TestBuckets buckets = groups.cluster.buckets;
+        buckets.script =
+                batch -> batch.has(SharedCommand.Join.class) ? TestBuckets.Fault.ANSWER_HELD : TestBuckets.Fault.NONE;
+        member.subscribe(GroupFixture.filter("any"), QoS.AT_LEAST_ONCE);
+
+        device.publish("t/0", "1", QoS.AT_LEAST_ONCE);
+
+        buckets.release();
+        groups.passSeconds(1);
+
+        assertThat(buckets.commands(Command.Append.class)).hasSize(1);
+        assertThat(member.payloads()).containsExactly("1");
     }
 }
