@@ -62,6 +62,9 @@ public final class TestBuckets {
     /** The format version that the owners know. */
     int format = FormatVersion.NEWEST;
 
+    /** The partitions whose owners know only the oldest format version. */
+    public final Set<Integer> outdated = new HashSet<>();
+
     /** One attempt of a batch. */
     public record Submission(int partition, Batch batch) {
         public boolean has(Class<? extends Command> kind) {
@@ -166,7 +169,11 @@ public final class TestBuckets {
                 members::contains,
                 time.loop().clusterMillis());
         BatchOutcome outcome = owners.get(submission.partition)
-                .apply(submission.batch, standing.with(spill).withFormat(format).withDelivery(delivery));
+                .apply(
+                        submission.batch,
+                        standing.with(spill)
+                                .withFormat(outdated.contains(submission.partition) ? FormatVersion.OLDEST : format)
+                                .withDelivery(delivery));
         chunks.get(submission.partition).addAll(owner(submission.partition).takeChunks());
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {

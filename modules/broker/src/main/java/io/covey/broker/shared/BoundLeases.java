@@ -118,7 +118,12 @@ final class BoundLeases {
                 outcome.orderedEpoch());
         connection.lane().submit(transfer, true, response -> {
             Result.TransferResult result = (Result.TransferResult) response;
-            if (result.taken()) {
+            if (result.taken() && result.nextSequence() < 0 && connection.isOpen()) {
+                // The session's node has not learned of the new format version. Without the sequence, the key would be
+                // unlocked too early. The retry is deduplicated.
+                shard.hints.appended(leased.message, result.recipients());
+                shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, () -> transfer(leased, number, outcome));
+            } else if (result.taken()) {
                 shard.lanes
                         .lane(partition)
                         .submit(new Command.FinishOutbox(new long[] {number}), !connection.isOpen(), done -> {});

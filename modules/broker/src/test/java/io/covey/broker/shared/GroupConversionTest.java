@@ -2,12 +2,16 @@ package io.covey.broker.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.PubRec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -134,5 +139,34 @@ class GroupConversionTest {
             assertThat(received).doesNotHaveDuplicates();
         }
         groups.assertDrained();
+    }
+
+    @Test
+    void aKeyStaysLockedWhileTheSessionsOwnerHasTheOldFormat() {
+        TestBuckets buckets = groups.cluster.buckets;
+        TestClient first = groups.connect("b");
+        buckets.outdated.add(
+                buckets.submissions.get(buckets.submissions.size() - 1).partition());
+        groups.cluster.atFormat(FormatVersion.GROUP_LEASES);
+        first.subscribe(GroupFixture.filter("sticky"), QoS.EXACTLY_ONCE);
+        first.acknowledges = false;
+        groups.passSeconds(1);
+        TestClient second = groups.member("c", "sticky");
+
+        devices.get(0).publish("t/0", "1", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+        assertThat(first.payloads()).containsExactly("1");
+        first.unsubscribe(GroupFixture.filter("sticky"));
+        devices.get(0).publish("t/0", "2", QoS.EXACTLY_ONCE);
+        buckets.outdated.clear();
+        groups.passSeconds(1);
+        assertThat(second.payloads()).isEmpty();
+
+        first.acknowledges = true;
+        first.packet(
+                new PubRec(first.all(TestClient.Got.class).get(0).packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
+        groups.passSeconds(1);
+        assertThat(first.payloads()).containsExactly("1");
+        assertThat(second.payloads()).containsExactly("2");
     }
 }
