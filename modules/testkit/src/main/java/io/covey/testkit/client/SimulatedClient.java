@@ -206,6 +206,7 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     void openDuplicateConnection() {
         SimulatedSocket ghost = nodes.connect(id, new HalfOpenConnection());
         if (ghost != null) {
+            forgotten.add(ghost);
             ghost.transmit(connectPacket(sessionOptions()));
         }
     }

@@ -16,6 +16,8 @@ final class SimulatedWorker extends SimulatedSubscriber {
     private final boolean unsubscribes;
     /** Whether the group must deliver its backlog without this member. */
     private final boolean dispensable;
+    /** Whether the session may still hold messages of the previous format version after an upgrade. */
+    private final boolean hasOldSession;
 
     private QoS requested;
     private Properties properties = Properties.EMPTY;
@@ -38,6 +40,7 @@ final class SimulatedWorker extends SimulatedSubscriber {
         this.unsubscribes = scenario.has(Disruption.UNSUBSCRIBES) && (!first || events.chance(0.3));
         // A session keeps its QoS 2 messages, and at the previous format version also those at QoS 1.
         this.dispensable = !first && settings.qosMax() == 1 && nodes.isUpgraded();
+        this.hasOldSession = settings.persistent() && !nodes.isUpgraded();
     }
 
     /** Starts the disruptions. */
@@ -49,8 +52,8 @@ final class SimulatedWorker extends SimulatedSubscriber {
             sometimes(5_000_000, this::resubscribe);
         }
         if (scenario.has(Disruption.REVOCATIONS)) {
-            // The previous release drops what a member may not read.
-            sometimes(10_000_000, () -> setMayRead(!history.mayRead(id) || !nodes.isUpgraded()));
+            // A message that was assigned at the previous format version is dropped if its member may not read it.
+            sometimes(10_000_000, () -> setMayRead(!history.mayRead(id) || !nodes.isUpgraded() || hasOldSession));
         }
         if (unsubscribes) {
             toggle();
