@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -30,10 +35,35 @@ class StoredConfigurationTest {
 
     /** Copies the files of a running node, which leaves what a crash would. */
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.skip(1).toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
+        for (Map.Entry<Path, byte[]> file : readConsistently(from).entrySet()) {
+            Path target = to.resolve(from.relativize(file.getKey()));
+            Files.createDirectories(target.getParent());
+            Files.write(target, file.getValue());
+        }
+    }
+
+    /** Retries while the node creates or renames files, as it does for snapshots. */
+    private static Map<Path, byte[]> readConsistently(Path directory) {
+        Exception changed = null;
+        for (int attempt = 0; attempt < 1_000; attempt++) {
+            try {
+                Map<Path, byte[]> contents = new HashMap<>();
+                for (Path file : filesIn(directory)) {
+                    contents.put(file, Files.readAllBytes(file));
+                }
+                if (contents.keySet().equals(filesIn(directory))) {
+                    return contents;
+                }
+            } catch (IOException | UncheckedIOException e) {
+                changed = e;
             }
+        }
+        throw new AssertionError("the files keep changing", changed);
+    }
+
+    private static Set<Path> filesIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile).collect(Collectors.toSet());
         }
     }
 
