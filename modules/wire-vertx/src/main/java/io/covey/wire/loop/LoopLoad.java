@@ -37,26 +37,14 @@ public final class LoopLoad {
     /** The overload is over when no publisher has had to wait for this long. */
     static final long RECOVERY_NANOS = 1_000_000_000;
 
-    /** A backlog above this is an overload once it has lasted for {@link #AVERAGE_NANOS}. */
-    static final long OVERLOAD_BACKLOG_NANOS = 250_000_000;
-
-    /** Throttled publishers wait while the backlog is above this. It keeps the lanes busy until they are resumed. */
-    private static final long TARGET_BACKLOG_NANOS = 30_000_000;
-
-    /** A lane reports its backlog with each batch, so an older estimate is outdated. */
-    private static final long BACKLOG_VALID_NANOS = 100_000_000;
-
     static final int PUBLISHES_MIN = 32;
     private static final int PUBLISHES_MAX = 8192;
 
+    private final LaneBacklog backlog;
     private long startedNanos;
     private long endedNanos;
     private long lagNanos;
     private long congestedNanos;
-    private long backlogEndsNanos;
-    private long backlogReportedNanos;
-    private long smallBacklogNanos;
-    private long reportedBacklog;
     private boolean overloaded;
     private boolean publishersWait;
     private int admitted;
@@ -67,16 +55,14 @@ public final class LoopLoad {
     LoopLoad(long nowNanos) {
         startedNanos = nowNanos;
         endedNanos = nowNanos;
-        backlogEndsNanos = nowNanos;
-        backlogReportedNanos = nowNanos;
-        smallBacklogNanos = nowNanos;
+        backlog = new LaneBacklog(nowNanos);
     }
 
     void iterationStarted(long nowNanos) {
         startedNanos = nowNanos;
         if (nowNanos - endedNanos > RECOVERY_NANOS) {
             overloaded = false;
-            smallBacklogNanos = nowNanos;
+            backlog.idleUntil(nowNanos);
         }
     }
 
@@ -85,27 +71,12 @@ public final class LoopLoad {
     }
 
     void reportBacklog(long nanos) {
-        reportedBacklog = Math.max(reportedBacklog, nanos);
-    }
-
-    /** Returns whether a large backlog has lasted. */
-    private boolean updateBacklog(long nowNanos) {
-        long age = nowNanos - backlogReportedNanos;
-        long validNanos = reportedBacklog > 0 ? BACKLOG_VALID_NANOS : 2 * BACKLOG_VALID_NANOS;
-        if (reportedBacklog > backlogEndsNanos - nowNanos || age > validNanos) {
-            backlogEndsNanos = nowNanos + reportedBacklog;
-            backlogReportedNanos = nowNanos;
-        }
-        reportedBacklog = 0;
-        if (backlogEndsNanos - nowNanos < OVERLOAD_BACKLOG_NANOS / 2) {
-            smallBacklogNanos = nowNanos;
-        }
-        return backlogEndsNanos - nowNanos > OVERLOAD_BACKLOG_NANOS && nowNanos - smallBacklogNanos > AVERAGE_NANOS;
+        backlog.report(nanos);
     }
 
     /** Returns whether the lanes have enough queued, so that more publishes would only wait there. */
     public boolean hasBacklog() {
-        return backlogEndsNanos - endedNanos > TARGET_BACKLOG_NANOS;
+        return backlog.exceedsTarget(endedNanos);
     }
 
     void iterationEnded(long nowNanos) {
@@ -118,7 +89,7 @@ public final class LoopLoad {
             overloadNanos.addAndGet(nowNanos - endedNanos);
             adaptPublishes(duration);
         }
-        if (updateBacklog(nowNanos) || publishersWait || lagNanos > OVERLOAD_LAG_NANOS) {
+        if (backlog.update(nowNanos) || publishersWait || lagNanos > OVERLOAD_LAG_NANOS) {
             overloaded = true;
             congestedNanos = nowNanos;
         } else if (nowNanos - congestedNanos > RECOVERY_NANOS) {
