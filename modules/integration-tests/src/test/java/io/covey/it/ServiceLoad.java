@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * The load of scripts/kubernetes-test: clients with kept sessions that reach the nodes by one address, as those behind a Service do. Each line of the
@@ -72,7 +73,7 @@ final class ServiceLoad {
             try {
                 traffic.awaitProgress(PROGRESS);
                 return;
-            } catch (AssertionError notYet) {
+            } catch (ConditionTimeoutException notYet) {
                 if (System.nanoTime() > limit) {
                     throw notYet;
                 }
