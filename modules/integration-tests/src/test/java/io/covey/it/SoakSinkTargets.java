@@ -1,17 +1,21 @@
 package io.covey.it;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** A PostgreSQL table and a webhook, whose rows go to the ledger. */
+/** A PostgreSQL table, a webhook and a plugin's file, whose rows go to the ledger. */
 @NullMarked
 final class SoakSinkTargets {
     static final String SQL = "sql-sink";
     static final String HTTP = "http-sink";
+    static final String PLUGIN = "plugin-sink";
 
     private static final String RULE = "SELECT payload AS p FROM \"sinks/#\"";
+
+    final SoakPluginTarget plugin;
 
     private final SoakDatabase database;
     private final Webhook webhook = new Webhook();
@@ -21,6 +25,7 @@ final class SoakSinkTargets {
     /** Creates the database in a directory that PostgreSQL's own user can reach. */
     SoakSinkTargets(Path directory) throws Exception {
         database = new SoakDatabase(directory);
+        plugin = new SoakPluginTarget(Files.createTempDirectory(NodeProcess.work(), "plugin"));
     }
 
     void createTable() throws Exception {
@@ -48,6 +53,7 @@ final class SoakSinkTargets {
         if (!up) {
             database.start();
             webhook.start();
+            plugin.start();
             up = true;
         }
     }
@@ -55,6 +61,7 @@ final class SoakSinkTargets {
     synchronized void stop() throws Exception {
         up = false;
         webhook.stop();
+        plugin.stop();
         database.stop();
     }
 
@@ -79,6 +86,7 @@ final class SoakSinkTargets {
 
     /** Moves the rows that have arrived to the ledger. */
     synchronized void collect(SoakLedger ledger) throws Exception {
+        plugin.takeRows().forEach(row -> ledger.received(PLUGIN, Bytes.utf8(row)));
         for (String line : webhook.takeLines()) {
             ledger.received(HTTP, Bytes.utf8(line.substring("{\"p\":\"".length(), line.length() - "\"}".length())));
         }

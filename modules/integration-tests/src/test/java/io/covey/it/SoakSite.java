@@ -87,6 +87,7 @@ final class SoakSite {
         settings.addAll(SoakGroup.SETTINGS);
         if (options.distribution == null) {
             settings.add(SoakGroup.SPREAD_EARLY);
+            settings.addAll(targets.plugin.install());
         }
         settings.addAll(options.settings);
         return settings;

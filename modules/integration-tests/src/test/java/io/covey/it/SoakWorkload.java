@@ -177,6 +177,12 @@ final class SoakWorkload {
         String http = SoakSinkTargets.HTTP;
         ledger.expect(new SoakReceiver(sql, sql, SoakReceiver.Guarantee.ORDERED, site.targets::isUp), streams);
         ledger.expect(new SoakReceiver(http, http, SoakReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp), streams);
+        if (site.options.distribution == null) { // another distribution may not support plugins
+            String plugin = SoakSinkTargets.PLUGIN;
+            ledger.expect(
+                    new SoakReceiver(plugin, plugin, SoakReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp),
+                    streams);
+        }
     }
 
     private void acl() {
