@@ -296,8 +296,8 @@ public enum Metric {
     MESSAGES_ADMITTED(
             Kind.COUNTER,
             "covey_messages_admitted_total",
-            "messages that entered the broker, by source: client, bridge, rest, will, delayed, republish, event or"
-                    + " certificate",
+            "messages that entered the broker, by source: client, bridge, rest, will, delayed, republish, event,"
+                    + " certificate or plugin",
             "",
             "source"),
     MESSAGES_SENT(

@@ -30,6 +30,7 @@ public interface PluginContext {
     /**
      * Publishes a message without blocking. ACLs do not apply, but limits and validations do. Messages are published in
      * the order of the calls. They also reach this plugin's sinks, so a sink must not publish to a topic that it selects.
+     * Rules see the client id {@code $operator}, as for the REST API.
      *
      * <p>Publishing is possible from {@link Plugin#start} on. While the node is not ready, messages wait in memory, so
      * {@code start} must not wait for the result. At most 10,000 messages or 16 MiB may be pending; further ones fail, as

@@ -161,7 +161,7 @@ final class PublishingClient extends InProcessClient {
 
     @Override
     public MessageSource source() {
-        return MessageSource.REST;
+        return MessageSource.PLUGIN;
     }
 
     @Override

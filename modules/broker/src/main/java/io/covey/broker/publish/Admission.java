@@ -88,7 +88,7 @@ public final class Admission {
         if (tracer != null) {
             tracer.received(connection.name(), message);
         }
-        if (source != MessageSource.REST && state.isBridgeLoop(message)) {
+        if (!source.isApi() && state.isBridgeLoop(message)) {
             publication.returned = true;
             events.lost(DropReport.of(publication.publisher, DropReport.Cause.BRIDGE_LOOP, 0, message));
             drop(publication, DropReason.BRIDGE_LOOP);
@@ -96,8 +96,7 @@ public final class Admission {
             publication.refused = QuotaReason.STORAGE;
         } else if (!publication.isDelayed()) {
             // The connections of the REST API and of the self-test report nothing themselves.
-            (source == MessageSource.REST ? events : connection.events())
-                    .admitted(source, publication.publisher, message);
+            (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
         return publication;
     }
@@ -189,7 +188,7 @@ public final class Admission {
 
     private static boolean hasNewContent(MessageSource source) {
         return switch (source) {
-            case CLIENT, BRIDGE, REST, REPUBLISH -> true;
+            case CLIENT, BRIDGE, REST, PLUGIN, REPUBLISH -> true;
             // Validated when they were accepted. A validation that has changed since must not drop them.
             case WILL, DELAYED -> false;
             case EVENT, CERTIFICATE -> false;
@@ -218,7 +217,7 @@ public final class Admission {
             case CLIENT, WILL, DELAYED -> null;
             // Limits are for clients. These messages have no publisher that could correct them.
             case BRIDGE, EVENT, CERTIFICATE -> checkSyntax(message);
-            case REST -> isDeletion(message) ? checkDeletion(message) : checkAll(message);
+            case REST, PLUGIN -> isDeletion(message) ? checkDeletion(message) : checkAll(message);
             case REPUBLISH -> checkAll(message);
         };
     }

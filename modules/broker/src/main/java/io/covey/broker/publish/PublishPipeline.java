@@ -9,7 +9,6 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
-import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
@@ -417,7 +416,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             } else if (publication.violation != null) {
                 connection.events().dropped(DropReason.INVALID, 1);
             }
-            if (wire.source() == MessageSource.REST) {
+            if (wire.source().isApi()) {
                 wire.completedAtQos0(reason, publication.violation == null ? "" : publication.violation.detail());
             }
         } else {

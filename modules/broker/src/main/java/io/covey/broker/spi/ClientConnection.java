@@ -77,7 +77,7 @@ public interface ClientConnection extends PacketOutput {
         return MessageSource.CLIENT;
     }
 
-    /** Reports the outcome of a QoS 0 publish, which no packet carries. Only called for {@link MessageSource#REST}. */
+    /** Reports the outcome of a QoS 0 publish, which no packet carries. Only called if {@link MessageSource#isApi}. */
     default void completedAtQos0(ReasonCode reason, String detail) {}
 
     /** Returns whether this client appears in traces. */

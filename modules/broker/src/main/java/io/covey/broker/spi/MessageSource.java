@@ -17,5 +17,12 @@ public enum MessageSource {
     /** A client event. */
     EVENT,
     /** The retained copy of a Sparkplug birth. */
-    CERTIFICATE
+    CERTIFICATE,
+    /** A publish by a plugin. */
+    PLUGIN;
+
+    /** Returns whether the message comes from a call of the REST API or the plugin API, which awaits its outcome. */
+    public boolean isApi() {
+        return this == REST || this == PLUGIN;
+    }
 }

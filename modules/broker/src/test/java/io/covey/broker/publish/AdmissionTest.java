@@ -6,7 +6,6 @@ import static io.covey.broker.spi.MessageSource.CLIENT;
 import static io.covey.broker.spi.MessageSource.DELAYED;
 import static io.covey.broker.spi.MessageSource.EVENT;
 import static io.covey.broker.spi.MessageSource.REPUBLISH;
-import static io.covey.broker.spi.MessageSource.REST;
 import static io.covey.broker.spi.MessageSource.WILL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -377,12 +376,12 @@ class AdmissionTest {
 
         @Override
         public boolean isInternal() {
-            return source == BRIDGE || source == REST;
+            return source == BRIDGE || source.isApi();
         }
 
         @Override
         public boolean isOwn() {
-            return source == REST;
+            return source.isApi();
         }
 
         @Override

@@ -223,7 +223,7 @@ final class NodeTracer implements Tracer {
                     case REPUBLISH -> "republished by a sink";
                     case EVENT -> "published as a client event";
                     case CERTIFICATE -> "published as a Sparkplug certificate";
-                    case CLIENT, BRIDGE, REST -> "published";
+                    case CLIENT, BRIDGE, REST, PLUGIN -> "published";
                 };
         publishing(Kind.RECEIVED, clientId, "", message, word(source), words, "");
     }
