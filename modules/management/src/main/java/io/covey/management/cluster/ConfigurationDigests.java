@@ -35,14 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationDigests {
     /** The keys that identify a node or size it for its machine, and the secrets that a rotation changes in turn. */
-    private static final Pattern PER_NODE = Pattern.compile("node\\..*|listeners\\.[^.]+\\.(host|port)"
-            + "|management\\.(host|port|allowed-hosts)|mqtt\\.(server-reference|memory-limit)|auth\\.password-threads"
-            + "|storage\\.(directory|max-size)|cluster\\.(host|port|event-bus-port|zone|members|dns|initial-members"
-            + "|recovery-members|drain-on-stop|secret|former-secret)");
+    private static final Pattern PER_NODE = Pattern.compile(
+            "node\\..*|listeners\\.[^.]+\\.(host|port|socket-file)" + "|log\\.file|plugins\\.[^.]+\\.directory"
+                    + "|management\\.(host|port|allowed-hosts)|mqtt\\.(server-reference|memory-limit)|auth\\.password-threads"
+                    + "|storage\\.(directory|max-size)|cluster\\.(host|port|event-bus-port|zone|members|dns|initial-members"
+                    + "|recovery-members|drain-on-stop|secret|former-secret)");
 
     /** Each node may have a certificate of its own, so it only matters whether these keys are set. */
     private static final Pattern CERTIFICATE =
-            Pattern.compile("(?!auth\\.).*\\.(certificate-file|key-file|key-password|certificates)");
+            Pattern.compile("(?!auth\\.).*\\.(certificate-file|chain-file|key-file|key-password|certificates)");
 
     /** Excludes the options of plugins, which may name a file that they write. */
     private static final Pattern FILE = Pattern.compile("(?![^.]+\\.[^.]+\\.options\\.).*[.-]file");
@@ -149,6 +150,7 @@ public final class ConfigurationDigests {
         List<ConfigurationDifference> differences = new ArrayList<>();
         sections.forEach((section, owners) ->
                 addIfDifferent(differences, section, "presence", nodes.keySet(), owners::contains));
+        keys.removeIf(PER_NODE.asMatchPredicate()); // an older release has digests for some of them
         for (String key : keys) {
             if (nodes.values().stream().noneMatch(digests -> OVERRIDDEN.equals(digests.get(key)))) {
                 boolean isFile =

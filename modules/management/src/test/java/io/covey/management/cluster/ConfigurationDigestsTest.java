@@ -15,6 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationDigestsTest {
     @TempDir
@@ -111,6 +113,22 @@ class ConfigurationDigestsTest {
 
         assertThat(ConfigurationDigests.differences(
                         new TreeMap<>(Map.of("new", node.snapshot().byKey(), "old", older))))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log.file", "listeners.tcp.socket-file", "listeners.tcp.chain-file", "plugins.p.directory"})
+    void ignoresTheFilesThatBelongToOneNode(String key) throws IOException {
+        ConfigurationDigests one = node(key + "=" + Files.writeString(directory.resolve("one"), "1"));
+        ConfigurationDigests other = node(key + "=" + Files.writeString(directory.resolve("other"), "2"));
+        assertThat(differences(one, other)).isEmpty();
+        assertThat(one.snapshot().summary()).isEqualTo(other.snapshot().summary());
+    }
+
+    @Test
+    void ignoresTheLogDigestOfAnOlderRelease() {
+        assertThat(ConfigurationDigests.differences(
+                        new TreeMap<>(Map.of("new", Map.of("log.file", ""), "old", Map.of("log.file", "1a2b3c4d")))))
                 .isEmpty();
     }
 }
