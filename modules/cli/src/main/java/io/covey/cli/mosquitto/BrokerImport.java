@@ -193,7 +193,7 @@ final class BrokerImport {
         if (name.isEmpty()) {
             throw option.invalid("a path after 'file'");
         }
-        Path path = option.path(name);
+        Path path = option.outputPath(name);
         Path directory = path.getParent();
         if (directory != null
                 && isUsable(directory)

@@ -184,7 +184,7 @@ final class ListenerImport {
         String prefix = "listeners." + name + ".";
         result.set(prefix + "type", type);
         if (port == 0) {
-            result.set(prefix + "socket-file", line.orElseThrow().path(address.orElseThrow()));
+            result.set(prefix + "socket-file", line.orElseThrow().outputPath(address.orElseThrow()));
         } else {
             DockerSetup.Binding binding =
                     source.docker.onHost(new DockerSetup.Binding(host(section, address.orElse(defaultHost)), port));

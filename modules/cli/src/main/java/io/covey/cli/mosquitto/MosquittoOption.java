@@ -69,6 +69,15 @@ record MosquittoOption(String name, String value, Path file, int line, DockerSet
         }
     }
 
+    /** Resolves a file that Mosquitto creates. If it does not exist yet, its directory is resolved instead. */
+    Path outputPath(String text) {
+        Path resolved = path(text);
+        Path directory = Path.of(text).getParent();
+        return directory == null || Files.isDirectory(resolved.resolveSibling("."))
+                ? resolved
+                : path(directory.toString()).resolve(resolved.getFileName());
+    }
+
     ConfigurationException invalid(String expected) {
         return new ConfigurationException(location() + ": '" + value + "' is not allowed; expected " + expected);
     }

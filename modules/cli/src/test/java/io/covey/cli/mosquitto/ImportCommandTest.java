@@ -464,4 +464,10 @@ class ImportCommandTest {
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString()).contains("sets no options");
     }
+
+    @Test
+    void aContainersLogFileNeedNotExistYet() throws IOException {
+        Files.createDirectory(directory.resolve("log"));
+        assertKeys(imported("log_dest file /mosquitto/log/mosquitto.log"), "log.file=DIR/log/covey.log");
+    }
 }
