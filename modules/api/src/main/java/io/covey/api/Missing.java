@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** The part of the cluster that a response lacks. */
 @Doc("the parts of the cluster that are missing from this response; empty and 0 if it is " + "complete")
 public record Missing(
-        @Doc("the nodes that did not respond; for changes of settings or users and for a reload, also "
+        @Doc("the nodes that did not respond; for changes of settings or users, a reload and live topics, also "
                         + "the nodes that are down")
                 List<String> nodes,
         @Doc("the number of partitions that did not respond") int partitions) {

@@ -88,7 +88,10 @@ public final class TopicsApi {
 
     /** The response of {@link #VALUES}. */
     public record TopicValues(
-            @Doc("the oldest first, truncated to 4,096 bytes") List<LiveValue> values, Missing missing) {}
+            @Doc("the oldest first, truncated to 4,096 bytes") List<LiveValue> values,
+            @Doc("whether the last value is a retained message that was deleted, has expired or was not stored")
+                    boolean retainedDeleted,
+            Missing missing) {}
 
     /** The value of {@link TopicBranch#last}. */
     public record LiveValue(@JsonUnwrapped ValueSample sample, Instant publishedAt) {}
@@ -101,7 +104,9 @@ public final class TopicsApi {
             boolean truncated,
             int qos,
             boolean retain,
-            @Doc("the publisher; empty for the REST API, and $SYS for the broker's statistics") String clientId,
+            @Doc("the publisher; empty for the REST API, $SYS for the broker's statistics, and $retained"
+                            + " for a value that only the retained store has")
+                    String clientId,
             @Doc("the publish time on the cluster clock, which is the same in every response") long clusterMillis,
             @OmitIfNull @Nullable SparkplugView sparkplug) {}
 

@@ -32,18 +32,26 @@ import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.LiveTopics;
 import io.covey.observability.TopicTraffic;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.ExpectedNodes;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -71,6 +79,15 @@ public final class TopicTreeRoutes implements Routes {
     /** The request field that names the node whose $SYS topics to include. All nodes use the same Topic Names. */
     private static final String SYSTEM_NODE = "systemNode";
 
+    /** Stands for the publisher of a value from the retained store. */
+    private static final String STORE_PUBLISHER = "$retained";
+
+    /** A younger live value may not have reached the retained store yet. */
+    private static final long SETTLE_MILLIS = 2_000;
+
+    /** Keeps the live tree responsive while partitions fail over. */
+    private static final long STORE_TIMEOUT_MILLIS = 2_000;
+
     private static final String SEARCH = "topicSearch";
     private static final String LEVEL = "topicLevel";
     private static final String VALUES = "topicValues";
@@ -78,6 +95,7 @@ public final class TopicTreeRoutes implements Routes {
 
     private final Vertx vertx;
     private final ClusterRpc clusterRpc;
+    private final ExpectedNodes roster;
     private final TopicTraffic traffic;
     private final LongSupplier clusterMillis;
     private final Rankings rankings;
@@ -109,15 +127,59 @@ public final class TopicTreeRoutes implements Routes {
         }
     }
 
+    /**
+     * Where the retained store contradicts the live values.
+     *
+     * @param newer the retained messages that were published after the last live value, by topic
+     * @param deleted the topics whose last live value is a retained message that the store does not have
+     */
+    private record Corrections(Map<String, LiveTopics.Value> newer, Set<String> deleted, int partitionsMissing) {
+        static Corrections of(Map<String, ValueSample> live, Rankings.Retained store) {
+            Map<String, Message> byTopic = new HashMap<>();
+            store.messages().forEach(message -> byTopic.put(message.topic(), message));
+            Map<String, LiveTopics.Value> newer = new HashMap<>();
+            Set<String> deleted = new HashSet<>();
+            live.forEach((topic, last) -> {
+                Message stored = byTopic.get(topic);
+                if (stored != null && stored.publishedAtMillis() > last.clusterMillis()) {
+                    byte[] payload = stored.payload();
+                    newer.put(
+                            topic,
+                            new LiveTopics.Value(
+                                    payload,
+                                    payload.length,
+                                    stored.publishedAtMillis(),
+                                    stored.qos(),
+                                    true,
+                                    STORE_PUBLISHER));
+                } else if (stored == null && last.retain() && last.bytes() > 0 && store.partitionsMissing() == 0) {
+                    deleted.add(topic);
+                }
+            });
+            return new Corrections(newer, deleted, store.partitionsMissing());
+        }
+
+        @Nullable
+        ValueSample preview(String topic, @Nullable ValueSample live) {
+            LiveTopics.Value stored = newer.get(topic);
+            if (stored != null) {
+                return sample(stored, PREVIEW_BYTES, null);
+            }
+            return deleted.contains(topic) ? null : live;
+        }
+    }
+
     /** @param vertx provides the management event loop */
     public TopicTreeRoutes(
             Vertx vertx,
             RunningBroker broker,
             ClusterRpc clusterRpc,
+            ExpectedNodes roster,
             TopicTraffic traffic,
             LongSupplier clusterMillis) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
+        this.roster = roster;
         this.traffic = traffic;
         this.clusterMillis = clusterMillis;
         this.rankings = new Rankings(vertx, broker);
@@ -199,7 +261,7 @@ public final class TopicTreeRoutes implements Routes {
                     shards.stream().mapToLong(LiveTopics::skipped).sum()));
         };
         vertx.executeBlocking(scan, false)
-                .onSuccess(respond::accept)
+                .onSuccess(level -> respond.accept(roster.describe(level)))
                 .onFailure(failure -> LOG.warn("could not list live topics", failure));
     }
 
@@ -211,13 +273,15 @@ public final class TopicTreeRoutes implements Routes {
                 .sorted(Comparator.comparingLong(LiveTopics.Value::atMillis))
                 .toList();
         for (LiveTopics.Value value : last(all, request.getInteger("limit", VALUES_DEFAULT))) {
-            boolean isWhole = value.payload().length == value.bytes();
-            values.add(sample(
-                    value,
-                    LiveTopics.PAYLOAD_BYTES_MAX,
-                    isWhole ? MessageViews.sparkplug(topic, value.payload()) : null));
+            values.add(detailed(topic, value));
         }
-        respond.accept(ApiJson.toJson(new NodeValues(values)));
+        respond.accept(roster.describe(ApiJson.toJson(new NodeValues(values))));
+    }
+
+    private static ValueSample detailed(String topic, LiveTopics.Value value) {
+        boolean isWhole = value.payload().length == value.bytes() && value.bytes() <= LiveTopics.PAYLOAD_BYTES_MAX;
+        return sample(
+                value, LiveTopics.PAYLOAD_BYTES_MAX, isWhole ? MessageViews.sparkplug(topic, value.payload()) : null);
     }
 
     private static <T> List<T> last(List<T> all, int max) {
@@ -255,46 +319,80 @@ public final class TopicTreeRoutes implements Routes {
         RankedQuery.RetainedLevel level = level(query);
         int max = query.limit();
         JsonObject request = ApiJson.toJson(new LevelRequest(level.prefix(), level.from(), max + 1));
-        ask(
-                LEVEL,
-                request,
-                NodeReplies.merging(
-                        reply,
-                        NodeLevel.class,
-                        (nodes, missing) -> merge(nodes, Comparator.naturalOrder(), max, missing)));
+        ask(LEVEL, request)
+                .compose(replies -> merge(replies, level.prefix(), Comparator.naturalOrder(), max))
+                .onSuccess(reply::send)
+                .onFailure(reply::fail);
     }
 
     private void search(TopicSearch query, Reply<TopicMatches> reply) {
-        JsonObject request = ApiJson.toJson(new SearchRequest(query.contains(), query.limit() + 1));
-        ask(SEARCH, request, NodeReplies.merging(reply, NodeLevel.class, (nodes, missing) -> {
-            TopicLevel found = merge(nodes, SEARCH_ORDER, query.limit(), missing);
-            return new TopicMatches(found.topics(), found.next() != null, found.since(), found.skipped(), missing);
-        }));
+        ask(SEARCH, ApiJson.toJson(new SearchRequest(query.contains(), query.limit() + 1)))
+                .compose(replies -> merge(replies, "", SEARCH_ORDER, query.limit()))
+                .map(found -> new TopicMatches(
+                        found.topics(), found.next() != null, found.since(), found.skipped(), found.missing()))
+                .onSuccess(reply::send)
+                .onFailure(reply::fail);
     }
 
-    private void ask(String kind, JsonObject request, Consumer<ClusterRpc.RpcResult> done) {
-        clusterRpc.ask(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), done);
+    private Future<RpcResult> ask(String kind, JsonObject request) {
+        Promise<RpcResult> result = Promise.promise();
+        clusterRpc.ask(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), replies -> {
+            if (replies.all().isEmpty()) {
+                result.fail(new ApiException(RunningBroker.UNAVAILABLE, "this node is not ready; use another node"));
+            } else {
+                result.complete(replies);
+            }
+        });
+        return result.future();
     }
 
-    private TopicLevel merge(List<NodeLevel> nodes, Comparator<String> order, int max, Missing missing) {
+    private Missing missing(RpcResult replies, Corrections corrections) {
+        return NodeReplies.missing(replies, corrections.partitionsMissing()).withNodes(roster.down(replies));
+    }
+
+    private Future<TopicLevel> merge(RpcResult replies, String prefix, Comparator<String> order, int max) {
+        List<NodeLevel> nodes = NodeReplies.read(replies, NodeLevel.class);
         Map<String, NodeBranch> names = new TreeMap<>(order);
         nodes.forEach(node -> node.topics().forEach(each -> names.merge(each.name(), each, NodeBranch::plus)));
         long since = nodes.stream().mapToLong(NodeLevel::since).max().orElseThrow();
-        return new TopicLevel(
-                names.values().stream().limit(max).map(this::view).toList(),
-                names.keySet().stream().skip(max).findFirst().orElse(null),
-                ClusterTime.toInstant(since, clusterMillis.getAsLong()),
-                nodes.stream().mapToLong(NodeLevel::skipped).sum(),
-                missing);
+        List<NodeBranch> page = names.values().stream().limit(max).toList();
+        Map<String, ValueSample> live = new HashMap<>();
+        for (NodeBranch branch : page) {
+            if (branch.last() != null) {
+                live.put(prefix + branch.name(), branch.last());
+            }
+        }
+        return compareWithStore(live)
+                .map(corrections -> new TopicLevel(
+                        page.stream()
+                                .map(each -> view(each, corrections.preview(prefix + each.name(), each.last())))
+                                .toList(),
+                        names.keySet().stream().skip(max).findFirst().orElse(null),
+                        ClusterTime.toInstant(since, clusterMillis.getAsLong()),
+                        nodes.stream().mapToLong(NodeLevel::skipped).sum(),
+                        missing(replies, corrections)));
     }
 
-    private TopicBranch view(NodeBranch branch) {
+    /** Checks the last live value of each topic. A node that stops takes its values with it, which exposes older ones. */
+    private Future<Corrections> compareWithStore(Map<String, ValueSample> live) {
+        long settled = clusterMillis.getAsLong() - SETTLE_MILLIS;
+        Map<String, ValueSample> checked = new HashMap<>(live);
+        checked.entrySet()
+                .removeIf(each ->
+                        each.getKey().startsWith("$SYS/") || each.getValue().clusterMillis() > settled);
+        return rankings.retained(List.copyOf(checked.keySet()))
+                .timeout(STORE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .otherwise(new Rankings.Retained(List.of(), 1)) // the response reports a missing partition
+                .map(stored -> Corrections.of(checked, stored));
+    }
+
+    private TopicBranch view(NodeBranch branch, @Nullable ValueSample last) {
         return new TopicBranch(
                 branch.name(),
                 branch.below(),
                 branch.messages(),
                 branch.messagesPerSecond(),
-                branch.last() == null ? null : withTime(branch.last()));
+                last == null ? null : withTime(last));
     }
 
     private LiveValue withTime(ValueSample sample) {
@@ -302,14 +400,30 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     private void values(TopicQuery query, Reply<TopicValues> reply) {
-        ask(VALUES, ApiJson.toJson(query), NodeReplies.merging(reply, NodeValues.class, (nodes, missing) -> {
-            List<LiveValue> all = nodes.stream()
-                    .flatMap(node -> node.values().stream())
-                    .sorted(Comparator.comparingLong(ValueSample::clusterMillis))
-                    .map(this::withTime)
-                    .toList();
-            return new TopicValues(last(all, query.limit()), missing);
-        }));
+        ask(VALUES, ApiJson.toJson(query))
+                .compose(replies -> mergeValues(query, replies))
+                .onSuccess(reply::send)
+                .onFailure(reply::fail);
+    }
+
+    private Future<TopicValues> mergeValues(TopicQuery query, RpcResult replies) {
+        String topic = query.topic();
+        List<ValueSample> all = new ArrayList<>();
+        NodeReplies.read(replies, NodeValues.class).forEach(node -> all.addAll(node.values()));
+        all.sort(Comparator.comparingLong(ValueSample::clusterMillis));
+        return compareWithStore(all.isEmpty() ? Map.of() : Map.of(topic, all.get(all.size() - 1)))
+                .map(corrections -> {
+                    LiveTopics.Value newer = corrections.newer().get(topic);
+                    if (newer != null) {
+                        all.add(detailed(topic, newer));
+                    }
+                    return new TopicValues(
+                            last(all, query.limit()).stream()
+                                    .map(this::withTime)
+                                    .toList(),
+                            corrections.deleted().contains(topic),
+                            missing(replies, corrections));
+                });
     }
 
     private void retainedLevel(LevelQuery query, Reply<RetainedTree> reply) {

@@ -236,6 +236,7 @@ public final class ManagementPort {
         ClientHistories histories = new ClientHistories(vertx, rpc, metrics.history(), health);
         LoadHistory load = new LoadHistory(metrics);
         Supplier<SpillUsage> spill = () -> NodeStorage.usage(backend.spill());
+        ExpectedNodes roster = roster(rpc, node);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new TraceRoutes(vertx, rpc, node, settings.nodeName()),
@@ -249,7 +250,7 @@ public final class ManagementPort {
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
-                new TopicTreeRoutes(vertx, node, rpc, metrics.traffic(), node::clusterMillis),
+                new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
                 new DelayedRoutes(vertx, node),
@@ -259,7 +260,6 @@ public final class ManagementPort {
                 new RuleRoutes(settings.nodeName(), settings.plugins().functions()),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;
-        ExpectedNodes roster = roster(rpc, node);
         AdminRequests requests =
                 new AdminRequests(administration.state(), rpc, roster, metrics, settings.configuration());
         all.add(new UserRoutes(requests, rpc, administration.chain()));
