@@ -201,8 +201,10 @@ class ConsoleTest {
 
     @Test
     void theMenuFitsALaptopScreen() {
-        browser.go("overview");
+        browser.go("refusals");
         browser.settled();
+        WebElement longest = browser.find("#menu a[aria-current]");
+        assertThat(longest.getDomProperty("scrollHeight")).isEqualTo(longest.getDomProperty("clientHeight"));
         // A screen of 768 pixels, less the browser's toolbars.
         browser.driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -350,6 +352,8 @@ class ConsoleTest {
         browser.type("Target topic", "first");
         submitAndClose();
         browser.named("copy").click();
+        browser.named("Pause");
+        assertThat(texts("button")).doesNotContain("Resume");
         browser.named("Edit").click();
         browser.type("Target topic", "second");
         browser.named("Test connection").click();
@@ -387,6 +391,35 @@ class ConsoleTest {
         browser.awaitText("Applied on all nodes");
         browser.named("Close").click();
         browser.awaitText("No bridges are configured");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // kills a node
+    void theRetainedStoreCorrectsTheTreeAfterANodeFails() throws Exception {
+        browser.go("topics?topic=tele%2Fdeleted");
+        browser.awaitText("Counting since");
+        try (Probe first = cluster.probe(0, Mqtt.V5);
+                Probe third = cluster.probe(2, Mqtt.V5)) {
+            first.client("before")
+                    .retain("tele/changed", "Online", 1)
+                    .retain("tele/deleted", "Online", 1)
+                    .retain("tele/live", "Stored", 1)
+                    .publish("tele/live", "Live", 1)
+                    .retain("tele/same", "Same", 1);
+            Probe.elapse(100);
+            third.client("after").retain("tele/changed", "Offline", 1).retain("tele/deleted", "", 1);
+        }
+        cluster.node(2).kill();
+        browser.awaitText("This message is no longer retained");
+        for (String path : List.of("topics?prefix=tele/", "topics/search?contains=tele/")) {
+            Waiting.until("all partitions respond", () -> JsonObject.of("nodes", List.of("node3"), "partitions", 0)
+                    .equals(get(path).getJsonObject("missing")));
+            assertThat(get(path).encode()).contains("Offline", "Live", "Same").doesNotContain("Online", "Stored");
+        }
+        assertThat(list("topics/values?topic=tele/changed", "values"))
+                .extracting(each -> each.getString("payload"))
+                .containsExactly("Online", "Offline");
+        assertThat(list("topics/values?topic=tele/same", "values")).hasSize(1);
     }
 
     private static void addBridge() {

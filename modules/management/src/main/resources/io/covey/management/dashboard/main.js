@@ -2,7 +2,7 @@
 import {html, render} from './common/page.js';
 import {useEffect, useState} from './lib/hooks.js';
 import {useAnswer} from './common/api.js';
-import {choose, language, languages, t} from './i18n/text.js';
+import {caller, choose, language, languages, t} from './i18n/text.js';
 import {Failure, Notice, address} from './common/parts.js';
 import {AclRules} from './access/acl.js';
 import {Backup} from './cluster/backup.js';
@@ -112,7 +112,7 @@ function Frame() {
         ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
-        ${me.answer && html`<div class="who">${me.answer.user ?? t('frame.localUser')} · ${me.answer.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')}</div>`}
+        ${me.answer && html`<div class="who">${caller(me.answer.user) ?? t('frame.localUser')} · ${me.answer.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')}</div>`}
         <${Language} />
       </div>
     </nav>

@@ -1,7 +1,7 @@
 // The ACL rules that apply to all clients, and a form that tests an operation against them.
 import {html} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {t} from '../i18n/text.js';
+import {source, t} from '../i18n/text.js';
 import {Answered, Card, Failure, Field, Notice, Said, Title, useWork} from '../common/parts.js';
 import {Change, linesOf, write} from '../common/change.js';
 import {Reset} from '../configuration/configuration.js';
@@ -76,7 +76,7 @@ export function AclRules({mayChange}) {
       ${acl.rules.length > 0 && html`<pre>${acl.rules.map((rule) => html`<div><${Said} text=${rule} whole /></div>`)}</pre>`}
       ${acl.rules.length === 0 && !acl.file && html`<p>${t('acl.none')}</p>`}
       ${acl.file && html`<p>${t('acl.thenFile', {file: acl.file})}</p>`}
-      ${acl.source !== 'default' && html`<p class="faint">${t('acl.source', {source: acl.overridden ? t('configuration.runtimeOverride') : acl.source})}</p>`}
+      ${acl.source !== 'default' && html`<p class="faint">${t('acl.source', {source: acl.overridden ? t('configuration.runtimeOverride') : source(acl.source)})}</p>`}
       ${mayChange && html`<${Edit} acl=${acl} done=${found.reload} />`}`}<//><//>
     ${files.map((file) => html`<${FileRules} file=${file} />`)}
     <${Tester} listeners=${files.flatMap((file) => file.listener ?? [])} />`;

@@ -1,7 +1,7 @@
 // The bans of client ids, users and addresses.
 import {html} from '../common/page.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {clock, duration, t} from '../i18n/text.js';
+import {caller, clock, duration, t} from '../i18n/text.js';
 import {Answered, Card, Field, Said, Table, Title} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
 
@@ -40,7 +40,7 @@ export function Bans({mayChange}) {
     [t('configuration.value'), (ban) => html`<${Said} text=${ban.value} />`],
     [t('bans.until'), (ban) => ban.until ? clock(ban.until) : t('bans.permanent')],
     [t('bans.reason'), (ban) => ban.reason ? html`<${Said} text=${ban.reason} />` : '–'],
-    [t('changes.who'), (ban) => html`<${Said} text=${ban.by} />`],
+    [t('changes.who'), (ban) => html`<${Said} text=${caller(ban.by)} />`],
     ['', (ban) => mayChange && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
       send=${() => ask(withQuery('bans', {type: ban.type, value: ban.value}), {method: 'DELETE'})}><p><b><${Said} text=${ban.value} /></b></p><//>`],
   ];

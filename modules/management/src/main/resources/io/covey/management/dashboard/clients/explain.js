@@ -17,7 +17,7 @@ function Step({step}) {
   const values = {...step.values};
   const ofCause = Object.entries(values).filter(([name]) => name.startsWith(MESSAGE_VALUE));
   values.why = told('cause', values.messageId, values.why, Object.fromEntries(ofCause.map(([name, value]) => [name.slice(MESSAGE_VALUE.length), value])));
-  values.remedy = told('remedy', values.messageId, values.remedy);
+  values.remedy = told('remedy', values.messageId, values.remedy)?.replaceAll('`', '');
   for (const name of SENTENCES) {
     values[name] = told('value', values[`${name}Id`], values[name]);
   }

@@ -1,4 +1,6 @@
 // Reasons and advice of the server, in the user's language.
+import {html} from '../common/page.js';
+import {Prose} from '../common/parts.js';
 import {told} from '../i18n/text.js';
 
 /** Why a connection was refused or has ended. */
@@ -8,5 +10,5 @@ export function why(event) {
 
 /** What to do about it. */
 export function remedy(event) {
-  return told('remedy', event.messageId, event.remedy);
+  return html`<${Prose} text=${told('remedy', event.messageId, event.remedy)} />`;
 }

@@ -24,7 +24,7 @@ export function Refusals({mayChange}) {
         <${Field} label=${t('common.clientId')}><input type="search" value=${part} placeholder=${t('refusals.partClientId')} onInput=${(event) => setPart(event.target.value)} /><//></form>
       <${Answered} from=${refusals}>${(answer) => html`
         <${Table} label=${t('common.refusedConnections')} rows=${answer.refusals} empty=${t('refusals.noConnectionsRefused')} columns=${[
-          [t('common.when'), (event) => html`<${Time} at=${event.at} />${event.times > 1 && html` <span class="faint">${t('common.times', {n: event.times})}</span>`}`],
+          [t('common.when'), (event) => html`<${Time} at=${event.at} />${event.times > 1 && html`<div class="faint small">${t('common.times', {n: event.times})}</div>`}`],
           [t('common.what'), (event) => html`<${Event} event=${event} />`],
           [t('common.clientId'), (event) => event.clientId ? html`<${ClientLink} id=${event.clientId} />` : '–'],
           [t('common.user'), (event) => event.user ? html`<${Said} text=${event.user} max=${24} />` : '–', 'short'],

@@ -20,6 +20,11 @@ export function Said({text, whole = false, max = SHOWN_MAX}) {
   return html`<bdi class="said">${pieces}${shown.length < text.length && html`<span class="faint"> ${t('common.characters', {length: text.length})}</span>`}</bdi>`;
 }
 
+/** Shows the parts of a text between backticks as code. */
+export function Prose({text}) {
+  return text.split(/`([^`]+)`/).map((piece, i) => i % 2 === 0 ? piece : html`<code>${piece}</code>`);
+}
+
 export function ClientLink({id}) {
   return html`<a href=${address('client', {id})}><${Said} text=${id} /></a>`;
 }

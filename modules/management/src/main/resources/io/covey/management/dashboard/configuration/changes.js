@@ -1,7 +1,7 @@
 // What operators have changed.
 import {html, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
-import {t} from '../i18n/text.js';
+import {caller, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
 
 function Value({text}) {
@@ -29,7 +29,7 @@ export function Changes() {
     </div><${Answered} from=${found}>${(answer) => html`
       <${Table} label=${t('common.auditLog')} rows=${answer.changes} empty=${t('changes.noChangesSince')} columns=${[
         [t('common.when'), (change) => html`<${Time} at=${change.at} />`],
-        [t('changes.who'), (change) => html`<${Said} text=${change.who} /><div class="faint small">${change.address}</div>`],
+        [t('changes.who'), (change) => html`<${Said} text=${caller(change.who)} /><div class="faint small">${change.address}</div>`],
         [t('common.what'), (change) => html`${change.what && html`<div><${Said} text=${change.what} /></div>`}<code class="faint"><${Said} text=${change.request} /></code>
           ${change.values?.map((value) => html`<${Difference} value=${value} />`)}`],
         [t('changes.result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('changes.succeeded') : t('common.refused')}<//>`],

@@ -2,8 +2,8 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {bytes, duration, language, t} from '../i18n/text.js';
-import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Said, Table, Title, address, useWork} from '../common/parts.js';
+import {bytes, duration, language, source, t} from '../i18n/text.js';
+import {Answered, Applied, Badge, Card, Dialog, Failure, Field, Prose, Said, Table, Title, address, useWork} from '../common/parts.js';
 import {Change} from '../common/change.js';
 import chineseSettings from '../i18n/chinese-settings.js';
 
@@ -38,12 +38,17 @@ function meaning(setting) {
   return language === 'zh-CN' && chineseSettings[setting.key.replace(/^(listeners|bridges|sinks)\.[^.]+/, '$1.*')] || setting.meaning;
 }
 
+/** Lets a text wrap after its slashes. */
+function Path({text}) {
+  return text.split(/(?<=\/)/).map((part) => html`<${Said} text=${part} whole /><wbr />`);
+}
+
 /** Shows a value with its unit, and a large one also in a larger unit. */
 function Value({setting}) {
   const [unit, seconds] = UNITS[setting.unit] ?? [];
   const amount = Number(setting.value);
   const larger = setting.unit?.startsWith('bytes') && amount >= 1024 ? bytes(amount) : amount * seconds >= 120 && duration(amount * seconds);
-  return html`<code>${setting.value || t('common.empty')}</code>${unit && html` <span class="faint">${unit}${larger && ` (${larger})`}</span>`}`;
+  return html`<code><${Path} text=${setting.value || t('common.empty')} /></code>${unit && html` <span class="faint">${unit}${larger && ` (${larger})`}</span>`}`;
 }
 
 /** Returns [id, title, settings] for each section that has any, after one with all changed settings. */
@@ -59,7 +64,7 @@ function Source({setting}) {
   if (setting.overridden) {
     return html`<${Badge} kind="info">${t('configuration.runtimeOverride')}<//>`;
   }
-  return setting.source === 'default' ? html`<${Badge}>${t('configuration.default')}<//>` : html`<${Said} text=${setting.source} />`;
+  return setting.source === 'default' ? html`<${Badge}>${t('configuration.default')}<//>` : html`<${Path} text=${source(setting.source)} />`;
 }
 
 export function Reset({setting, done}) {
@@ -84,7 +89,7 @@ function Edit({setting, close, done}) {
         event.preventDefault();
         work.run();
       }}>
-        <p>${meaning(setting)}</p>
+        <p><${Prose} text=${meaning(setting)} /></p>
         <${Field} label=${setting.key} hint=${`${t('configuration.defaultLabel', {value: setting.default || t('common.empty')})} ${UNITS[setting.unit]?.[0] ?? ''}`}>
           ${setting.choices?.length > 0 ? html`<select value=${value} onChange=${(event) => setValue(event.target.value)}>${setting.choices.map((choice) => html`<option value=${choice}>${choice}</option>`)}</select>`
             : html`<input value=${value} spellcheck=${false} onInput=${(event) => setValue(event.target.value)} />`}<//>
@@ -117,7 +122,7 @@ export function Configuration({me, mayChange, parameters}) {
       const sections = chosen ? [chosen] : matching.filter(([id]) => id !== 'changed' || !part);
       return sections.length === 0 ? html`<p class="empty">${t('configuration.noSettingMatches')}</p>` : sections.map(([, title, settings]) => html`
         <${Card} key=${title} title=${title} className="settings"><${Table} label=${title} rows=${settings} keyOf=${(setting) => setting.key} columns=${[
-          [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small">${meaning(setting)}</div>`],
+          [t('configuration.setting'), (setting) => html`<code>${setting.key}</code><div class="faint small"><${Prose} text=${meaning(setting)} /></div>`],
           [t('configuration.value'), (setting) => html`<${Value} setting=${setting} />`],
           [t('configuration.source'), (setting) => html`<${Source} setting=${setting} />`],
           ['', (setting) => mayChange && setting.changeable && html`<div class="actions tight">

@@ -231,6 +231,7 @@ const messages = {
   'configuration.sections': '分类',
   'configuration.setting': '配置项',
   'configuration.settings': '配置项',
+  'configuration.fileLine': '{file} 第 {line} 行',
   'configuration.source': '来源',
   'configuration.storage': '存储',
   'configuration.value': '值',
@@ -299,6 +300,7 @@ const messages = {
   'frame.client': '客户端',
   'frame.integration': '集成',
   'frame.localTrustTitle': '本机请求无需凭据',
+  'frame.token': '令牌',
   'frame.localUser': '本机',
   'frame.menu': '菜单',
   'frame.messages': '消息',
@@ -715,9 +717,11 @@ const messages = {
 
   'cause.closed': '连接已关闭，原因码 {code}',
   'cause.unknown_cause': '原因未知',
+  'cause.user_deleted': '该用户已被删除',
   'cause.bad_credentials': '用户名或密码错误',
 
-  'remedy.bad_credentials': '用户名区分大小写。可用 covey passwd 设置密码',
+  'remedy.user_deleted': '`covey users reset` 可恢复该用户及其在密码文件中的密码；`covey users add` 可保存新密码',
+  'remedy.bad_credentials': '用户名区分大小写。可用 `covey users add` 设置密码',
 
   'cause.no_credentials': '客户端未提供用户名和密码',
 
@@ -939,6 +943,7 @@ const messages = {
   'topics.rate': '{rate}/秒',
   'topics.recent': '最近的消息',
   'topics.retained': '{n} 条保留消息',
+  'topics.retainedDeleted': '此消息已不再保留',
   'topics.showLatest': '显示最新消息',
   'topics.since': '自 {time} 起统计。关闭或隐藏此页面一分钟后停止。',
   'topics.title': '主题',

@@ -232,6 +232,7 @@ const messages = {
   'configuration.sections': 'Sections',
   'configuration.setting': 'Setting',
   'configuration.settings': 'Settings',
+  'configuration.fileLine': '{file} line {line}',
   'configuration.source': 'Source',
   'configuration.storage': 'Storage',
   'configuration.value': 'Value',
@@ -300,6 +301,7 @@ const messages = {
   'frame.client': 'Client',
   'frame.integration': 'Integration',
   'frame.localTrustTitle': 'Local requests need no credentials',
+  'frame.token': 'a token',
   'frame.localUser': 'Local user',
   'frame.menu': 'Menu',
   'frame.messages': 'Messages',
@@ -716,9 +718,11 @@ const messages = {
 
   'cause.closed': 'the connection closed with reason code {code}',
   'cause.unknown_cause': 'cause unknown',
+  'cause.user_deleted': 'the user was deleted',
   'cause.bad_credentials': 'wrong user name or password',
 
-  'remedy.bad_credentials': 'User names are case-sensitive. Set a password with `covey passwd`',
+  'remedy.user_deleted': '`covey users reset` restores the user with the password in its file; `covey users add` stores a new one',
+  'remedy.bad_credentials': 'User names are case-sensitive. Set a password with `covey users add`',
 
   'cause.no_credentials': 'the client sent no user name and password',
 
@@ -940,6 +944,7 @@ const messages = {
   'topics.rate': '{rate}/s',
   'topics.recent': 'Recent messages',
   'topics.retained': '{n} retained',
+  'topics.retainedDeleted': 'This message is no longer retained',
   'topics.showLatest': 'Show the latest',
   'topics.since': 'Counting since {time}. It stops a minute after this page is closed or hidden.',
   'topics.title': 'Topics',

@@ -48,6 +48,17 @@ export function told(kind, code, fallback, values) {
   return Object.hasOwn(messages, id) ? t(id, values) : fallback;
 }
 
+/** Translates the source of a setting, such as "covey.yaml line 54". */
+export function source(text) {
+  const [, file, line] = text.match(/^(.*) line (\d+)$/) ?? [];
+  return file ? t('configuration.fileLine', {file, line}) : text;
+}
+
+/** Translates the server's name for the holder of an unnamed token. */
+export function caller(name) {
+  return name === 'a token' ? t('frame.token') : name;
+}
+
 export function number(value, digits = value < 10 ? 1 : 0) {
   return new Intl.NumberFormat(language, {maximumFractionDigits: digits}).format(value);
 }

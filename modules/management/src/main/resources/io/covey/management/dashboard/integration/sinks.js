@@ -189,8 +189,10 @@ function SinkDetail({name, mayChange}) {
     return result;
   });
   const actions = mayChange && html`
-    <button class="small" disabled=${work.busy} onClick=${() => work.run('pause')}>${t('sinks.pause')}</button>
-    <button class="small" disabled=${work.busy} onClick=${() => work.run('resume')}>${t('sinks.resume')}</button>
+    ${!found.answer?.paused
+      && html`<button class="small" disabled=${work.busy} onClick=${() => work.run('pause')}>${t('sinks.pause')}</button>`}
+    ${found.answer?.nodes.some((/** @type {{paused: boolean}} */ node) => node.paused)
+      && html`<button class="small" disabled=${work.busy} onClick=${() => work.run('resume')}>${t('sinks.resume')}</button>`}
     <${EditSection} section=${`sinks.${name}`} inputs=${INPUTS} done=${found.reload} removed=${() => location.assign(address('sinks'))} />`;
   /** @param {Sink} sink */
   const show = (sink) => html`

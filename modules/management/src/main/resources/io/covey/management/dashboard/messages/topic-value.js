@@ -2,7 +2,7 @@
 import {html, useEffect, useRef, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
 import {bytes, number, t} from '../i18n/text.js';
-import {Answered, Badge, Card, ClientLink, Dialog, Said, Time, address} from '../common/parts.js';
+import {Answered, Badge, Card, ClientLink, Dialog, Notice, Said, Time, address} from '../common/parts.js';
 import {Choice, CopyButton, Facts, TopicName} from '../common/controls.js';
 import {numbers, readable} from './payload-format.js';
 import {Plot} from '../common/plot.js';
@@ -52,7 +52,7 @@ function NumberPlot({values}) {
 function Origin({value, retained}) {
   return html`<${Facts} facts=${[
     [t('common.published'), html`<${Time} at=${value.publishedAt} /> · QoS ${value.qos} · ${bytes(value.bytes)}`],
-    [t('topics.publisher'), value.clientId === '' ? 'REST API' : value.clientId !== '$SYS' && value.clientId && html`<${ClientLink} id=${value.clientId} />`],
+    [t('topics.publisher'), value.clientId === '' ? 'REST API' : !['$SYS', '$retained'].includes(value.clientId ?? '') && value.clientId && html`<${ClientLink} id=${value.clientId} />`],
     [t('retained.retainedMessage'), retained && html`<${Badge} kind="info">${t('messages.retained')}<//> <${Time} at=${retained.publishedAt} />`],
   ]} />`;
 }
@@ -108,6 +108,7 @@ export function TopicValue({topic, mayChange, changed}) {
     changed();
   }
   return html`<div class="selection" ref=${panel}><${Card} title=${html`<${TopicName} topic=${topic} />`}>
+    ${live.answer?.retainedDeleted && html`<${Notice} kind="warning" title=${t('topics.retainedDeleted')} />`}
     <${Answered} from=${live}>${show}<//>
     <div class="actions">
       <${CopyButton} label=${t('topics.copyTopic')} text=${topic} />
