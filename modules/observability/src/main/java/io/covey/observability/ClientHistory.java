@@ -40,7 +40,7 @@ public final class ClientHistory {
     private static final int DUPLICATE_ID_TAKEOVERS = 3;
 
     /**
-     * The key prefix for clients without a client id, which are stored by listener and host. MQTT forbids this
+     * The key prefix for clients without a client id, which are stored by listener, host and user. MQTT forbids this
      * character in client ids.
      */
     private static final char NO_CLIENT_ID = '\0';
@@ -201,7 +201,12 @@ public final class ClientHistory {
     }
 
     private static String keyWithoutClientId(ClientEndpoint endpoint) {
-        return NO_CLIENT_ID + endpoint.listener() + NO_CLIENT_ID + ClientLog.host(endpoint.address());
+        return NO_CLIENT_ID
+                + endpoint.listener()
+                + NO_CLIENT_ID
+                + ClientLog.host(endpoint.address())
+                + NO_CLIENT_ID
+                + endpoint.user();
     }
 
     private static String clientId(String key) {

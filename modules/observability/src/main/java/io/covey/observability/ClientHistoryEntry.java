@@ -43,8 +43,10 @@ final class ClientHistoryEntry {
             this.endpoint = endpoint;
         }
 
-        boolean is(Kind other, String otherReason, Refusal otherWords) {
+        boolean is(Kind other, String otherReason, Refusal otherWords, String user) {
             return kind == other
+                    // Devices that share a client id may have different users, and their takeovers must add up.
+                    && (kind == Kind.TAKEN_OVER || endpoint.user().equals(user))
                     && reason.equals(otherReason)
                     && (kind == Kind.SUBSCRIPTION_REFUSED || words.equals(otherWords));
         }
@@ -76,7 +78,7 @@ final class ClientHistoryEntry {
                 isShort ? words : new Refusal(truncate(words.why(), WORDS_MAX), truncate(words.remedy(), WORDS_MAX));
         StoredEvent event = null;
         for (int i = events.size() - 1; i >= 0 && event == null; i--) {
-            event = events.get(i).is(kind, reason, kept) ? events.remove(i) : null;
+            event = events.get(i).is(kind, reason, kept, from.user()) ? events.remove(i) : null;
         }
         if (event == null) {
             event = new StoredEvent(kind, reason, kept, from);

@@ -21,7 +21,11 @@ public enum ClientMessage {
     CREDENTIALS_EXPIRED("the client's credentials expired", "Reconnect with a new token"),
     CLOSED("the connection closed with reason code {code}", ""),
     UNKNOWN_CAUSE("cause unknown", ""),
-    BAD_CREDENTIALS("wrong user name or password", "User names are case-sensitive. Set a password with `covey passwd`"),
+    USER_DELETED(
+            "the user was deleted",
+            "`covey users reset` restores the user with the password in its file; `covey users add` stores a new one"),
+    BAD_CREDENTIALS(
+            "wrong user name or password", "User names are case-sensitive. Set a password with `covey users add`"),
     NO_CREDENTIALS(
             "the client sent no user name and password",
             "Configure credentials in the client, or set auth.allow-anonymous"),

@@ -30,6 +30,9 @@ record Refusal(String why, String remedy) {
 
     /** Wraps a cause that the broker or an authenticator reported as text, and adds the remedy if one is known. */
     private static Refusal reported(String cause) {
+        if (cause.equals(ClientMessage.USER_DELETED.cause())) {
+            return ClientMessage.USER_DELETED.refusal();
+        }
         if (cause.equals(ClientMessage.WILL_DENIED.cause())) {
             return ClientMessage.WILL_DENIED.refusal();
         }

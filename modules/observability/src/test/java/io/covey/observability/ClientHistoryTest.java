@@ -11,6 +11,8 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientHistoryTest {
     private static final long BYTES = 1L << 20;
@@ -168,5 +170,29 @@ class ClientHistoryTest {
             assertThat(each.clientId()).isEqualTo("lamp");
             assertThat(each.event().times()).isEqualTo(3);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shared"})
+    void refusalsOfDifferentUsersAreNotMerged(String clientId) {
+        for (String user : List.of("alice", "bob", "carol", "bob")) {
+            now++;
+            history.recordEvent(
+                    new Client(clientId, user, "10.0.0.7:" + now),
+                    ConnectionEvent.CONNECT_REFUSED,
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+                    "");
+        }
+        assertThat(history.refusals(each -> true, 10))
+                .extracting(each ->
+                        each.event().endpoint().user() + " " + each.event().times())
+                .containsExactly("bob 2", "carol 1", "alice 1");
+    }
+
+    @Test
+    void theRefusalOfADeletedUserHasItsOwnRemedy() {
+        history.recordEvent(
+                lamp(1), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the user was deleted");
+        assertThat(history.events("lamp").get(0).remedy()).contains("covey users reset");
     }
 }

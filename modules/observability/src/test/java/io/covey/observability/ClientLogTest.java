@@ -49,7 +49,7 @@ class ClientLogTest {
         assertThat(lines)
                 .containsExactly("refused a connection: wrong user name or password; clientId='lamp' user='anna'"
                         + " address=10.0.0.7:4711 listener=tcp reason=bad_user_name_or_password."
-                        + " User names are case-sensitive. Set a password with `covey passwd`");
+                        + " User names are case-sensitive. Set a password with `covey users add`");
     }
 
     @Test

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * user enumeration.
  */
 public final class PasswordFileAuthProvider implements AuthProvider {
+    private static final String DELETED = "the user was deleted";
+
     /** Its slowest hash matches no password, and costs as much as that of a stored user. */
     private static final Users NO_FILE =
             new Users(PasswordFile.empty(), "$2b$" + PasswordHash.COST + "$" + ".".repeat(53), false);
@@ -136,7 +138,8 @@ public final class PasswordFileAuthProvider implements AuthProvider {
             if (hash == null || PasswordHash.duration(hash) < PasswordHash.duration(slowest)) {
                 PasswordHash.matches(password, slowest);
             }
-            return AuthResult.refused("");
+            ClusterAccounts.User stored = user == null ? null : accounts.user(user);
+            return AuthResult.refused(stored != null && stored.isDeleted() ? DELETED : "");
         }
         verified.add(password, hash);
         return accepted(user, hash);
@@ -150,7 +153,7 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         return new AuthResult.Accepted(name, attributes, AuthenticationStep.NO_EXPIRY, () -> {
             String current = hashOf(name);
             if (current == null) {
-                return "the user was deleted";
+                return DELETED;
             }
             return current.equals(hash) ? null : "the user's password has changed";
         });
