@@ -83,6 +83,10 @@ public final class UserFile {
             passwords
                     .names()
                     .forEach(name -> file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null)));
+            passwords.names().stream()
+                    .filter(UserFile::looksDifferent)
+                    .forEach(name -> file.warnings.add("the name '" + name
+                            + "' has invisible or combining characters, which clients must send too"));
             return file;
         }
         try {

@@ -451,7 +451,7 @@ class DashboardTest {
         }
 
         browser.go("changes");
-        browser.awaitText("imports 1 users");
+        browser.awaitText("imports 1 user");
         browser.type("Who", "nobody");
         browser.awaitText("No changes.");
     }

@@ -177,7 +177,8 @@ public final class UsersCommand extends AdminCommand {
             return report(
                     response,
                     response.value().status(),
-                    "imported " + response.value().imported() + " users");
+                    "imported " + response.value().imported()
+                            + (response.value().imported() == 1 ? " user" : " users"));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
         }

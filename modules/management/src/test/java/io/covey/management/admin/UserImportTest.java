@@ -2,8 +2,10 @@ package io.covey.management.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.admin.Users;
 import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
+import java.text.Normalizer;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -127,5 +129,14 @@ class UserImportTest {
         assertThat(node.accepts("tcp", "u100", "p100")).isTrue();
         assertThat(importFile(400, "user,password" + rows.repeat(100))).contains("at most 10000");
         assertThat(node.port.metrics.scrape()).contains("covey_admin_failures_total{reason=\"limit\"} 1.0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user,password\nNAME,secret", "[{'user_id':'NAME','password':'secret'}]", "NAME:HASH"})
+    void aDecomposedNameWarnsInEveryFormat(String format) throws Exception {
+        String text = format.replace("HASH", Users.hash("any", "secret"));
+        assertThat(importFile(200, text.replace("NAME", Normalizer.normalize("küche", Normalizer.Form.NFD))))
+                .contains("combining");
+        assertThat(importFile(200, text.replace("NAME", "küche"))).doesNotContain("combining");
     }
 }
