@@ -3,23 +3,54 @@ package io.covey.admin;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
-/** Detects the removals of ACL rules after which clients may do more than before. */
+/** Detects the changes of ACL rules after which clients may do more than before. */
 public final class AccessWidening {
     private AccessWidening() {}
 
     /**
-     * Returns a warning if deny rules were removed.
+     * Returns warnings if deny rules were removed, or moved behind an allow rule.
      *
      * @param owner names the list of rules, such as "the role 'meter'"
      */
     public static List<String> ofRules(String owner, List<String> before, List<String> after) {
+        List<String> warnings = new ArrayList<>(ofRemoval(owner, before, after));
+        warnings.addAll(ofOrder(owner, before, after));
+        return warnings;
+    }
+
+    private static boolean isDeny(String rule) {
+        return rule.toLowerCase(Locale.ROOT).startsWith("deny");
+    }
+
+    /** Finds an allow rule that has overtaken a deny rule. The first match decides, so duplicates do not count. */
+    private static List<String> ofOrder(String owner, List<String> before, List<String> after) {
+        Map<String, Integer> positions = new HashMap<>();
+        for (int i = 0; i < before.size(); i++) {
+            positions.putIfAbsent(before.get(i), i);
+        }
+        int latestAllow = -1;
+        for (String rule : after) {
+            Integer position = positions.remove(rule);
+            if (position != null && !isDeny(rule)) {
+                latestAllow = Math.max(latestAllow, position);
+            } else if (position != null && position < latestAllow) {
+                return List.of(owner + " now has '" + before.get(latestAllow) + "' before '" + rule
+                        + "', so clients may gain access");
+            }
+        }
+        return List.of();
+    }
+
+    private static List<String> ofRemoval(String owner, List<String> before, List<String> after) {
         Set<String> kept = Set.copyOf(after);
         List<String> removed = before.stream()
-                .filter(rule -> rule.toLowerCase(Locale.ROOT).startsWith("deny") && !kept.contains(rule))
+                .filter(rule -> isDeny(rule) && !kept.contains(rule))
                 .toList();
         if (removed.isEmpty()) {
             return List.of();

@@ -28,7 +28,12 @@ public final class StateImport {
      * @param isDeleted whether the user of the password file is hidden
      */
     public record User(
-            String name, boolean isDeleted, boolean needsNoPassword, List<String> rules, List<String> roles) {}
+            String name,
+            boolean isDeleted,
+            boolean isRecreated,
+            boolean needsNoPassword,
+            List<String> rules,
+            List<String> roles) {}
 
     StateImport(Users users, ApiTokens tokens) {
 
@@ -65,7 +70,7 @@ public final class StateImport {
         for (String name : passwords.names()) {
             if (!topics.contains(RecordKind.USER.topicOf(name))) {
                 add(users.importChange(
-                        new User(name, false, false, List.of(), List.of()), passwords.hashOf(name), file));
+                        new User(name, false, false, false, List.of(), List.of()), passwords.hashOf(name), file));
             }
         }
     }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Users {
     private static final String HASH = "hash";
     private static final String DELETED = "deleted";
+    private static final String RECREATED = "recreated";
     private static final String RULES = "rules";
     private static final String ROLES = "roles";
     private static final String SUPERUSER_RULE = "allow #, $SYS/#, $events/#";
@@ -96,7 +97,10 @@ public final class Users {
         // A user whose roles have no rules is still restricted.
         boolean isRestricted = !rules.isEmpty() || !texts(user, ROLES).isEmpty();
         return new ClusterAccounts.User(
-                user.getString(HASH), user.getBoolean(DELETED, false), isRestricted ? rules.toString() : null);
+                user.getString(HASH),
+                user.getBoolean(DELETED, false),
+                isRestricted ? rules.toString() : null,
+                user.getBoolean(RECREATED, false));
     }
 
     private static List<String> texts(@Nullable JsonObject json, String field) {
@@ -233,7 +237,16 @@ public final class Users {
 
     private JsonObject existing(String name) {
         JsonObject user = store.get(RecordKind.USER, name);
-        return user == null || user.getBoolean(DELETED, false) ? new JsonObject() : user;
+        if (user == null) {
+            return new JsonObject();
+        }
+        return user.getBoolean(DELETED, false) ? new JsonObject().put(RECREATED, true) : user;
+    }
+
+    /** Returns whether a user was created again after a deletion, which still hides it in the listeners' files. */
+    public boolean isRecreated(String name) {
+        JsonObject user = store.get(RecordKind.USER, name);
+        return user != null && user.getBoolean(RECREATED, false);
     }
 
     void requireRole(String role) {
@@ -320,6 +333,9 @@ public final class Users {
                     "the user '" + name + "' has no password, neither in the import nor in auth.password-file");
         }
         JsonObject json = stored == null ? new JsonObject() : new JsonObject().put(HASH, stored);
+        if (user.isRecreated() || (stored != null && existing(name).containsKey(RECREATED))) {
+            json.put(RECREATED, true);
+        }
         if (!user.rules().isEmpty()) {
             json.put(RULES, checked(user.rules(), "the user '" + name + "'"));
         }

@@ -45,6 +45,10 @@ public final class ExportApi {
     public record ExportedUser(
             String name,
             boolean deleted,
+            @Doc("true for a user that was deleted and created again; listeners' own password files ignore it")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean recreated,
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
                     @OmitIfNull
                     @Nullable
@@ -71,6 +75,9 @@ public final class ExportApi {
     public record ImportedUser(
             String name,
             @Default("false") boolean deleted,
+            @Doc("true for a user that was deleted and created again; listeners' own password files ignore it")
+                    @Default("false")
+                    boolean recreated,
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
                     @Default("false")
                     boolean noPassword,

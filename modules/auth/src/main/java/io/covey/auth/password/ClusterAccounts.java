@@ -29,8 +29,15 @@ public interface ClusterAccounts {
      * @param isDeleted whether the user of the password file is hidden
      * @param rules the value of {@link io.covey.access.ClientIdentity#RULES}, or null if the user has neither rules nor
      *     roles
+     * @param isRecreated whether the user was created again after a deletion, which still hides it in the listeners' files
      */
-    record User(@Nullable String hash, boolean isDeleted, @Nullable String rules) {}
+    record User(@Nullable String hash, boolean isDeleted, @Nullable String rules, boolean isRecreated) {
+        private static final User DELETED = new User(null, true, null);
+
+        public User(@Nullable String hash, boolean isDeleted, @Nullable String rules) {
+            this(hash, isDeleted, rules, false);
+        }
+    }
 
     /** Returns a stored user, or null. */
     @Nullable
@@ -49,7 +56,7 @@ public interface ClusterAccounts {
             @Override
             public @Nullable User user(String name) {
                 User stored = all.user(name);
-                return stored != null && stored.isDeleted() ? stored : null;
+                return stored != null && (stored.isDeleted() || stored.isRecreated()) ? User.DELETED : null;
             }
 
             @Override

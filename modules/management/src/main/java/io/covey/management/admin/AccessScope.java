@@ -47,8 +47,29 @@ final class AccessScope {
         return files().filter(file -> file.has(user)).findFirst().orElseGet(chain::passwordFile);
     }
 
-    List<String> ofPasswords() {
-        Stream<String> ofFiles = withPasswordFile.stream()
+    /** Returns the warnings for new passwords of these users. */
+    List<String> ofPasswords(List<String> names) {
+        List<String> recreated = names.stream().filter(users::isRecreated).toList();
+        if (recreated.isEmpty() || withPasswordFile.isEmpty()) {
+            return ofIgnoredPasswords(withPasswordFile);
+        }
+        List<String> warnings =
+                new ArrayList<>(ofIgnoredPasswords(recreated.size() < names.size() ? withPasswordFile : List.of()));
+        String subject =
+                "'" + recreated.get(0) + "'" + (recreated.size() > 1 ? " and " + (recreated.size() - 1) + " more" : "");
+        for (String listener : withPasswordFile) {
+            warnings.add("the listener '" + listener + "' ignores stored passwords, and still refuses the deleted user "
+                    + subject
+                    + "; to allow it there, set a new password in "
+                    + started.get(ListenerKeys.PASSWORD_FILE.named(listener))
+                    + " with `covey passwd`, run `covey users reset`, and add the user again");
+        }
+        warnings.addAll(ofOldNodes());
+        return warnings;
+    }
+
+    private List<String> ofIgnoredPasswords(List<String> listenersWithFile) {
+        Stream<String> ofFiles = listenersWithFile.stream()
                 .map(name -> "the listener '" + name + "' ignores stored passwords, and still accepts those in "
                         + started.get(ListenerKeys.PASSWORD_FILE.named(name))
                         + "; change that file with `covey passwd`");
@@ -77,7 +98,7 @@ final class AccessScope {
                 .toList();
         List<String> warnings = new ArrayList<>();
         if (entries.stream().anyMatch(Users.Entry::hasPassword)) {
-            warnings.addAll(ofPasswords());
+            warnings.addAll(ofPasswords(names));
         }
         if (entries.stream()
                 .anyMatch(user -> !user.rules().isEmpty() || !user.roles().isEmpty())) {

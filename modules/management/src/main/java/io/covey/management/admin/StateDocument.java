@@ -41,11 +41,17 @@ final class StateDocument {
             Users.Entry user = users.describe(name, file);
             boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
             if (user.isDeleted()
+                    || users.isRecreated(name)
                     || noPassword
                     || !user.rules().isEmpty()
                     || !user.roles().isEmpty()) {
-                withRules.add(
-                        new ExportedUser(name, user.isDeleted(), noPassword ? true : null, user.roles(), user.rules()));
+                withRules.add(new ExportedUser(
+                        name,
+                        user.isDeleted(),
+                        users.isRecreated(name) ? true : null,
+                        noPassword ? true : null,
+                        user.roles(),
+                        user.rules()));
             }
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
@@ -72,7 +78,7 @@ final class StateDocument {
         document.roles().forEach(records::addRole);
         List<StateImport.User> users = document.users().stream()
                 .map(user -> new StateImport.User(
-                        user.name(), user.deleted(), user.noPassword(), user.rules(), user.roles()))
+                        user.name(), user.deleted(), user.recreated(), user.noPassword(), user.rules(), user.roles()))
                 .toList();
         records.addUsers(document.passwordFile(), users, file);
         document.bans().forEach(ban -> addBan(records, ban, caller));

@@ -191,7 +191,7 @@ public final class UserRoutes implements Routes {
         if (hash != null || before.hasPassword() != after.hasPassword()) {
             boolean hadPassword = before.exists() && (before.hasPassword() || before.isInFile());
             notes.addValue(PASSWORD, hadPassword ? "****" : null, hash == null ? null : "****");
-            notes.warn(scope.ofPasswords());
+            notes.warn(scope.ofPasswords(List.of(name)));
         }
         if (!after.rules().equals(before.rules()) || !after.roles().equals(before.roles())) {
             notes.warn(scope.ofUserRules());
@@ -259,7 +259,7 @@ public final class UserRoutes implements Routes {
     private long store(UserFile file, AuditNotes notes) {
         List<String> widening = users.importAll(file);
         List<String> names = file.names();
-        notes.setWhat("imports " + names.size() + " users");
+        notes.setWhat("imports " + names.size() + (names.size() == 1 ? " user" : " users"));
         notes.addValue("users", null, String.join("; ", names.subList(0, Math.min(names.size(), AUDITED_NAMES_MAX))));
         notes.warn(file.warnings());
         notes.warn(scope.ofImport(names));

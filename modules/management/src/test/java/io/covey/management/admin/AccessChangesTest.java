@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.auth.hash.PasswordHash;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.observability.ClientMessage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change of users or rules takes effect, or its response says where it does not. */
 class AccessChangesTest {
@@ -142,5 +144,44 @@ class AccessChangesTest {
         assertThat(node.send(200, "GET /acl/test?topic=$bridge/a").encode()).contains("false", "reserved");
         assertThat(node.send(200, "GET /acl/test?topic=$delayed/5/door").encode())
                 .contains("false", "deny door");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PUT /users/ann {'password':'new'}",
+                "POST /users/import {'passwordFile':'user,password\\nann,new'}"
+            })
+    void recreatingAUserDoesNotReviveItsPasswordInAListenersFile(String recreate) throws Exception {
+        node.start("listeners.tcp.password-file=" + passwords(), "auth.allow-anonymous=false");
+        node.send(200, "DELETE /users/ann");
+        assertThat(node.authenticate("tcp", "ann", "old").why()).contains(ClientMessage.USER_DELETED.cause());
+        assertThat(node.warnings(recreate)).contains("still refuses").doesNotContain("still accepts");
+        assertThat(node.accepts("tcp", "ann", "old")).isFalse();
+        assertThat(node.accepts("other", "ann", "new")).isTrue();
+
+        node.send(200, "PUT /users/ann {'password':'newer'}");
+        JsonObject export = node.send(200, "GET /export");
+        node.send(200, "DELETE /users/ann/override");
+        assertThat(node.accepts("tcp", "ann", "old")).isTrue();
+        node.send(200, "POST /import " + export);
+        assertThat(node.accepts("tcp", "ann", "old")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PUT /users/u {'noPassword':true,'rules':['ONE','TWO']}",
+                "PUT /roles/r {'rules':['ONE','TWO']}",
+                "PATCH /configuration {'access.rules':'ONE; TWO'}"
+            })
+    void movingAnAllowRuleBeforeADenyRuleWarns(String change) throws Exception {
+        node.start();
+        String strict = change.replace("ONE", "deny publish door").replace("TWO", "allow #");
+        String wide = change.replace("TWO", "deny publish door").replace("ONE", "allow #");
+        node.send(200, strict);
+        assertThat(node.warnings(wide)).contains("'allow #' before 'deny publish door'");
+        assertThat(node.warnings(wide)).isEmpty();
+        assertThat(node.warnings(strict)).isEmpty();
     }
 }

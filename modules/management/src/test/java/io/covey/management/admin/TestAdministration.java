@@ -95,6 +95,10 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     }
 
     boolean accepts(String listener, String user, String password) throws Exception {
+        return authenticate(listener, user, password).reason() == ReasonCode.SUCCESS;
+    }
+
+    AuthenticationStep authenticate(String listener, String user, String password) throws Exception {
         Connect connect = new Connect(
                 ProtocolVersion.V5,
                 false,
@@ -107,7 +111,7 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
                 password.getBytes(StandardCharsets.UTF_8));
         CompletableFuture<AuthenticationStep> step = new CompletableFuture<>();
         chain.authenticate(connect, new Peer("127.0.0.1:1", listener, null, null), step::complete);
-        return step.get(1, TimeUnit.MINUTES).reason() == ReasonCode.SUCCESS;
+        return step.get(1, TimeUnit.MINUTES);
     }
 
     private Result apply(Command command) {
