@@ -22,11 +22,11 @@ class ReadmeBenchmarksTest {
 
     /** The start of each row of the benchmarks page that a README shows, in the README's order. */
     private static final List<String> ROWS = List.of(
+            "| JDK 17 |",
             "| transient, QoS 0 | 1 |",
             "| transient, QoS 1 | 1 |",
             "| transient, QoS 2 | 1 |",
-            "| dense | 3,",
-            "| sparse | 3,");
+            "| dense | 3,");
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
