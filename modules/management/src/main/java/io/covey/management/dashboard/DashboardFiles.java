@@ -56,6 +56,7 @@ public final class DashboardFiles {
             "cluster/listeners.js",
             "cluster/node.js",
             "cluster/overview.js",
+            "cluster/plugins.js",
             "cluster/rebalance.js",
             "common/api.js",
             "common/change.js",

@@ -180,6 +180,18 @@ function ofDifferences(differences) {
     title: t('findings.filesDiffer'), text: `${text} ${t('findings.filesDifferAdvice')}`}];
 }
 
+/** Returns whether a difference is in a plugin's presence or build, as opposed to one of its settings. */
+function isPlugin({key}) {
+  return /^plugins\.[^.]+$/.test(key);
+}
+
+function ofPlugin(difference) {
+  const name = difference.key.split('.')[1];
+  return {key: `plugin ${JSON.stringify(difference)}`, kind: 'warning',
+    title: difference.kind === 'presence' ? t('findings.pluginMissing', {name}) : t('findings.pluginDiffers', {name}),
+    text: t('findings.pluginAdvice', {nodes: difference.groups.map(listed).join(' ≠ ')})};
+}
+
 function ofRivals(event) {
   return {
     key: `rivals ${event.clientId}`,
@@ -222,7 +234,8 @@ function ofRefusals(refusals) {
 
 export function findings(nodes, refusals, bridges, sinks) {
   const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
-    ...(nodes.zones ?? []).flatMap(ofZone), ...ofDifferences(nodes.differences)];
+    ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
+    ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
   if (ready < nodes.nodesNeeded) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),

@@ -6,6 +6,7 @@ import {Answered, Badge, Card, Notice, Said, Title, address} from '../common/par
 import {Facts} from '../common/controls.js';
 import {ListenerCards} from './listeners.js';
 import {STATES} from './overview.js';
+import {Plugins} from './plugins.js';
 
 /**
  * @typedef {{name: string, state: keyof typeof STATES, reasons: string[], version?: string, commit: string, zone: string,
@@ -48,6 +49,7 @@ function Details({node}) {
       [t('overview.sessionMemory'), usage(node.memoryBytes, node.memoryBytesMax)],
       [t('overview.queuesOnDisk'), node.queuesOnDisk && usage(node.queuesOnDisk.bytes, node.queuesOnDisk.bytesMax)],
     ]} /><//></div>
+    <${Plugins} nodes=${[node]} />
     <${ListenerCards} node=${node.name} />`;
 }
 

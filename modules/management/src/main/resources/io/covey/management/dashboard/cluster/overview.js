@@ -8,6 +8,7 @@ import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
 import {Plot} from '../common/plot.js';
 import {useHistory} from './history.js';
+import {Plugins} from './plugins.js';
 import {Rebalance} from './rebalance.js';
 
 const NODES_SECONDS = 5;
@@ -121,5 +122,6 @@ export function Overview({mayChange}) {
       </div>
       <${Nodes} nodes=${answer.nodes} mayChange=${mayChange} />
       <${Findings} nodes=${answer} />
+      <${Plugins} nodes=${answer.nodes} />
       <${Plots} />`}<//>`;
 }

@@ -9,7 +9,8 @@ import {Change, linesOf, write} from '../common/change.js';
  * @typedef {object} Input
  * @property {string} key the configuration key within the section
  * @property {unknown} label
- * @property {'lines' | 'area' | 'secret' | 'switch'} [kind] a line of text if absent
+ * @property {'lines' | 'area' | 'secret' | 'switch' | 'options'} [kind] a line of text if absent; options is a subsection
+ *     with free-form keys
  * @property {string[]} [choices]
  * @property {string[]} [types] the values of the key `type` to which it applies; all if absent
  * @property {boolean} [required]
@@ -35,6 +36,9 @@ export const CERTIFICATE_INPUTS = [
  * @returns {string} the value as the form shows it. Saving a mask would replace the secret, so it shows none
  */
 function shown(input, value) {
+  if (input.kind === 'options') {
+    return value; // optionChanges skips the masks
+  }
   if (input.kind === 'secret' || value.includes(MASK)) {
     return '';
   }
@@ -51,7 +55,7 @@ function InputField({input, value, onChange}) {
   }
   return html`<${Field} label=${input.label} hint=${input.hint}>${input.choices
     ? html`<select name=${input.key} onChange=${onChange}>${input.choices.map((choice) => html`<option value=${choice} defaultSelected=${choice === value}>${choice}</option>`)}</select>`
-    : input.kind === 'lines' || input.kind === 'area' ? html`<textarea ...${common} />`
+    : ['lines', 'area', 'options'].includes(input.kind ?? '') ? html`<textarea ...${common} />`
     : html`<input type=${input.kind === 'secret' ? 'password' : 'text'} autocomplete=${input.kind === 'secret' ? 'new-password' : 'off'} ...${common} />`}<//>`;
 }
 
@@ -63,12 +67,42 @@ function applicable(inputs, type) {
   return inputs.filter((input) => input.types?.includes(type) ?? true);
 }
 
+/**
+ * @param {Input} input of the kind options
+ * @param {Fields} values the current values
+ * @returns {string[]} the keys that are set, within the subsection
+ */
+function optionKeys(input, values) {
+  const prefix = `${input.key}.`;
+  return Object.keys(values).filter((key) => key.startsWith(prefix) && values[key] !== '').map((key) => key.slice(prefix.length));
+}
+
+/**
+ * @param {string[]} current the keys that are set
+ * @param {string} text lines of KEY=VALUE
+ * @returns {[string, string][]} the changed options. One whose line was deleted gets the empty value, which unsets it
+ */
+function optionChanges(current, text) {
+  const changes = new Map(current.map((key) => [key, '']));
+  const seen = new Set();
+  for (const line of linesOf(text)) {
+    const [, key, value] = /^([\w.-]+)\s*=\s*(.*)$/.exec(line) ?? [];
+    if (!key || seen.has(key) || (value.includes(MASK) && (value !== MASK || !current.includes(key)))) {
+      throw new Error(String(t('section.invalidOption', {line})));
+    }
+    seen.add(key);
+    changes.set(key, value);
+  }
+  return [...changes].filter(([, value]) => value !== MASK);
+}
+
 /** @param {{inputs: Input[], values: Record<string, string>}} properties */
 function Inputs({inputs, values}) {
   const [type, setType] = useState(values.type ?? inputs.find((input) => input.key === 'type')?.choices?.[0]);
   /** @param {{target: HTMLSelectElement}} event */
   const changeType = (event) => setType(event.target.value);
-  return applicable(inputs, type).map((input) => html`<${InputField} key=${input.key} input=${input} value=${values[input.key] ?? ''}
+  return applicable(inputs, type).map((input) => html`<${InputField} key=${input.key} input=${input}
+    value=${input.kind === 'options' ? optionKeys(input, values).map((key) => `${key}=${MASK}`).join('\n') : values[input.key] ?? ''}
     onChange=${input.key === 'type' ? changeType : undefined} />`);
 }
 
@@ -84,6 +118,9 @@ function changesOf(section, inputs, values, fields) {
   const changes = applicable(inputs, fields.type ?? values.type).flatMap((input) => {
     const unset = input.kind === 'switch' ? 'false' : '';
     const entered = (fields[input.key] ?? unset).replaceAll('\r\n', '\n');
+    if (input.kind === 'options') {
+      return optionChanges(optionKeys(input, values), entered).map(([key, value]) => [`${section}.${input.key}.${key}`, value]);
+    }
     return entered === shown(input, values[input.key] ?? unset) ? []
       : [[`${section}.${input.key}`, input.kind === 'lines' ? linesOf(entered).join('; ') : entered]];
   });
@@ -148,6 +185,7 @@ function CurrentInputs({section, inputs, loaded}) {
   const found = useAnswer('configuration');
   /** @param {{settings: Setting[]}} response */
   function show({settings}) {
+    Object.keys(loaded).forEach((key) => delete loaded[key]); // an option may have been reset since the last edit
     settingsOf(settings, section).forEach(({key, value}) => Object.assign(loaded, {[key.slice(section.length + 1)]: value}));
     return html`<${Inputs} inputs=${inputs} values=${loaded} />
       <${TestButton} sectionOf=${() => section} inputs=${inputs} values=${loaded} />

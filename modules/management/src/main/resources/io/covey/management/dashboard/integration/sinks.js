@@ -3,6 +3,7 @@ import {html} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {bytes, duration, number, t} from '../i18n/text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
+import {Facts} from '../common/controls.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
@@ -33,7 +34,8 @@ const STATES = {
 
 /** @type {import('./section-form.js').Input[]} */
 const INPUTS = [
-  {key: 'type', label: t('bans.type'), choices: ['http', 'sql', 'kafka', 'republish']},
+  {key: 'type', label: t('bans.type'), choices: ['http', 'sql', 'kafka', 'republish', 'plugin']},
+  {key: 'plugin', label: t('plugins.plugin'), types: ['plugin'], required: true, example: 'journal/file', hint: t('sinks.pluginHint')},
   {key: 'topics', label: t('bridges.topics'), example: 'sensors/#', hint: t('sinks.topicsHint')},
   {key: 'sql', label: t('sinks.rule'), kind: 'area', example: 'SELECT clientid, payload.temp AS temp FROM "sensors/#"'},
   {key: 'url', label: 'URL', types: ['http', 'sql'], required: true, hint: t('sinks.urlHint')},
@@ -46,6 +48,7 @@ const INPUTS = [
   {key: 'tls', label: 'TLS', kind: 'switch', types: ['kafka']},
   {key: 'authorization', label: t('sinks.authorization'), kind: 'secret', types: ['http'], example: 'Bearer TOKEN'},
   {key: 'headers', label: t('sinks.headers'), kind: 'lines', types: ['http'], example: 'X-Site: north'},
+  {key: 'options', label: t('sinks.options'), kind: 'options', types: ['plugin'], hint: t('sinks.optionsHint')},
   ...CERTIFICATE_INPUTS.map((input) => ({...input, types: ['http', 'kafka']})),
 ];
 
@@ -179,6 +182,15 @@ function LastFailure({failure}) {
     <p><${Said} whole text=${failure.error} /></p><//>`;
 }
 
+/** @param {{sink: string}} properties */
+function SinkPlugin({sink}) {
+  const found = useAnswer('configuration', REFRESH_SECONDS);
+  /** @param {{settings: import('./section-form.js').Setting[]}} response */
+  const show = ({settings}) => html`<${Facts}
+    facts=${[[t('plugins.plugin'), settings.find(({key}) => key === `sinks.${sink}.plugin`)?.value]]} />`;
+  return html`<${Answered} from=${found}>${show}<//>`;
+}
+
 /** @param {{name: string, mayChange: boolean}} properties */
 function SinkDetail({name, mayChange}) {
   const path = `sinks/${encodeURIComponent(name)}`;
@@ -200,6 +212,7 @@ function SinkDetail({name, mayChange}) {
       ${work.failure && html`<${Failure} failure=${work.failure} />`}
       ${work.result && html`<${Applied} result=${work.result} title=${t('configuration.appliedAllNodes')}>${!work.result.stored && t('sinks.untilRestart')}<//>`}
       <${Table} label=${name} rows=${[sink]} columns=${COLUMNS} />
+      ${sink.type === 'plugin' && html`<${SinkPlugin} sink=${name} />`}
       <pre>${sink.sql || sink.topics.join('\n')}</pre><//>
     ${sink.blocked.length > 0 && html`<${BlockedRows} path=${path} rows=${sink.blocked} mayChange=${mayChange} done=${found.reload} />`}
     ${sink.lastRuleFailure && html`<${LastFailure} failure=${sink.lastRuleFailure} />`}
