@@ -28,6 +28,23 @@ class ExtensionsTest {
     }
 
     @Test
+    void documentedValuesInstallAPlugin() throws IOException {
+        String page = Files.readString(Chart.repository("docs/plugins.md"));
+        int start = page.indexOf("# values.yaml");
+
+        Manifests manifests = Chart.render(page.substring(start, page.indexOf("```", start)));
+
+        assertThat(ManifestCheck.faults(manifests)).isEmpty();
+        assertThat(References.broken(manifests)).isEmpty();
+        assertThat(manifests.container()).containsEntry("image", "registry.example/covey-journal:1");
+        assertThat(manifests.configuration())
+                .contains("directory: /opt/covey/plugins/journal", "token-file: /run/journal/token", "password-file:")
+                .containsPattern("plugins:\\s+- journal");
+        assertThat(Manifests.maps(manifests.container().get("volumeMounts")))
+                .contains(Map.of("name", "journal", "mountPath", "/run/journal", "readOnly", true));
+    }
+
+    @Test
     void subchartFollowsItsConditionAndTheGlobalRegistry(@TempDir Path parent) throws IOException {
         Chart.copyTo(parent.resolve("charts/covey"));
         Files.writeString(
