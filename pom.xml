@@ -105,6 +105,7 @@
     <!-- `mvn verify` leaves out slow tests and runs few simulation seeds; the profile `full` overrides both. -->
     <test.excluded.tags>slow</test.excluded.tags>
     <covey.sim.seeds>30</covey.sim.seeds>
+    <japicmp.phase>verify</japicmp.phase>
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</errorprone.args>
   </properties>
 
@@ -574,6 +575,41 @@
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.1</version>
         </plugin>
+        <plugin>
+          <!-- Checks a module's api.package against the last release. See docs/releasing.md. -->
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>0.27.0</version>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${project.basedir}/src/test/api-baseline.jar</path>
+              </file>
+            </oldVersion>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${api.jar}</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <includes>
+                <include>${api.package}</include>
+              </includes>
+              <onlyModified>true</onlyModified>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>${japicmp.phase}</phase>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -660,6 +696,11 @@
         <version>2.46.1</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <include>docs/plugin-example/src/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
@@ -690,6 +731,9 @@
     <profile>
       <!-- No static checks, and no download of their tools: for scripts/covey and the edit loop. -->
       <id>fast</id>
+      <properties>
+        <japicmp.phase>none</japicmp.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -11,6 +11,11 @@
   <name>Covey :: embedded</name>
   <description>Covey as an MQTT broker inside Java tests.</description>
 
+  <properties>
+    <api.package>io.covey.embedded</api.package>
+    <api.jar>original-${project.build.finalName}.jar</api.jar>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>
@@ -268,6 +273,73 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Runs Error Prone and NullAway here, to keep them out of the POM that users copy. -->
+                <id>lint-plugin-example</id>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${maven.multiModuleProjectDirectory}/docs/plugin-example/src/main/java</root>
+                    <root>${maven.multiModuleProjectDirectory}/docs/plugin-example/src/test/java</root>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/example-classes</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Builds the example outside the reactor, against the packaged jars in a repository under target. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <version>3.9.1</version>
+            <configuration>
+              <projectsDirectory>${maven.multiModuleProjectDirectory}/docs/plugin-example</projectsDirectory>
+              <pomIncludes>
+                <pomInclude>pom.xml</pomInclude>
+              </pomIncludes>
+              <failIfNoProjects>true</failIfNoProjects>
+              <cloneProjectsTo>${project.build.directory}/example</cloneProjectsTo>
+              <localRepositoryPath>${project.build.directory}/example-repository</localRepositoryPath>
+              <settingsFile>${project.basedir}/src/it/settings.xml</settingsFile>
+              <mergeUserSettings>true</mergeUserSettings>
+              <streamLogsOnFailures>true</streamLogsOnFailures>
+              <goals>
+                <goal>verify</goal>
+              </goals>
+              <properties>
+                <failIfNoTests>true</failIfNoTests>
+                <argLine>${test.jvm.args}</argLine>
+              </properties>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,6 +11,11 @@
   <name>Covey :: plugin-api</name>
   <description>The API for Covey plugins: authenticators, sinks and functions for SQL rules.</description>
 
+  <properties>
+    <api.package>io.covey.plugin</api.package>
+    <api.jar>${project.build.finalName}.jar</api.jar>
+  </properties>
+
   <build>
     <plugins>
       <plugin>
@@ -23,6 +28,10 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
