@@ -37,7 +37,10 @@ public final class GroupSections {
      * queue's former bucket. Groups that end add outbox entries, so call it before the outbox is scanned or split.
      */
     public static void disconnect(Groups groups, long nowMillis) {
-        groups.queues().forEach(queue -> queue.leases.closeLost(shard -> true, nowMillis));
+        groups.queues().forEach(queue -> {
+            queue.leases.closeLost(shard -> true, nowMillis);
+            queue.leases.holders.all().forEach(holder -> holder.expectsNoReturn = true);
+        });
         groups.disconnectMembers(shard -> true);
     }
 

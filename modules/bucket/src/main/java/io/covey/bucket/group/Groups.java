@@ -199,8 +199,7 @@ public final class Groups {
         }
         Group group = homes.get(back.filter());
         if (group != null && back.left()) {
-            group.queue.leases.removeClosed(each ->
-                    each.clientId().equals(back.clientId()) && each.connection.incarnation() == back.incarnation());
+            group.queue.leases.sessionLeft(back.clientId(), back.incarnation());
             leave(new SharedCommand.Leave(back.filter(), back.clientId(), back.incarnation(), Long.MAX_VALUE));
         }
         requeue(back.filter(), back.messages());

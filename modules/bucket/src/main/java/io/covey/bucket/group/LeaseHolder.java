@@ -23,6 +23,9 @@ final class LeaseHolder {
     private static final int BYTES = 256;
     private static final int TOPIC_BYTES = 96;
 
+    /** Stores {@link #expectsNoReturn} above the flags of a {@link LeaseReport}. */
+    private static final int NO_RETURN = 1 << 13;
+
     final GroupCommand.Attachment connection;
 
     /** Ascending by sequence. */
@@ -40,6 +43,9 @@ final class LeaseHolder {
     long completed;
 
     long closedAtMillis;
+
+    /** Whether the session has already returned its messages, or has got another incarnation in a restore. */
+    boolean expectsNoReturn;
 
     /** The first sequence after the last rejection. */
     long rejectedBelow;
@@ -171,7 +177,10 @@ final class LeaseHolder {
     void write(QueueEncoder snapshot) {
         ByteWriter out = snapshot.out();
         connection.write(out);
-        out.varInt(window).varInt(flags).varLong(nextSequence).varLong(received);
+        out.varInt(window)
+                .varInt(expectsNoReturn ? flags | NO_RETURN : flags)
+                .varLong(nextSequence)
+                .varLong(received);
         out.varLong(completed).varLong(closedAtMillis).varLong(packetBytesMax).varLong(rejectedBelow);
         ListCodec.write(List.copyOf(denied), ByteWriter::string, out);
         out.varInt(leases.size());
@@ -181,7 +190,9 @@ final class LeaseHolder {
     static LeaseHolder read(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
         LeaseHolder holder = new LeaseHolder(GroupCommand.Attachment.read(in), in.varInt());
-        holder.flags = in.varInt();
+        int flags = in.varInt();
+        holder.flags = flags & ~NO_RETURN;
+        holder.expectsNoReturn = (flags & NO_RETURN) != 0;
         holder.nextSequence = in.varLong();
         holder.received = in.varLong();
         holder.completed = in.varLong();

@@ -284,12 +284,15 @@ final class QueueLeases {
 
     /** Returns whether later messages must wait for those that a closed connection has left in its session. */
     private boolean locksKeys(LeaseHolder closed) {
+        // An ended session returns its messages to the home queue, possibly after its client has joined again.
+        boolean awaitsReturn = queue.isHome() && !closed.expectsNoReturn && !closed.has(LeaseReport.LEAVING);
         return !closed.leases.isEmpty()
                 && queue.policy().strategy().isOrdered()
                 && holders.all().stream()
                         .noneMatch(each -> each.has(LeaseReport.RESUMED)
                                 && each.clientId().equals(closed.clientId())
-                                && each.connection.epoch() > closed.connection.epoch());
+                                && each.connection.epoch() > closed.connection.epoch()
+                                && (!awaitsReturn || each.connection.incarnation() == closed.connection.incarnation()));
     }
 
     /** Removes the closed holders whose sessions have completed their messages, or have exceeded the stall timeout. */
@@ -298,8 +301,16 @@ final class QueueLeases {
                 || nowMillis - holder.closedAtMillis >= queue.policy().stallMillis());
     }
 
+    /** Unlocks the keys of a session that has left the group, and has returned its messages. */
+    void sessionLeft(String clientId, long incarnation) {
+        Predicate<LeaseHolder> ofSession =
+                holder -> holder.clientId().equals(clientId) && holder.connection.incarnation() == incarnation;
+        holders.all().stream().filter(ofSession).forEach(holder -> holder.expectsNoReturn = true);
+        removeClosed(ofSession);
+    }
+
     /** Removes the matching holders whose connections have closed and whose transfers are decided. */
-    void removeClosed(Predicate<LeaseHolder> over) {
+    private void removeClosed(Predicate<LeaseHolder> over) {
         holders.all().stream()
                 .filter(each -> each.has(LeaseReport.CLOSED) && !each.isTransferring() && over.test(each))
                 .toList()
