@@ -61,6 +61,9 @@ final class GroupConsumer {
     /** Whether the session has declined a transfer since the last tick, for example because its bucket is full. */
     private boolean paused;
 
+    /** Whether the session's bucket has yet to store the subscription, and would decline a transfer. */
+    boolean awaitsSession;
+
     // The messages that the client has handled in this tick and in the one before.
     private int handled;
     private int handledBefore;
@@ -316,6 +319,7 @@ final class GroupConsumer {
 
     private boolean hasCapacity(LeasedDeliveries client) {
         return !paused
+                && !awaitsSession
                 && inFlight < IN_FLIGHT_MAX
                 && client.quota() > bound.unsent.size()
                 && client.hasSentBelow(inheritedBelow);

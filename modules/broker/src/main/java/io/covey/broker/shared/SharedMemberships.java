@@ -64,9 +64,17 @@ public final class SharedMemberships {
      *
      * @param rejected runs if the group's bucket is full
      * @param live runs afterwards, or when all later publishes reach the group [routes active before SUBACK]
+     * @return what to run when a persistent session has stored the subscription. A new member sends nothing until then:
+     *     the session could decline one transfer and accept the next [message ordering]
      */
-    public void join(Subscription subscription, Runnable rejected, Runnable live) {
-        join(subscription, UNKNOWN, waiter(subscription.filter(), rejected, live));
+    public Runnable join(Subscription subscription, Runnable rejected, Runnable live) {
+        boolean isNew = !subscribed.containsKey(subscription.filter());
+        GroupConsumer consumer = join(subscription, UNKNOWN, waiter(subscription.filter(), rejected, live));
+        consumer.awaitsSession |= isNew && connection.persistent();
+        return () -> {
+            consumer.awaitsSession = false;
+            consumer.pumpAll();
+        };
     }
 
     private Lane.RouteWaiter waiter(String filter, Runnable rejected, Runnable live) {
@@ -96,7 +104,7 @@ public final class SharedMemberships {
         }
     }
 
-    private void join(Subscription subscription, long completed, Consumer<? super Result> joined) {
+    private GroupConsumer join(Subscription subscription, long completed, Consumer<? super Result> joined) {
         String filter = subscription.filter();
         subscribed = subscribed.isEmpty() ? new LinkedHashMap<>(2) : subscribed;
         GroupConsumer consumer =
@@ -104,6 +112,7 @@ public final class SharedMemberships {
         consumer.replace(subscription);
         groups.join(connection, subscription, completed, joined);
         consumer.attach();
+        return consumer;
     }
 
     void rejoin(Subscription subscription) {

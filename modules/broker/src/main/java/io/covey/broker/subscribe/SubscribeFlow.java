@@ -76,6 +76,9 @@ final class SubscribeFlow {
     /** Shared Subscriptions that were rejected because their buckets are full. */
     private final Set<String> refused = new LinkedHashSet<>();
 
+    /** Lets the joined groups deliver, once the subscriptions are stored. */
+    private final List<Runnable> joined = new ArrayList<>(0);
+
     private boolean enqueuing;
 
     /** The length of the session's queue in the bucket's last response. */
@@ -234,7 +237,7 @@ final class SubscribeFlow {
             String filter = subscription.filter();
             if (TopicFilters.isShared(filter)) {
                 awaitingRoutes++;
-                memberships.join(subscription, () -> refused.add(filter), this::routesLive);
+                joined.add(memberships.join(subscription, () -> refused.add(filter), this::routesLive));
             }
         }
     }
@@ -253,6 +256,7 @@ final class SubscribeFlow {
             for (Subscription subscription : subscriptions) {
                 table.add(connection, subscription);
             }
+            joined.forEach(Runnable::run);
             planReads(changed.existed());
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {

@@ -406,4 +406,56 @@ class GroupLeaseTest {
         assertThat(buckets.commands(Command.Append.class)).hasSize(1);
         assertThat(member.payloads()).containsExactly("1");
     }
+
+    @Test
+    void nothingIsTransferredBeforeTheSessionHasStoredItsSubscription() {
+        GroupFixture groups = new GroupFixture(0);
+        TestClient device = groups.connect("device");
+        TestBuckets buckets = groups.cluster.buckets;
+        buckets.script =
+                batch -> batch.has(Command.Subscribe.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        TestClient member = groups.member("a", "sticky");
+
+        device.publish("t/0", "1", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+        assertThat(buckets.commands(GroupCommand.Settle.class))
+                .isNotEmpty()
+                .flatMap(GroupCommand.Settle::reports)
+                .allMatch(report -> report.boundCount() == 0);
+
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        groups.passSeconds(5);
+        assertThat(member.payloads()).containsExactly("1");
+    }
+
+    @Test
+    void aNewSessionDoesNotUnlockTheKeysThatItsPredecessorReturns() {
+        GroupFixture groups = new GroupFixture(0);
+        TestClient device = groups.connect("device");
+        TestClient first = groups.member("a", "sticky");
+        TestClient second = groups.node().client(1).connect("b", false, PERSISTENT);
+        second.subscribe(GroupFixture.filter("sticky"), QoS.EXACTLY_ONCE);
+        TestBuckets buckets = groups.cluster.buckets;
+        first.acknowledges = false;
+        device.publish("t/0", "1", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+        assertThat(first.payloads()).containsExactly("1");
+        first.breakConnection();
+        device.publish("t/0", "2", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+
+        buckets.script = batch ->
+                batch.has(SharedCommand.ReturnToGroup.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        groups.node().client(0).connect("a", true, 0).disconnect();
+        groups.node()
+                .client(1)
+                .connect("a", false, PERSISTENT)
+                .subscribe(GroupFixture.filter("sticky"), QoS.EXACTLY_ONCE);
+        groups.cluster.time.pass(500);
+        assertThat(second.payloads()).isEmpty();
+
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        groups.passSeconds(5);
+        assertThat(second.payloads()).containsExactly("2");
+    }
 }
