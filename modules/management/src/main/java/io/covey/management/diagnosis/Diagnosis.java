@@ -205,7 +205,9 @@ final class Diagnosis {
                         "at",
                         end.at().toString(),
                         "why",
-                        end.details().why());
+                        end.details().event().equals("connected")
+                                ? ClientMessage.UNKNOWN_CAUSE.cause()
+                                : end.details().why());
             } else if (!facts.near.isEmpty()) {
                 add(Finding.NEVER_SEEN_ALIKE, "near", facts.near);
             } else {
