@@ -18,7 +18,7 @@ public final class AclApi {
     public static final Endpoint<AclQuery, AclDecision> TEST = Endpoint.get("/api/v1/acl/test")
             .id("getAclTest")
             .summary("Test whether the ACL allows an operation")
-            .description("Rules from a token, a database or an HTTP service are not evaluated.")
+            .description("Rules from a token, a plugin, a database or an HTTP service are not evaluated.")
             .build(AclQuery.class, AclDecision.class);
 
     private AclApi() {}

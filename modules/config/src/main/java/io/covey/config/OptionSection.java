@@ -157,8 +157,9 @@ public final class OptionSection {
     public ConfigurationException invalid(String key, String expected) {
         String given = !keys.contains(key) && secrets.contains(key) ? key + FILE : key;
         if (!keys.contains(given)) {
-            return new ConfigurationException(prefix + key + ": missing (" + anchor + " is from "
-                    + configuration.source(anchor) + "); expected " + expected);
+            return new ConfigurationException(
+                    prefix + key + ": missing (" + anchor + " is from " + configuration.source(anchor) + "); expected "
+                            + expected + (keys.isEmpty() ? "" : "; the keys that are set: " + String.join(", ", keys)));
         }
         String shown = secrets.contains(key)
                 ? "a secret value"

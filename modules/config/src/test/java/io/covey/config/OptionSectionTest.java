@@ -50,7 +50,7 @@ class OptionSectionTest {
                 .hasMessageContainingAll("plugins.p.options.size: '10'", "covey.yaml line 4", "from 1 to 9");
         assertThatThrownBy(() -> options.duration("size", Duration.ZERO)).hasMessageContaining("with a unit");
         assertThatThrownBy(() -> options.string("host"))
-                .hasMessageContainingAll("plugins.p.options.host: missing", "covey.yaml line 3");
+                .hasMessageContainingAll("plugins.p.options.host: missing", "covey.yaml line 3", "are set: hots, size");
         assertThatThrownBy(options::rejectUnread)
                 .hasMessageContainingAll("unknown key 'plugins.p.options.hots'", "line 4", "reads only host, size");
     }

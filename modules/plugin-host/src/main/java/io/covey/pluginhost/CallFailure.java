@@ -37,6 +37,11 @@ final class CallFailure extends RuntimeException {
         return new CallFailure(Reason.ERROR, "threw " + thrown + (cause == null ? "" : ", caused by " + cause), thrown);
     }
 
+    /** Returns whether the plugin uses a class that none of its jars contains. */
+    boolean isMissingClass() {
+        return getCause() instanceof NoClassDefFoundError error && error.getCause() instanceof ClassNotFoundException;
+    }
+
     static CallFailure invalid(String message) {
         return new CallFailure(Reason.ERROR, message, null);
     }

@@ -38,7 +38,11 @@ final class FailureLog {
     void report(CallFailure failure) {
         counter(failure.reason).increment();
         if (isDue(failure.reason.label())) {
-            LOG.warn("a call of a plugin failed; {} reason={}", subject, failure.getMessage(), failure.getCause());
+            LOG.warn(
+                    "a call of a plugin failed; {} reason={}",
+                    subject,
+                    failure.getMessage(),
+                    failure.isMissingClass() ? null : failure.getCause());
         }
     }
 

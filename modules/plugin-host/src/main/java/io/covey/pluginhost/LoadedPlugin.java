@@ -124,7 +124,10 @@ final class LoadedPlugin {
                     .get();
         } catch (ExecutionException failed) {
             Throwable failure = Objects.requireNonNull(failed.getCause());
-            throw new ConfigurationException(problem + ": the plugin " + failure.getMessage());
+            throw new ConfigurationException(problem + ": the plugin " + failure.getMessage()
+                    + (CallFailure.thrown(failure).isMissingClass()
+                            ? "; copy the jar with that class into the plugin's directory"
+                            : ""));
         }
     }
 

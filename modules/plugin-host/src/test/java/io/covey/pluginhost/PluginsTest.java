@@ -124,6 +124,18 @@ class PluginsTest extends PluginFixture {
     }
 
     @Test
+    void aMissingDependencyHasARemedy() {
+        Plugin incomplete = context -> {
+            throw (Error) new NoClassDefFoundError("a/B").initCause(new ClassNotFoundException("a.B"));
+        };
+        assertThatThrownBy(() -> Plugins.load(
+                        ConfigurationLoader.load(Map.of("plugins.p.start-timeout", "30s"), "the test"),
+                        "node",
+                        Map.of("p", incomplete)))
+                .hasMessageContainingAll("a.B", "copy the jar");
+    }
+
+    @Test
     void hangingLifecycleMethodsAreBounded() {
         Plugin hanging = new Plugin() {
             @Override
