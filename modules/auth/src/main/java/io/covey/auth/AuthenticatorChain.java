@@ -207,7 +207,8 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                             "the authorization service (access.http.url) did not return the client's rules"));
                 } else {
                     answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
-                            .identifiedBy(credential, sessionUser(accepted)));
+                            .identifiedBy(credential, sessionUser(accepted))
+                            .verifiedAs(identity.userName()));
                 }
             });
         } else if (reply.verdict() instanceof AuthResult.Refused refused) {

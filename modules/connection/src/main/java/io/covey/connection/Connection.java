@@ -253,7 +253,7 @@ public final class Connection {
                 : publishes.validateWill(request.clientId(), request.will().message());
         if (invalid != null) {
             if (parameters().isV5() || invalid.disconnectsV3()) {
-                refuseWill(invalid.detail());
+                refuseWill(invalid);
                 return;
             }
             client.discardWill();
@@ -264,13 +264,17 @@ public final class Connection {
         effects.open(request);
     }
 
-    private void refuseWill(String detail) {
-        ReasonCode reason = ReasonCode.PAYLOAD_FORMAT_INVALID;
+    private void refuseWill(WillRejection rejection) {
+        String detail = rejection.detail();
+        effects.explainRefusal("the Will Message was rejected by " + detail);
+        ReasonCode reason = rejection.retryable() ? ReasonCode.SERVER_UNAVAILABLE : ReasonCode.PAYLOAD_FORMAT_INVALID;
         ConnectionParameters client = parameters();
         if (client.isV5()) { // [MQTT-3.2.2-19]
             ConnAck refusal = new ClientOutput(output, client)
                     .withReasonString(detail, properties -> new ConnAck(false, reason, properties));
             refuse(refusal, reason, client.maximumPacketBytes());
+        } else if (rejection.retryable()) {
+            refuse(reason);
         } else {
             refuseConnect(reason, client.version(), client.maximumPacketBytes());
         }

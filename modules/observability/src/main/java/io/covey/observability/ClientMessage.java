@@ -25,7 +25,8 @@ public enum ClientMessage {
             "the user was deleted",
             "`covey users reset` restores the user with the password in its file; `covey users add` stores a new one"),
     BAD_CREDENTIALS(
-            "wrong user name or password", "User names are case-sensitive. Set a password with `covey users add`"),
+            "wrong user name or password",
+            "User names are case-sensitive. Check the plugin or backend, if any, or run `covey users add`"),
     NO_CREDENTIALS(
             "the client sent no user name and password",
             "Configure credentials in the client, or set auth.allow-anonymous"),

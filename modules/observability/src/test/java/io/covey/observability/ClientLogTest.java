@@ -47,9 +47,10 @@ class ClientLogTest {
         log.logEvent(lamp("lamp"), ConnectionEvent.CONNECT_REFUSED, ReasonCode.BAD_USER_NAME_OR_PASSWORD, "");
 
         assertThat(lines)
-                .containsExactly("refused a connection: wrong user name or password; clientId='lamp' user='anna'"
-                        + " address=10.0.0.7:4711 listener=tcp reason=bad_user_name_or_password."
-                        + " User names are case-sensitive. Set a password with `covey users add`");
+                .containsExactly(
+                        "refused a connection: wrong user name or password; clientId='lamp' user='anna'"
+                                + " address=10.0.0.7:4711 listener=tcp reason=bad_user_name_or_password."
+                                + " User names are case-sensitive. Check the plugin or backend, if any, or run `covey users add`");
     }
 
     @Test

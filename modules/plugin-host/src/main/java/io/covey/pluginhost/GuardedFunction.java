@@ -99,7 +99,10 @@ final class GuardedFunction implements Consumer<FunctionCall> {
     }
 
     private RuleException ruleFailure(CallFailure failure) {
-        return FunctionCall.failure("the plugin " + runtime.name + " " + failure.getMessage());
+        String message = "the plugin " + runtime.name + " " + failure.getMessage();
+        // A payload can cause an exception on every attempt, but not a missing class.
+        boolean retryable = failure.reason != CallFailure.Reason.ERROR || failure.getCause() instanceof LinkageError;
+        return retryable ? FunctionCall.unavailable(message) : FunctionCall.failure(message);
     }
 
     /** Runs the watchdog. Call it every {@link #TICK_MILLIS}. */

@@ -24,6 +24,11 @@ public final class FunctionCall {
         return new RuleException(RuleException.Reason.PLUGIN_ERROR, message);
     }
 
+    /** Creates the exception for a function that has timed out or is suspended. */
+    public static RuleException unavailable(String message) {
+        return new RuleException(RuleException.Reason.PLUGIN_ERROR, message, true);
+    }
+
     public int size() {
         return arguments.count();
     }

@@ -29,15 +29,22 @@ public final class RuleException extends RuntimeException {
     }
 
     private final Reason reason;
+    private final boolean retryable;
 
     RuleException(Reason reason, String message) {
+        this(reason, message, reason == Reason.INTERNAL_ERROR);
+    }
+
+    RuleException(Reason reason, String message, boolean retryable) {
         super(message, null, false, false);
+        this.retryable = retryable;
         this.reason = reason;
     }
 
     RuleException(RuntimeException cause) {
         super("internal error: " + cause, cause, false, false);
         this.reason = Reason.INTERNAL_ERROR;
+        this.retryable = true;
     }
 
     static RuleException invalid(String message) {
@@ -46,7 +53,12 @@ public final class RuleException extends RuntimeException {
 
     /** Returns a copy whose message starts with the clause or function that failed. */
     RuleException in(String context) {
-        return new RuleException(reason, context + ": " + getMessage());
+        return new RuleException(reason, context + ": " + getMessage(), retryable);
+    }
+
+    /** Returns whether the fault lies with the broker or a plugin, so that the same message may succeed later. */
+    public boolean isRetryable() {
+        return retryable;
     }
 
     public Reason reason() {

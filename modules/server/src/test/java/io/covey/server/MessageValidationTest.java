@@ -10,11 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.covey.plugin.AuthResult;
+import io.covey.plugin.Plugin;
+import io.covey.plugin.PluginContext;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.codec.PacketEncoder;
 import io.covey.protocol.codec.ServerPacketDecoder;
 import io.covey.protocol.packet.ConnAck;
@@ -32,8 +36,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -56,9 +65,16 @@ class MessageValidationTest {
     private static ManagedNode node;
 
     @BeforeAll
-    static void start(@TempDir Path data) throws Exception {
+    static void start(@TempDir Path data, @TempDir Path plugin) throws Exception {
+        writePlugin(plugin);
         node = new ManagedNode(
                 data,
+                "plugins.lab.directory=" + plugin,
+                "auth.plugins=lab",
+                "validations.boss.topics=boss",
+                "validations.boss.condition=username = 'boss'",
+                "validations.slow.topics=slow",
+                "validations.slow.condition=hang()",
                 "validations.small.topics=small/#",
                 "validations.small.schema={\"maximum\":9}",
                 "validations.strict.topics=strict",
@@ -67,6 +83,31 @@ class MessageValidationTest {
                 "validations.trial.topics=trial",
                 "validations.trial.condition=payload = username",
                 "validations.trial.mode=report");
+    }
+
+    /** Authenticates a client as its id, except for two, and provides a function that always times out. */
+    public static final class Lab implements Plugin {
+        @Override
+        public void configure(PluginContext context) {
+            context.registerAuthenticator(request -> AuthResult.allow(
+                    switch (request.clientId()) {
+                        case "boss" -> "device";
+                        case "deputy" -> "boss";
+                        default -> request.clientId();
+                    }));
+            context.registerFunction("hang", 0, 0, arguments -> new CountDownLatch(1).await(1, TimeUnit.MINUTES));
+        }
+    }
+
+    private static void writePlugin(Path directory) throws IOException {
+        String file = Lab.class.getName().replace('.', '/') + ".class";
+        try (var jar = new JarOutputStream(Files.newOutputStream(directory.resolve("lab.jar")));
+                var code = Lab.class.getResourceAsStream("/" + file)) {
+            jar.putNextEntry(new JarEntry(file));
+            code.transferTo(jar);
+            jar.putNextEntry(new JarEntry("META-INF/services/" + Plugin.class.getName()));
+            jar.write(Lab.class.getName().getBytes(UTF_8));
+        }
     }
 
     @AfterAll
@@ -139,6 +180,56 @@ class MessageValidationTest {
     }
 
     @Test
+    void anUnavailableFunctionMakesPublishersRetry() throws Exception {
+        try (Client old = new Client(V3_1_1, "slow3");
+                Client current = new Client(V5, "slow5")) {
+            assertThat(old.exchange(publish(1, 1, "slow", "1"))).isNull();
+            assertThat(((PubRec) current.exchange(publish(2, 1, "slow", "1"))).reason())
+                    .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+        }
+        // Two timeouts have suspended the function.
+        try (Client refused = new Client(V3_1_1, "slow3", Properties.EMPTY, will("slow", "1"))) {
+            assertThat(refused.connAck).isEqualTo(new ConnAck(false, ReasonCode.SERVER_UNAVAILABLE, Properties.EMPTY));
+        }
+        assertThat(node.send("POST", "/api/v1/publish", message("slow", "1", 1)).status())
+                .isEqualTo(503);
+        node.api(
+                "PATCH",
+                "configuration",
+                JsonObject.of(
+                        "sinks.retry.type",
+                        "republish",
+                        "sinks.retry.topics",
+                        "retry",
+                        "sinks.retry.topic",
+                        "slow",
+                        "sinks.retry.retain",
+                        true));
+        node.api("POST", "publish", message("retry", "1", 1));
+        node.await("/api/v1/sinks", "function is unavailable");
+        node.api("PATCH", "configuration", JsonObject.of("validations.slow.mode", "disabled"));
+        node.await("/api/v1/retained", "slow");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"boss, true", "deputy, false"})
+    void aConditionSeesTheVerifiedUser(String id, boolean rejected) throws Exception {
+        JsonObject trial = JsonObject.of("client", id, "topic", "boss", "payload", "1");
+        assertThat(node.api("POST", "explain", trial).encode()).contains("validation_without_user");
+        try (Client client = new Client(V5, id)) {
+            assertThat(((PubAck) client.exchange(publish(1, 1, "boss", "1")))
+                            .reason()
+                            .isError())
+                    .isEqualTo(rejected);
+            assertThat(node.api("POST", "explain", trial).encode())
+                    .contains(rejected ? "validation_rejects" : "validation_passed");
+        }
+        try (Client client = new Client(V5, id, Properties.EMPTY, will("boss", "1"))) {
+            assertThat(((ConnAck) client.connAck).reason().isError()).isEqualTo(rejected);
+        }
+    }
+
+    @Test
     void aWillIsValidatedAtConnect() throws Exception {
         try (Client current = new Client(V5, "will5", Properties.EMPTY, will("small/will", "10"));
                 Client refused = new Client(V3_1_1, "will3", Properties.EMPTY, will("strict", "{"));
@@ -146,6 +237,7 @@ class MessageValidationTest {
                 Client successor = new Client(V3_1_1, "will3")) {
             assertThat(current.connAck).isEqualTo(new ConnAck(false, PAYLOAD_FORMAT_INVALID, EXPLAINED));
             assertThat(refused.connAck).isNull();
+            node.await("/api/v1/refusals", "the Will Message was rejected by " + REASON);
             assertThat(without.connAck).isEqualTo(new ConnAck(false, SUCCESS, Properties.EMPTY));
             successor.exchange(publish(1, 1, "successor", "1")); // waits for the wills of earlier connections
             assertThat(node.await("/api/v1/retained", "successor")).doesNotContain("small/will");

@@ -106,6 +106,11 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         }
 
         @Override
+        public void unavailable(int published, String reason) {
+            result.complete(new WriteResult.Retry(published, reason));
+        }
+
+        @Override
         public void invalid(int published, String reason) {
             result.complete(new WriteResult.Rejected(published, true, reason));
         }

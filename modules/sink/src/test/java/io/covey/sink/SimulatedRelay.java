@@ -76,6 +76,11 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
         }
 
         @Override
+        public void unavailable(int published, String reason) {
+            result.complete(new WriteResult.Retry(published, reason));
+        }
+
+        @Override
         public void invalid(int published, String reason) {
             result.complete(new WriteResult.Rejected(published, true, reason));
         }

@@ -76,7 +76,9 @@ final class ShardValidator implements MessageValidator {
                         source.clientId(), source.peerAddress(), source.message(), detail, validation.isEnforced());
             }
             if (validation.isEnforced()) {
-                return new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, detail, validation.disconnectsV3);
+                return failure.reason().isRetryable()
+                        ? Violation.retryable(detail)
+                        : new Violation(ReasonCode.PAYLOAD_FORMAT_INVALID, detail, validation.disconnectsV3);
             }
         }
         return null;

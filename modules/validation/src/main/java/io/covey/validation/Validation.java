@@ -159,7 +159,10 @@ final class Validation {
             case DEPTH_LIMIT -> new ValidationFailure(Reason.DEPTH_LIMIT, e.getMessage());
             case INVALID_VALUE, OUTPUT_LIMIT -> new ValidationFailure(Reason.CONDITION_ERROR, e.getMessage());
             // The text of a plugin's exception is for the log, not for the publisher.
-            case PLUGIN_ERROR -> new ValidationFailure(Reason.CONDITION_ERROR, "a plugin's function failed", e);
+            case PLUGIN_ERROR ->
+                e.isRetryable()
+                        ? new ValidationFailure(Reason.FUNCTION_UNAVAILABLE, "a plugin's function is unavailable", e)
+                        : new ValidationFailure(Reason.CONDITION_ERROR, "a plugin's function failed", e);
             case INTERNAL_ERROR -> new ValidationFailure(Reason.INTERNAL_ERROR, "internal error", e);
         };
     }

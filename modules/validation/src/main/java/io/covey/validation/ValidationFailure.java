@@ -18,7 +18,13 @@ final class ValidationFailure extends RuntimeException {
         DEPTH_LIMIT,
         NUMBER_LIMIT,
         STEP_LIMIT,
+        FUNCTION_UNAVAILABLE,
         INTERNAL_ERROR;
+
+        /** Returns whether the message could not be checked, and may be valid. */
+        boolean isRetryable() {
+            return this == FUNCTION_UNAVAILABLE || this == INTERNAL_ERROR;
+        }
 
         String label() {
             return name().toLowerCase(Locale.ROOT);

@@ -86,6 +86,7 @@ public final class LocalClients {
         Permissions permissions = connection == null ? null : connection.permissions();
         answer.accept(new TopicDiagnostics(
                 permissions != null,
+                connection == null ? "" : connection.name().verifiedUser(),
                 permissions == null ? null : permissions.whyNotSubscribe(topic),
                 permissions == null ? null : permissions.whyNotReceive(topic),
                 routes.hasPublished(topic),

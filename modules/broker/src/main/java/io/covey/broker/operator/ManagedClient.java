@@ -2,6 +2,7 @@ package io.covey.broker.operator;
 
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.link.LiveConnection;
+import io.covey.broker.registry.ObservedClient;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.protocol.ReasonCode;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connection as an operator sees and changes it. */
-public interface ManagedClient extends Receiver {
+public interface ManagedClient extends Receiver, ObservedClient {
     /** The numbers of PUBLISH packets that the broker has received and sent on one connection. */
     record MessageCounts(long received, long sent) {}
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One shard's diagnostics for a client and a topic.
  *
  * @param hasConnection whether the client is connected to the shard
+ * @param verifiedUser the authenticated user of the connection, or the empty string
  * @param subscribeForbidden the ACL rule that denies subscribing to the topic, or the empty string if no rule allows
  *     it; null if it is allowed or the client is not connected
  * @param receiveForbidden like {@code subscribeForbidden}, for receiving the topic's messages
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TopicDiagnostics(
         boolean hasConnection,
+        String verifiedUser,
         @Nullable String subscribeForbidden,
         @Nullable String receiveForbidden,
         boolean published,

@@ -189,7 +189,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     public @Nullable WillRejection validateWill(String clientId, Message will) {
         // A bridge's will is its own state notification, and a refusal would stop the bridge.
         Violation violation = wire.isInternal() ? null : admission.validateWill(clientId, connection.name(), will);
-        return violation == null ? null : new WillRejection(violation.detail(), violation.disconnectsV3());
+        return violation == null
+                ? null
+                : new WillRejection(violation.detail(), violation.disconnectsV3(), violation.isRetryable());
     }
 
     /**
@@ -333,6 +335,13 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (publication.message.retain()) {
             known.sent(origin.number(), lanes.partitionOfTopic(publication.message.topic()));
         }
+    }
+
+    @Override
+    public SinkInput validationInput(Publication publication) {
+        ClientName client = connection.name();
+        return new SinkInput(
+                publication.message, publication.publisher, client.verifiedUser(), client.remoteAddress(), List.of());
     }
 
     @Override

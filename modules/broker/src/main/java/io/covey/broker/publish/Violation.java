@@ -3,7 +3,7 @@ package io.covey.broker.publish;
 import io.covey.protocol.ReasonCode;
 
 /**
- * Why {@link Admission} rejects a message permanently.
+ * Why {@link Admission} rejects a message. The rejection is permanent unless it {@link #isRetryable}.
  *
  * @param reason a reason code that PUBACK allows
  * @param detail a sentence for the operator, and the Reason String for the publisher
@@ -12,5 +12,15 @@ import io.covey.protocol.ReasonCode;
 public record Violation(ReasonCode reason, String detail, boolean disconnectsV3) {
     public Violation(ReasonCode reason, String detail) {
         this(reason, detail, true);
+    }
+
+    /** Reports a fault of the broker with 0x97, which bridges retry without a limit, unlike 0x80 and 0x83. */
+    public static Violation retryable(String detail) {
+        return new Violation(ReasonCode.QUOTA_EXCEEDED, detail);
+    }
+
+    /** Returns whether the message may be valid, so that its publisher must keep it. */
+    public boolean isRetryable() {
+        return reason == ReasonCode.QUOTA_EXCEEDED;
     }
 }

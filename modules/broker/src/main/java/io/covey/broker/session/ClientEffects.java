@@ -219,6 +219,11 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
+    public void explainRefusal(String cause) {
+        client.opening().explainRefusal(cause);
+    }
+
+    @Override
     public void reportViolation(ProtocolViolation violation) {
         report(ConnectionEvent.VIOLATION, violation.reason());
         client.events()
@@ -232,6 +237,11 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public String clientId() {
         return client.clientId().isEmpty() ? clientId : client.clientId();
+    }
+
+    @Override
+    public String verifiedUser() {
+        return client.opening().verifiedUser();
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class SessionOpener<C extends OpeningClient> {
 
     private Credential credential = Credential.IRREVOCABLE;
     private @Nullable String sessionUser;
+    private String verifiedUser = "";
     private long kickedUpTo = -1;
     private long waitingSinceMicros = -1;
     private long untilMillis = Long.MAX_VALUE;
@@ -123,6 +124,14 @@ public final class SessionOpener<C extends OpeningClient> {
         return refusal;
     }
 
+    void explainRefusal(String cause) {
+        refusal = cause;
+    }
+
+    String verifiedUser() {
+        return verifiedUser;
+    }
+
     /** Returns why the CONNECT was refused. Distinguishes the causes that share the reason code Not Authorized. */
     String connectRefusal(ReasonCode reason) {
         if (!refusal.isEmpty() || reason != ReasonCode.NOT_AUTHORIZED) {
@@ -143,6 +152,7 @@ public final class SessionOpener<C extends OpeningClient> {
             if (step.reason() == ReasonCode.SUCCESS) {
                 credential = step.credential();
                 sessionUser = step.sessionUser();
+                verifiedUser = step.verifiedUser();
                 if (closeIfRevoked()) { // revoked while the authenticator was checking it
                     return;
                 }

@@ -100,6 +100,8 @@ public final class RepublishBatch implements Publication.Owner {
     private void complete() {
         if (violation == null) {
             callback.published();
+        } else if (violation.isRetryable()) {
+            callback.unavailable(publications.size(), violation.detail());
         } else {
             callback.invalid(publications.size(), violation.detail());
         }

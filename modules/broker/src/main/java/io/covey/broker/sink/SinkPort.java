@@ -44,6 +44,9 @@ public final class SinkPort {
 
         /** Reports that the message after the first {@code published} ones is invalid, so that a retry would fail too. */
         void invalid(int published, String reason);
+
+        /** Reports that the message after the first {@code published} ones could not be validated, and needs a retry. */
+        void unavailable(int published, String reason);
     }
 
     public SinkPort(

@@ -14,6 +14,11 @@ public interface ClientName {
     /** Returns the User Name, or the empty string if there is none. */
     String userName();
 
+    /** Returns the authenticated user that the ACL sees, or the empty string if there is none. */
+    default String verifiedUser() {
+        return "";
+    }
+
     /** Returns the client's address and port. */
     String remoteAddress();
 

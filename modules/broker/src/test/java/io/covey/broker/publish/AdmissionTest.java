@@ -332,6 +332,11 @@ class AdmissionTest {
                     }
 
                     @Override
+                    public void unavailable(int published, String reason) {
+                        throw new AssertionError(reason);
+                    }
+
+                    @Override
                     public void invalid(int published, String reason) {
                         republished.add(published + ": " + reason);
                     }

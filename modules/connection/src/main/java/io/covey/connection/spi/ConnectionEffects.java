@@ -106,6 +106,9 @@ public interface ConnectionEffects {
         report(ConnectionEvent.SUBSCRIPTION_REFUSED, reason);
     }
 
+    /** Sets the cause of the {@link ConnectionEvent#CONNECT_REFUSED} that is reported next. */
+    default void explainRefusal(String cause) {}
+
     /** Reports {@link ConnectionEvent#VIOLATION} with the details of the violation. */
     default void reportViolation(ProtocolViolation violation) {
         report(ConnectionEvent.VIOLATION, violation.reason());

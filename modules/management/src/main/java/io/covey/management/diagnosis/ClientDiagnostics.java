@@ -53,6 +53,10 @@ final class ClientDiagnostics {
     /** The names of the enabled sinks that select the topic. */
     List<String> sinks = List.of();
 
+    /** The authenticated user: empty for an anonymous client, null if no node reports a connection. */
+    @Nullable
+    String verifiedUser;
+
     /** The payload to validate, or null. */
     @Nullable
     String payload;

@@ -449,6 +449,9 @@ final class Diagnosis {
         if (facts.payload != null && facts.validations.isEmpty()) {
             add(Finding.NO_VALIDATION);
         }
+        if (facts.payload != null && facts.verifiedUser == null && !facts.validations.isEmpty()) {
+            add(Finding.VALIDATION_WITHOUT_USER);
+        }
         for (Validations.Outcome outcome : facts.validations) {
             String name = outcome.validation();
             if (facts.payload == null) {

@@ -139,12 +139,13 @@ public final class ExplainRoutes implements Routes {
                 Properties.EMPTY,
                 broker.operatorLoop().clusterMillis(),
                 Message.NEVER);
+        String user = Objects.requireNonNullElse(facts.verifiedUser, "");
         SinkInput input = facts.events.stream()
                 .map(DiagnosisApi.HistoryEvent::details)
                 .filter(event -> event.event().equals("connected"))
                 .findFirst()
-                .map(event -> new SinkInput(message, facts.client, event.user(), event.address(), List.of()))
-                .orElseGet(() -> new SinkInput(message, facts.client, "", "", List.of()));
+                .map(event -> new SinkInput(message, facts.client, user, event.address(), List.of()))
+                .orElseGet(() -> new SinkInput(message, facts.client, user, "", List.of()));
         vertx.executeBlocking(() -> validations.test(input))
                 .onSuccess(outcomes -> {
                     facts.validations = outcomes;
@@ -275,6 +276,7 @@ public final class ExplainRoutes implements Routes {
         private void take(JsonObject clue) {
             facts.takeovers += clue.getInteger("takeovers");
             if (clue.getBoolean("connected", false)) {
+                facts.verifiedUser = clue.getString("verifiedUser");
                 facts.subscribeForbidden = clue.getString("subscribeForbidden");
                 facts.receiveForbidden = clue.getString("receiveForbidden");
             }
@@ -357,6 +359,7 @@ public final class ExplainRoutes implements Routes {
     private static void add(TopicDiagnostics clue, JsonObject response, JsonArray alike) {
         if (clue.hasConnection()) {
             response.put("connected", true)
+                    .put("verifiedUser", clue.verifiedUser())
                     .put("subscribeForbidden", clue.subscribeForbidden())
                     .put("receiveForbidden", clue.receiveForbidden());
         }

@@ -241,6 +241,7 @@ public enum Finding {
     VALIDATION_WOULD_REJECT(
             Result.INFO, "The report-only validation {validation} would reject this payload: {detail}."),
     VALIDATION_PASSED(Result.OK, "This payload passes the validation {validation}."),
+    VALIDATION_WITHOUT_USER(Result.INFO, "The client is not connected, so conditions were tested without a username."),
     NO_VALIDATION(Result.INFO, "No validation applies to {topic}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(

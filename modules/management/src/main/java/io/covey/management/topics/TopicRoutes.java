@@ -321,7 +321,9 @@ public final class TopicRoutes implements Routes {
         publish(reply, List.of(message), outcome -> {
             ReasonCode reason = outcome.reasons().get(0);
             if (!outcome.rejection().isEmpty()) {
-                reply.error(BAD_REQUEST, "the broker rejected the message: " + outcome.rejection());
+                reply.error(
+                        reason == ReasonCode.QUOTA_EXCEEDED ? UNAVAILABLE : BAD_REQUEST,
+                        "the broker rejected the message: " + outcome.rejection());
             } else if (reason.isError()) {
                 reply.error(CONFLICT, "the broker rejected the message: " + reason);
             } else {

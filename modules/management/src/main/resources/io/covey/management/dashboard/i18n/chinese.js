@@ -662,6 +662,7 @@ const messages = {
   'explain.validation_reporting': '校验 {validation} 会报告 {topic} 上的无效消息，但仍然接受它们。',
   'explain.validation_would_reject': '仅报告的校验 {validation} 若强制执行，将拒绝此载荷：{detail}。',
   'explain.validation_passed': '此载荷通过了校验 {validation}。',
+  'explain.validation_without_user': '客户端未连接，因此测试条件时没有 username。',
   'explain.no_validation': '没有适用于 {topic} 的校验。',
   'explain.sinks': '以下 Sink 会选取主题 {topic} 的消息：{sinks}。',
   'explain.advice_shared': '要收到所有消息，请不要使用 $share 订阅。',
@@ -727,7 +728,7 @@ const messages = {
   'cause.bad_credentials': '用户名或密码错误',
 
   'remedy.user_deleted': '`covey users reset` 可恢复该用户及其在密码文件中的密码；`covey users add` 可保存新密码',
-  'remedy.bad_credentials': '用户名区分大小写。可用 `covey users add` 设置密码',
+  'remedy.bad_credentials': '用户名区分大小写。请检查认证插件或后端（如有），或用 `covey users add` 设置密码',
 
   'cause.no_credentials': '客户端未提供用户名和密码',
 

@@ -663,6 +663,7 @@ const messages = {
   'explain.validation_reporting': 'The validation {validation} reports invalid messages on {topic}, but accepts them.',
   'explain.validation_would_reject': 'The report-only validation {validation} would reject this payload: {detail}.',
   'explain.validation_passed': 'This payload passes the validation {validation}.',
+  'explain.validation_without_user': 'The client is not connected, so conditions were tested without a username.',
   'explain.no_validation': 'No validation applies to {topic}.',
   'explain.sinks': 'These sinks select messages on {topic}: {sinks}.',
   'explain.advice_shared': 'Subscribe without $share to receive all messages.',
@@ -728,7 +729,7 @@ const messages = {
   'cause.bad_credentials': 'wrong user name or password',
 
   'remedy.user_deleted': '`covey users reset` restores the user with the password in its file; `covey users add` stores a new one',
-  'remedy.bad_credentials': 'User names are case-sensitive. Set a password with `covey users add`',
+  'remedy.bad_credentials': 'User names are case-sensitive. Check the plugin or backend, if any, or run `covey users add`',
 
   'cause.no_credentials': 'the client sent no user name and password',
 
