@@ -26,12 +26,13 @@ final class DiskLimit {
 
     /**
      * Updates the automatic limit: half of the volume, which leaves space for the log, compaction and a failover, or
-     * less if other data has taken that space. It only grows, so that other files cannot cause an eviction.
+     * less if other data has taken that space. It only grows, so that other files cannot cause an eviction. The log is not
+     * other data: a restart would otherwise lower the limit.
      */
     synchronized void measured(QueueVolume.Space now, long fileBytes) {
         space = now;
         queueFileBytes = fileBytes;
-        long share = Math.min(now.totalBytes() / 2, (now.usableBytes() + fileBytes) / 100 * 60);
+        long share = Math.min(now.totalBytes() / 2, (now.usableBytes() + fileBytes + now.logBytes()) / 100 * 60);
         automatic = Math.max(automatic, Math.max(1, share));
     }
 

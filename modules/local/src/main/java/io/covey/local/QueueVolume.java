@@ -1,6 +1,7 @@
 package io.covey.local;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +14,18 @@ public interface QueueVolume {
     /** Returns the current size and free space. Blocks on the disk. */
     Space measure() throws IOException;
 
-    /** @param reserveBytes the free space below which publishes are rejected */
-    record Space(long totalBytes, long usableBytes, long reserveBytes) {
+    /**
+     * The sizes of a volume.
+     *
+     * @param reserveBytes the free space below which publishes are rejected
+     * @param logBytes the size of this node's log and snapshots, if they are on this volume
+     */
+    record Space(long totalBytes, long usableBytes, long reserveBytes, long logBytes) {
         private static final long HEADROOM_BYTES_MAX = 256L << 20;
+
+        public Space(long totalBytes, long usableBytes, long reserveBytes) {
+            this(totalBytes, usableBytes, reserveBytes, 0);
+        }
 
         /** Returns the space for copied replicas. They leave 5 % of a small volume to the log and to compaction. */
         long spareBytes() {
@@ -28,7 +38,18 @@ public interface QueueVolume {
         Path queues = dataDirectory.resolve("queues");
         return () -> {
             FileStore store = Files.getFileStore(Files.isDirectory(queues) ? queues : dataDirectory);
-            return new Space(store.getTotalSpace(), store.getUsableSpace(), reserveBytes);
+            long logBytes = store.equals(Files.getFileStore(dataDirectory)) ? logBytes(dataDirectory) : 0;
+            return new Space(store.getTotalSpace(), store.getUsableSpace(), reserveBytes, logBytes);
         };
+    }
+
+    private static long logBytes(Path dataDirectory) throws IOException {
+        long bytes = 0;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDirectory, "*.{seg,snap,new}")) {
+            for (Path file : files) {
+                bytes += file.toFile().length(); // 0 if it was just deleted
+            }
+        }
+        return bytes;
     }
 }

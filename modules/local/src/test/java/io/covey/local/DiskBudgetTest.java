@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -149,5 +153,17 @@ class DiskBudgetTest {
         assertThat(budget.victims(10_500, Long.MAX_VALUE, queues))
                 .hasSize(4)
                 .allMatch(victim -> victim.queue().group() && victim.queueBytes() == 250);
+    }
+
+    @Test
+    void aRestartWithALongLogDoesNotLowerTheDefault(@TempDir Path data) throws IOException {
+        for (String name : List.of("log-01.seg", "p00001-01.snap", "p00001-02.new", "other")) {
+            Files.write(data.resolve(name), new byte[1_000]);
+        }
+        long logBytes = QueueVolume.of(data, 0).measure().logBytes();
+
+        assertThat(logBytes).isEqualTo(3_000);
+        assertThat(new DiskLimit(0, new QueueVolume.Space(10_000, 2_000, 0, logBytes), 4_000).bytesMax())
+                .isEqualTo(5_000);
     }
 }
