@@ -15,7 +15,11 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Permissions;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.PubComp;
+import io.covey.protocol.packet.PubRec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -457,5 +461,44 @@ class GroupLeaseTest {
         buckets.script = batch -> TestBuckets.Fault.NONE;
         groups.passSeconds(5);
         assertThat(second.payloads()).containsExactly("2");
+    }
+
+    @Test
+    void aResumedSessionKeepsItsKeysUntilItHasCompletedAllTransferredMessages() {
+        GroupFixture groups = new GroupFixture(0);
+        TestClient device = groups.connect("device");
+        TestClient first = groups.member("a", "sticky");
+        groups.passSeconds(1);
+        TestClient second = groups.member("b", "sticky");
+        first.acknowledges = false;
+        TestBuckets buckets = groups.cluster.buckets;
+        buckets.script = batch -> batch.has(SharedCommand.TransferToSession.class)
+                ? TestBuckets.Fault.ANSWER_HELD
+                : TestBuckets.Fault.NONE;
+        device.publish("t/0", "1", QoS.EXACTLY_ONCE);
+        device.publish("t/0", "2", QoS.EXACTLY_ONCE);
+        groups.cluster.time.pass(20);
+        first.breakConnection();
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        buckets.release();
+        device.publish("t/0", "3", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+
+        TestClient resumed = groups.node().client();
+        resumed.acknowledges = false;
+        resumed.receiveMaximum = 1;
+        resumed.connect("a", false, PERSISTENT);
+        groups.passSeconds(1);
+        for (int i = 0; i < 2; i++) {
+            assertThat(second.payloads()).isEmpty();
+            int packetId = resumed.all(TestClient.Got.class).get(i).packetId();
+            resumed.packet(new PubRec(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            groups.passSeconds(1);
+            resumed.packet(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
+            groups.passSeconds(1);
+        }
+
+        assertThat(resumed.payloads()).containsExactly("1", "2");
+        assertThat(second.payloads()).containsExactly("3");
     }
 }

@@ -320,11 +320,16 @@ public final class DeliveryQueue implements SpillableQueue {
      * connection has requested it because it can send it.
      */
     public long addDispatched(QueuedMessage entry, SharedSubscriptionState share) {
+        dispatchAll(share);
+        charge(entry);
+        return dispatch(entry);
+    }
+
+    /** Dispatches a group's waiting messages regardless of the window. The member's window in the group bounds them. */
+    public void dispatchAll(SharedSubscriptionState share) {
         if (share.hasEntries()) {
             waiting.removeIf(each -> each.share() == share, this::dispatch);
         }
-        charge(entry);
-        return dispatch(entry);
     }
 
     /** Returns whether a waiting entry could be dispatched now. */

@@ -166,6 +166,16 @@ public final class DurableState {
         return all;
     }
 
+    /**
+     * Dispatches the messages of ordered groups for a new connection. It unlocks their keys when it has completed what it
+     * got at CONNECT, so none may arrive later [message ordering].
+     */
+    void dispatchOrderedShares() {
+        if (!shares.isEmpty() || !unsubscribed.isEmpty()) {
+            shares().stream().filter(SharedSubscriptionState::isOrdered).forEach(queue::dispatchAll);
+        }
+    }
+
     /** Returns how many of {@link #shares} belong to current subscriptions. */
     int subscribedShares() {
         return shares.size();

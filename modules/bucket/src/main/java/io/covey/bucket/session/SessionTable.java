@@ -146,6 +146,9 @@ public final class SessionTable {
         if (durable != null) {
             DeliveryQueue queue = durable.queue();
             queue.reopen();
+            if (memoryAccount.leasesGroupMessages()) {
+                durable.dispatchOrderedShares();
+            }
             queue.listDispatched(0, entries); // [MQTT-4.4.0-1]
             queue.dispatchWaiting(session.window(), nowMillis, entries);
         }
