@@ -144,6 +144,12 @@ class SpilledQueueMoveTest {
         }
         awaitBlocker("");
         List<Command> evictions = new CopyOnWriteArrayList<>();
+        awaitCurrentSizes();
+        // With so few partitions, a member may already have all of them, and then gains none.
+        List<TestMember> growing = members.subList(0, 2).stream()
+                .filter(member -> replicatedBy(member).size() < TestMember.PARTITIONS)
+                .toList();
+        assertThat(growing).isNotEmpty();
         members.forEach(member -> evictNearTheCurrentSize(member, evictions));
         TestMember leaving = members.get(2);
         int missed = replicatedBy(leaving).get(0);
@@ -159,7 +165,7 @@ class SpilledQueueMoveTest {
         members.get(0).confirm(missed, new Command.Tick());
 
         awaitBlocker("a node is down.*");
-        for (TestMember member : members) {
+        for (TestMember member : growing) {
             QueueSpill spill = member.node.spill();
             member.await(() -> spill.statistics().bytes() > spill.diskLimit());
             assertThat(spill.refresh()).isTrue();
@@ -186,9 +192,21 @@ class SpilledQueueMoveTest {
     }
 
     /** Puts the member at 80 % of its limit. */
+    /** Waits until the statistics, which lag, show the same size for each replica. */
+    private void awaitCurrentSizes() {
+        members.get(0)
+                .await(() -> members.stream()
+                                .map(member -> member.node.spill().statistics().bytes()
+                                        / replicatedBy(member).size())
+                                .distinct()
+                                .count()
+                        == 1);
+    }
+
     private static void evictNearTheCurrentSize(TestMember member, List<Command> evictions) {
         QueueSpill spill = member.node.spill();
-        spill.setDiskLimit(spill.statistics().bytes() / 80 * 100);
+        int percent = replicatedBy(member).size() == TestMember.PARTITIONS - 1 ? 87 : 80; // the last one must exceed it
+        spill.setDiskLimit(spill.statistics().bytes() / percent * 100);
         spill.attach((partition, command, confirmed) -> evictions.add(command));
         PartitionHost.of(Replicas.hazelcast(member)).load().setLimits(BucketLimits.DEFAULT, true);
     }
