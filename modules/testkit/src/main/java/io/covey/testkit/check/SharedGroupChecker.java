@@ -160,7 +160,22 @@ public final class SharedGroupChecker {
             return true; // a resumed session cannot know that its previous connection skipped the message as expired
         }
         boolean resentAfter = message.transmissions > 1 && message.lastSentMicros >= later.firstSentMicros;
-        return resentAfter && (history.mayHaveMetFullQueue(message) || !isOwed(message));
+        return resentAfter
+                && (history.mayHaveMetFullQueue(message) || !isOwed(message) || mayHaveLostAllMembers(message));
+    }
+
+    /** Returns whether the cluster may have removed every member that a message had, such as those on a frozen node. */
+    private boolean mayHaveLostAllMembers(Published message) {
+        return members.stream()
+                .filter(member -> !member.isEnded() && member.isLiveSince(message.firstSentMicros))
+                .allMatch(member -> {
+                    List<SimulatedSocket> sockets = sentByConnection.keySet().stream()
+                            .filter(socket -> socket.clientId().equals(member.client()))
+                            .toList();
+                    return !keeps(member)
+                            && !sockets.isEmpty()
+                            && sockets.stream().allMatch(isOver);
+                });
     }
 
     /** Checks a message that a member received, either for the first time or as a QoS 1 duplicate. */
