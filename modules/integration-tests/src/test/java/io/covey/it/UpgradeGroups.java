@@ -107,6 +107,7 @@ final class UpgradeGroups implements AutoCloseable {
 
     private void catchUp(List<SoakGroup> released) throws InterruptedException {
         List<BitSet> checkpoint = ledger.checkpoint();
+        ledger.check(); // records that the held members were not ready until now
         stall(released, Duration.ZERO);
         for (SoakGroup group : clients.groups) {
             await(
