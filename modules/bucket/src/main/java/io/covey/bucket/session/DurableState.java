@@ -171,7 +171,7 @@ public final class DurableState {
      * got at CONNECT, so none may arrive later [message ordering].
      */
     void dispatchOrderedShares() {
-        if (!shares.isEmpty() || !unsubscribed.isEmpty()) {
+        if (hasShares()) {
             shares().stream().filter(SharedSubscriptionState::isOrdered).forEach(queue::dispatchAll);
         }
     }
