@@ -2,7 +2,7 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {useAnswer} from '../common/api.js';
-import {bytes, duration, number, t, told} from '../i18n/text.js';
+import {bytes, duration, number, t, localized} from '../i18n/text.js';
 import {Answered, Card, Failure, Notice, Said, Table, Time, Title, address} from '../common/parts.js';
 import {Actions, Confirm} from './actions.js';
 import {Explain} from './explain.js';
@@ -25,7 +25,7 @@ function Connection({client}) {
   return html`<${Card} title=${t('client.connection')}>
     <${Facts} facts=${[
       [t('common.state'), html`<${State} state=${client.state} id=${client.clientId} />`],
-      [t('client.delivery'), told('sending', client.sending.state, client.sending.reason)],
+      [t('client.delivery'), localized('sending', client.sending.state, client.sending.reason)],
       [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
       [t('frame.messages'), counters?.connected ? t('client.messageCounts', {published: counters.received, received: counters.sent}) : null],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
@@ -45,7 +45,7 @@ function Queue({client}) {
     <p>${client.queue.messages === 0 ? t('client.queueEmpty') : t('client.messagesFlight', {n: client.queue.messages, size: bytes(client.queue.bytes), sent: client.queue.inFlight})}
       ${client.queue.oldestAgeSeconds !== null && html` ${t('client.oldestBeenQueued', {time: duration(client.queue.oldestAgeSeconds)})}`}</p>
     ${drops.length > 0 && html`<${Notice} kind="warning" title=${t('client.messagesDroppedClient')}>
-      ${drops.map(([reason, count]) => html`<div>${number(count)}: ${told('drop', reason, reason.replaceAll('_', ' '))}</div>`)}<//>`}
+      ${drops.map(([reason, count]) => html`<div>${number(count)}: ${localized('drop', reason, reason.replaceAll('_', ' '))}</div>`)}<//>`}
     ${queue.answer && html`<${Table} label=${t('client.firstMessagesQueue')} rows=${queue.answer.messages} keyOf=${(message) => message.sequence} columns=${[
       [t('common.topic'), (message) => html`<${Said} text=${message.topic} max=${100} />`],
       [t('common.payload'), (message) => html`<${Payload} message=${message} />`],

@@ -2,7 +2,7 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, withQuery} from '../common/api.js';
-import {clock, t, told} from '../i18n/text.js';
+import {clock, t, localized} from '../i18n/text.js';
 import {Failure, Field, Missing, Notice, Said, useWork} from '../common/parts.js';
 
 const KINDS = {ok: 'good', problem: 'bad', unknown: 'warning', info: 'info'};
@@ -16,15 +16,15 @@ const MESSAGE_VALUE = 'message.';
 function Step({step}) {
   const values = {...step.values};
   const ofCause = Object.entries(values).filter(([name]) => name.startsWith(MESSAGE_VALUE));
-  values.why = told('cause', values.messageId, values.why, Object.fromEntries(ofCause.map(([name, value]) => [name.slice(MESSAGE_VALUE.length), value])));
-  values.remedy = told('remedy', values.messageId, values.remedy)?.replaceAll('`', '');
+  values.why = localized('cause', values.messageId, values.why, Object.fromEntries(ofCause.map(([name, value]) => [name.slice(MESSAGE_VALUE.length), value])));
+  values.remedy = localized('remedy', values.messageId, values.remedy)?.replaceAll('`', '');
   for (const name of SENTENCES) {
-    values[name] = told('value', values[`${name}Id`], values[name]);
+    values[name] = localized('value', values[`${name}Id`], values[name]);
   }
   if (values.at) {
     values.at = clock(values.at);
   }
-  return html`<${Said} whole text=${told('explain', step.code, step.text, values)} />`;
+  return html`<${Said} whole text=${localized('explain', step.code, step.text, values)} />`;
 }
 
 export function Explain({client}) {

@@ -2,7 +2,7 @@
 import {html} from '../common/page.js';
 import {useEffect, useRef, useState} from '../lib/hooks.js';
 import {withQuery} from '../common/api.js';
-import {language, t, told} from '../i18n/text.js';
+import {language, t, localized} from '../i18n/text.js';
 import {Badge, Notice, Said, Table} from '../common/parts.js';
 
 const SECONDS = 300;
@@ -62,7 +62,7 @@ function describe({step, text, reason, sink}) {
   if (sink === undefined) {
     return text;
   }
-  return told('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
+  return localized('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
 }
 
 export function Trace({client, topic, running}) {
@@ -77,7 +77,7 @@ export function Trace({client, topic, running}) {
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
       [t('trace.time'), (event) => time.format(new Date(event.at))],
-      [t('trace.step'), (event) => html`<${Badge} kind=${['dropped', 'refused', 'failed'].includes(event.step) ? 'bad' : 'info'}>${told('step', event.step, event.step)}<//>`],
+      [t('trace.step'), (event) => html`<${Badge} kind=${['dropped', 'refused', 'failed'].includes(event.step) ? 'bad' : 'info'}>${localized('step', event.step, event.step)}<//>`],
       [t('common.clientId'), (event) => html`<${Said} text=${event.clientId} max=${40} />`],
       [t('common.topic'), (event) => event.topic === undefined ? '–' : html`<${Said} text=${event.topic} max=${80} />`],
       [t('trace.description'), describe],

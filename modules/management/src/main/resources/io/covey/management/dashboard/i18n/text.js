@@ -43,7 +43,7 @@ export function t(id, values = {}) {
 }
 
 /** Translates an id from the REST API. Returns the server's English text for an id that this release does not know. */
-export function told(kind, code, fallback, values) {
+export function localized(kind, code, fallback, values) {
   const id = `${kind}.${code}`;
   return Object.hasOwn(messages, id) ? t(id, values) : fallback;
 }
