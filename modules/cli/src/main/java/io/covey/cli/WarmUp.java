@@ -27,6 +27,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * The training workload for the class archive: clients repeatedly connect, exchange messages and disconnect. The JVM
  * records which code runs, and compiles it earlier on later starts.
+ *
+ * <p>It omits TLS and passwords. Training them enlarges the archive by 12 MB, and saves under 2 % of the CPU time of a
+ * reconnect storm over TLS.
  */
 final class WarmUp {
     private static final ProtocolVersion VERSION = ProtocolVersion.V3_1_1;
