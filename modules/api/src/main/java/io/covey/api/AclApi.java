@@ -59,5 +59,7 @@ public final class AclApi {
             boolean allowed,
             @Doc("the deciding rule and its location, or the empty string") String rule,
             @Doc("the ban that would refuse the client") @Nullable String ban,
-            @Doc("the listeners whose own access-file decides the opposite") List<String> oppositeOn) {}
+            @Doc("the listeners whose own access-file decides the opposite") List<String> oppositeOn,
+            @Doc("the configured keys whose per-client rules were not evaluated, and may change the result")
+                    List<String> notEvaluated) {}
 }

@@ -186,6 +186,10 @@ public final class AclCommand extends AdminCommand {
                 .oppositeOn()
                 .forEach(name -> System.err.println("covey: " + (allowed ? "denied" : "allowed") + " on the listener '"
                         + name + "', which has its own access-file"));
+        response.value()
+                .notEvaluated()
+                .forEach(key -> System.err.println(
+                        "covey: per-client rules from " + key + " were not evaluated, and may change the result"));
         return allowed && ban == null ? 0 : DENIED;
     }
 }

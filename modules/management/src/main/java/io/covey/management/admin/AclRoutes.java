@@ -13,7 +13,10 @@ import io.covey.api.AclApi.AclLine;
 import io.covey.api.AclApi.AclQuery;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
+import io.covey.config.AuthKeys;
 import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -33,6 +36,13 @@ import org.jspecify.annotations.Nullable;
 /** The routes that show and test this node's active ACL. It is changed as the key {@code access.rules}. */
 public final class AclRoutes implements Routes {
     private static final String PUBLISH = "publish";
+    private static final List<Key<?>> PER_CLIENT_RULE_KEYS = List.of(
+            AuthKeys.JWT_KEY_FILE,
+            AuthKeys.JWT_JWKS_URL,
+            AuthKeys.SQL_URL,
+            AuthKeys.HTTP_URL,
+            AuthKeys.PLUGINS,
+            AccessKeys.HTTP_URL);
 
     private final Administration state;
     private final AuthenticatorChain chain;
@@ -122,7 +132,22 @@ public final class AclRoutes implements Routes {
                 .filter(name -> decide(query, client, name).allowed() != result.allowed())
                 .toList();
         reply.send(new AclDecision(
-                result.allowed(), result.rule(), state.ban(client.clientId(), user, client.address()), opposite));
+                result.allowed(),
+                result.rule(),
+                state.ban(client.clientId(), user, client.address()),
+                opposite,
+                perClientRuleSources()));
+    }
+
+    /** Returns the configured keys that can supply rules when a client connects. The test has no credentials for them. */
+    private List<String> perClientRuleSources() {
+        Configuration configuration = settings.effective();
+        Stream<Key<?>> ofListeners =
+                configuration.listeners().stream().map(listener -> ListenerKeys.AUTH_PLUGINS.named(listener.name()));
+        return Stream.concat(PER_CLIENT_RULE_KEYS.stream(), ofListeners)
+                .filter(key -> !configuration.text(key).isEmpty())
+                .map(Key::name)
+                .toList();
     }
 
     private AccessRules.CheckResult decide(AclQuery query, ClientIdentity client, String listener) {

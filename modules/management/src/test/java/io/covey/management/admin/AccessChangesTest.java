@@ -70,6 +70,17 @@ class AccessChangesTest {
     }
 
     @Test
+    void theAclTestNamesTheRuleSourcesThatItCannotEvaluate() throws Exception {
+        node.start(
+                "auth.password-file=" + passwords(),
+                "auth.jwt.key-file="
+                        + Files.writeString(directory.resolve("key"), "a secret for the tokens of this test"));
+
+        assertThat(node.send(200, "GET /acl/test?topic=door&user=ann").getJsonArray("notEvaluated"))
+                .containsExactly("auth.jwt.key-file");
+    }
+
+    @Test
     void aUserWithoutAPasswordSurvivesAnExport() throws Exception {
         node.start("listeners.tcp.certificate-identity=user-name");
         node.send(400, "PUT /users/urn:lock {'rules':['deny door']}");

@@ -21,13 +21,14 @@ function Edit({acl, done}) {
     ${acl.overridden && html`<${Reset} setting=${{key: KEY}} done=${done} />`}</div>`;
 }
 
-/** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[]}}} properties */
+/** @param {{result: {allowed: boolean, rule: string, ban: string | null, oppositeOn?: string[], notEvaluated?: string[]}}} properties */
 function Verdict({result}) {
   const allowed = result.allowed && !result.ban;
   const rule = result.rule ? html`<${Said} text=${result.rule} whole />` : result.allowed ? t('acl.none') : t('acl.noMatch');
   return html`<${Notice} live kind=${allowed ? 'good' : 'warning'} title=${allowed ? t('acl.allowed') : t('acl.denied')}>
     ${result.ban ? html`<${Said} text=${result.ban} />` : rule}
-    ${!result.ban && result.oppositeOn?.map((listener) => html`<div>${t('acl.oppositeOn', {listener})}</div>`)}<//>`;
+    ${!result.ban && result.oppositeOn?.map((listener) => html`<div>${t('acl.oppositeOn', {listener})}</div>`)}
+    ${!result.ban && result.notEvaluated?.map((key) => html`<div>${t('acl.notEvaluated', {key})}</div>`)}<//>`;
 }
 
 /** @param {{file: AclFile}} properties */

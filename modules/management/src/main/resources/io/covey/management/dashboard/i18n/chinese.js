@@ -12,6 +12,7 @@ const messages = {
   'acl.listener': '监听器',
   'acl.noMatch': '没有匹配的规则。',
   'acl.none': '没有规则，因此允许所有操作；拥有自己的规则或角色的用户除外。',
+  'acl.notEvaluated': '未评估来自 {key} 的客户端专属规则，实际结果可能不同。',
   'acl.ofFile': 'ACL 文件中的规则',
   'acl.ofListener': '监听器 {listener} 仅使用以下规则',
   'acl.operation': '操作',

@@ -13,6 +13,7 @@ const messages = {
   'acl.listener': 'Listener',
   'acl.noMatch': 'No rule matches.',
   'acl.none': 'There are no rules, so everything is allowed, except for users with rules or roles of their own.',
+  'acl.notEvaluated': 'Per-client rules from {key} were not evaluated, and may change the result.',
   'acl.ofFile': 'Rules in the ACL file',
   'acl.ofListener': 'The only rules of the listener {listener}',
   'acl.operation': 'Operation',
