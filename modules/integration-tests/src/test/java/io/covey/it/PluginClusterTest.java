@@ -9,16 +9,12 @@ import io.covey.plugin.SinkResult;
 import io.covey.plugin.SinkRow;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,15 +52,7 @@ class PluginClusterTest {
     /** Builds a jar whose checksum depends on the build's name, and returns the assignment that loads it. */
     private String install(String build) throws IOException {
         Path home = Files.createDirectory(directory.resolve(build));
-        String entry = Journal.class.getName().replace('.', '/') + ".class";
-        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(home.resolve("journal.jar")));
-                InputStream code = Journal.class.getResourceAsStream("/" + entry)) {
-            jar.setComment(build);
-            jar.putNextEntry(new JarEntry(entry));
-            code.transferTo(jar);
-            jar.putNextEntry(new JarEntry("META-INF/services/" + Plugin.class.getName()));
-            jar.write(Journal.class.getName().getBytes(StandardCharsets.UTF_8));
-        }
+        PluginJar.write(home.resolve("journal.jar"), Journal.class, build);
         return "plugins.journal.directory=" + home;
     }
 

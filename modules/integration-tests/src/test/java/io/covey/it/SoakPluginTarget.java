@@ -6,8 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.JarEntry;
-import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,14 +25,7 @@ final class SoakPluginTarget {
     /** Packages the plugin, and returns the settings that use it. */
     List<String> install() throws IOException {
         Path home = Files.createDirectory(directory.resolve("plugin"));
-        String entry = SoakPlugin.class.getName().replace('.', '/') + ".class";
-        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(home.resolve("soak.jar")));
-                InputStream code = SoakPlugin.class.getResourceAsStream("/" + entry)) {
-            jar.putNextEntry(new JarEntry(entry));
-            code.transferTo(jar);
-            jar.putNextEntry(new JarEntry("META-INF/services/io.covey.plugin.Plugin"));
-            jar.write(Bytes.utf8(SoakPlugin.class.getName()));
-        }
+        PluginJar.write(home.resolve("soak.jar"), SoakPlugin.class, "soak");
         return List.of(
                 "plugins.soak.directory=" + home,
                 "plugins.soak.options.target=" + directory,
