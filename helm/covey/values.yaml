@@ -396,5 +396,5 @@ drain:
   # The drain timeout in seconds. The pod then terminates even if the drain is incomplete. Allow at least 16 s per GiB
   # of queued messages on a node.
   deadlineSeconds: 90
-# The time until a terminating pod is killed: the drain timeout plus 30 s.
+# The time until a terminating pod is killed: at least the drain timeout plus 30 s.
 terminationGracePeriodSeconds: 150

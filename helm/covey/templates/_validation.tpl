@@ -136,7 +136,8 @@
 {{- $now := dig "cluster" $key $default $after -}}
 {{- $then := dig "cluster" $key $default $before -}}
 {{- if and $before $is (ne (toString $then) (toString $now)) -}}
-{{- fail (printf "config.cluster.%s: the running nodes use %v, and a rolling upgrade cannot change it to %v; scale the StatefulSet to 0 first" $key $then $now) -}}
+{{- $remedy := ternary "restore a backup into a new release, see docs/kubernetes.md" "scale the StatefulSet to 0 first" (has $key (list "partitions" "name")) -}}
+{{- fail (printf "config.cluster.%s: the running nodes use %v, and a rolling upgrade cannot change it to %v; %s" $key $then $now $remedy) -}}
 {{- end -}}
 {{- end -}}
 {{- $tlsBefore := dig "cluster" "event-bus" "certificate-file" "" $before -}}
