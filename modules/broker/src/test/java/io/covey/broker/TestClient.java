@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
+import io.covey.broker.spi.MessageSource;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -35,6 +36,8 @@ public final class TestClient implements ClientConnection {
     private final VirtualTime time;
     private final ClientInput input;
     private final boolean isOfCluster;
+
+    public MessageSource source = MessageSource.CLIENT;
 
     /** Everything that came, in order, publishes as {@link Got}. */
     public final List<Object> got = new ArrayList<>();
@@ -135,6 +138,11 @@ public final class TestClient implements ClientConnection {
     @Override
     public boolean isInternal() {
         return isOfCluster;
+    }
+
+    @Override
+    public MessageSource source() {
+        return source;
     }
 
     @Override

@@ -212,6 +212,36 @@ class MessageValidationTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aBridgeRetriesInOrderWhileAFunctionIsUnavailable(int qos, @TempDir Path data) throws Exception {
+        String name = "held" + qos;
+        try (ManagedNode remote = new ManagedNode(data);
+                Client subscriber = new Client(V5, name)) {
+            subscriber.exchange(new Subscribe(
+                    1,
+                    Properties.EMPTY,
+                    List.of(new SubscriptionRequest(name + "/#", QoS.AT_LEAST_ONCE, false, false, 0))));
+            remote.api("POST", "publish", message(name + "/ready", "1", qos));
+            JsonObject settings = new JsonObject()
+                    .put("bridges." + name + ".address", "mqtt://127.0.0.1:" + remote.port())
+                    .put("bridges." + name + ".topics", name + "/# in 2")
+                    .put("validations." + name + ".topics", name + "/first")
+                    .put("validations." + name + ".condition", "hang()");
+            node.api("PATCH", "configuration", settings);
+            assertThat(((Publish) subscriber.receive()).topic()).isEqualTo(name + "/ready");
+
+            remote.api("POST", "publish", message(name + "/first", "1", qos).put("retain", false));
+            remote.api("POST", "publish", message(name + "/second", "1", qos).put("retain", false));
+            node.await("/metrics", "reason=\"function_unavailable\",validation=\"" + name);
+            node.api("PATCH", "configuration", JsonObject.of("validations." + name + ".mode", "disabled"));
+
+            assertThat(((Publish) subscriber.receive()).topic()).isEqualTo(name + "/first");
+            assertThat(((Publish) subscriber.receive()).topic()).isEqualTo(name + "/second");
+            node.api("DELETE", "configuration?key=bridges." + name, "");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"boss, true", "deputy, false"})
     void aConditionSeesTheVerifiedUser(String id, boolean rejected) throws Exception {
         JsonObject trial = JsonObject.of("client", id, "topic", "boss", "payload", "1");

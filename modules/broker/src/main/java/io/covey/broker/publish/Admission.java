@@ -101,6 +101,19 @@ public final class Admission {
         return publication;
     }
 
+    /** Rejects a connection's publish without validating it. */
+    static Publication reject(
+            Publisher connection,
+            Publication.Owner owner,
+            Message message,
+            long token,
+            int packetId,
+            Violation violation) {
+        Publication publication = new Publication(owner, message, connection.clientId(), token, packetId, null);
+        publication.violation = violation;
+        return publication;
+    }
+
     /** Admits a message that the broker publishes by itself. The caller must not start it if it has a violation. */
     public Publication admit(
             MessageSource source,

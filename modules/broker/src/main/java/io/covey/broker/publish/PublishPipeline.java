@@ -9,6 +9,7 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
@@ -74,6 +75,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private boolean starting;
 
     private boolean channelled;
+
+    /** The temporary rejection after which this publisher reconnects and resends all unacknowledged messages, or null. */
+    private @Nullable Violation awaitingResend;
 
     public PublishPipeline(
             Publisher connection,
@@ -168,8 +172,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
-        Publication publication =
-                admission.admit(wire.source(), connection, this, message, token, packetId, delaySeconds);
+        Publication publication = admit(token, message, packetId, delaySeconds);
         publication.startedMicros = message.qos() == QoS.AT_MOST_ONCE ? 0 : clock.monotonicMicros();
         connection.countInFlight(message, true);
         inFlight++;
@@ -183,6 +186,28 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                             true,
                             publication);
         }
+    }
+
+    private Publication admit(long token, Message message, int packetId, int delaySeconds) {
+        boolean resendable = message.qos() != QoS.AT_MOST_ONCE;
+        if (awaitingResend != null && resendable) { // [MQTT-4.6.0-6] it would overtake the rejected message
+            return Admission.reject(connection, this, message, token, packetId, awaitingResend);
+        }
+        Publication publication =
+                admission.admit(wire.source(), connection, this, message, token, packetId, delaySeconds);
+        Violation violation = publication.violation;
+        if (violation != null && violation.isRetryable() && resendable && reconnectsToRetry()) {
+            awaitingResend = violation;
+        }
+        return publication;
+    }
+
+    /**
+     * Returns whether a temporary rejection ends the connection instead of reaching the message's sender. MQTT 3 has no
+     * reason codes, and a bridge withholds them so that its remote broker keeps the message.
+     */
+    private boolean reconnectsToRetry() {
+        return wire.source() == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5;
     }
 
     @Override
@@ -392,7 +417,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         boolean rejected = publication.refused != null || publication.violation != null;
         ReasonCode rejection =
                 publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
-        if (rejected && publication.packetId != 0 && connection.reportsRejections()) {
+        if (rejected && publication.packetId != 0 && reachesSender(rejection)) {
             // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
             // first. A client that is not notified resends this message, and the bucket must then assign the same
             // number, so that buckets that already have the message drop it. An invalid message has a number if an
@@ -415,6 +440,10 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             }
             answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
         }
+    }
+
+    private boolean reachesSender(ReasonCode rejection) {
+        return connection.reportsRejections() && !(rejection == ReasonCode.QUOTA_EXCEEDED && reconnectsToRetry());
     }
 
     private void answer(Publication publication, ReasonCode reason) {

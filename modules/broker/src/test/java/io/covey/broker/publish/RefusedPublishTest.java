@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.Partitions;
@@ -12,11 +14,16 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.PubRec;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A QoS 2 publish that one bucket refuses and another has taken, of which its publisher does not hear: it sends it again, and all have it once. */
 class RefusedPublishTest {
@@ -95,5 +102,71 @@ class RefusedPublishTest {
 
         assertThat(again.all(PubRec.class)).hasSize(1);
         assertBothHaveItOnce(back);
+    }
+
+    private TestClient connectBridge() {
+        TestClient bridge = node.client();
+        bridge.source = MessageSource.BRIDGE;
+        return bridge.connect("p", false, 60);
+    }
+
+    @Test
+    @DisplayName("[exactly once] the remote broker of a bridge is not notified of a temporary rejection")
+    void aBridgedMessageIsDeliveredOnceAfterARetry() {
+        TestClient bridge = connectBridge();
+        int packetId = bridge.publish("both", "message", QoS.EXACTLY_ONCE);
+        pass();
+        assertThat(bridge.all(PubRec.class)).extracting(PubRec::reason).containsExactly(ReasonCode.QUOTA_EXCEEDED);
+        bridge.disconnect();
+
+        TestClient back = node.client().connect("full", false, 60);
+        pass();
+        connectBridge().publish("both", "message", QoS.EXACTLY_ONCE, false, packetId, true);
+        pass();
+
+        assertBothHaveItOnce(back);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, AT_LEAST_ONCE", "true, EXACTLY_ONCE", "false, AT_LEAST_ONCE", "false, EXACTLY_ONCE"})
+    @DisplayName("[MQTT-4.6.0-6] no message overtakes one whose validation could not run")
+    void resentMessagesKeepTheirOrder(boolean bridged, QoS qos) {
+        roomy.subscribe("ordered", qos);
+        TestClient observer = node.client().connect("observer", true, 0);
+        observer.subscribe("ordered", qos);
+        failSecondValidation();
+        TestClient publisher = bridged ? connectBridge() : connectV311();
+        // The first acknowledgement is held, so that the third message arrives before the rejection is sent.
+        cluster.buckets.script = submission -> submission.has(Command.Append.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        publisher.publish("ordered", "1", qos);
+        int second = publisher.publish("ordered", "2", qos);
+        int third = publisher.publish("ordered", "3", qos);
+        pass();
+        cluster.buckets.script = submission -> Fault.NONE;
+        cluster.buckets.release();
+        pass();
+
+        TestClient again = bridged ? connectBridge() : connectV311();
+        again.publish("ordered", "2", qos, false, second, true);
+        pass();
+        again.publish("ordered", "3", qos, false, third, true);
+        pass();
+
+        assertThat(observer.payloads()).containsExactly("1", "2", "3");
+    }
+
+    private void failSecondValidation() {
+        AtomicInteger calls = new AtomicInteger();
+        node.node.validateWith(() -> new MessageValidator() {
+            @Override
+            public boolean matches(String topic) {
+                return true;
+            }
+
+            @Override
+            public @Nullable Violation validate(SinkInput input, @Nullable Tracer tracer) {
+                return calls.incrementAndGet() == 2 ? Violation.retryable("unavailable") : null;
+            }
+        });
     }
 }
