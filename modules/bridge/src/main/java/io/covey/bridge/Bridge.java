@@ -333,6 +333,9 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         boolean connected = end == RemoteSession.CloseStage.AFTER_CONNACK;
         report(connected, outcome.reason());
         boolean stable = connected && loop.monotonicMillis() - connectedMillis >= STABLE_MILLIS;
+        if (outcome.rejectedLocally()) {
+            reconnectPolicy.limitBackoff();
+        }
         long pauseMicros = reconnectPolicy.pauseMicros(connected, outcome.progressed() || stable);
         connectNotBeforeMicros =
                 loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides the address, the protocol version and the pause of a bridge's next connection attempt. */
 final class ReconnectPolicy {
     private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final int LIMITED_DOUBLINGS = 2;
 
     private final BridgeSettings.Remote remote;
     private final LongSupplier random;
@@ -60,6 +61,14 @@ final class ReconnectPolicy {
                         || (end == RemoteSession.CloseStage.CLOSED && !variant().equals(accepted)));
         variants = next ? variants.subList(1, variants.size()) : ConnectVariant.all(remote.version());
         return next;
+    }
+
+    /**
+     * Limits the next pause to four times the minimum, after a failure that the remote broker did not cause. A long pause
+     * would stall both directions after this cluster has recovered.
+     */
+    void limitBackoff() {
+        failures = Math.min(failures, LIMITED_DOUBLINGS);
     }
 
     /**

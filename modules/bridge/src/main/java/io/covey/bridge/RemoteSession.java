@@ -69,8 +69,9 @@ final class RemoteSession implements RemoteInput {
      *
      * @param progressed whether a message was acknowledged in either direction
      * @param poisonFound whether the message that caused the end is known, so that the next connection can skip it
+     * @param rejectedLocally whether this cluster has temporarily rejected an incoming message
      */
-    record Outcome(CloseStage end, String reason, boolean progressed, boolean poisonFound) {}
+    record Outcome(CloseStage end, String reason, boolean progressed, boolean poisonFound, boolean rejectedLocally) {}
 
     /** Callbacks to the bridge that owns the connection. */
     interface Listener {
@@ -279,6 +280,10 @@ final class RemoteSession implements RemoteInput {
         owner.lost(
                 this,
                 new Outcome(
-                        end, reason == null ? because : reason, relay != null && relay.hasProgressed(), poisonFound));
+                        end,
+                        reason == null ? because : reason,
+                        relay != null && relay.hasProgressed(),
+                        poisonFound,
+                        relay != null && relay.wasRejectedLocally()));
     }
 }

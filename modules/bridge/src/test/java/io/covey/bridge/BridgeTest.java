@@ -312,6 +312,22 @@ class BridgeTest {
     }
 
     @Test
+    void repeatedLocalRejectionsKeepTheReconnectDelayShort() {
+        start(IN);
+        for (int attempt = 0; attempt < 10; attempt++) {
+            remote.accepts(attempt > 0, Properties.EMPTY);
+            remote.sends(publish("their/a", QoS.AT_LEAST_ONCE, 5, Properties.EMPTY));
+            cluster.wire().send(new PubAck(5, ReasonCode.QUOTA_EXCEEDED, Properties.EMPTY));
+            loop.run();
+            assertThat(remote.isConnected()).isFalse();
+
+            loop.pass(5);
+
+            assertThat(remote.isConnected()).as("after rejection %d", attempt).isTrue();
+        }
+    }
+
+    @Test
     void outgoingMessagesContinueWhileThisClusterRejectsIncomingOnes() {
         start(IN, OUT);
         remote.accepts(false, Properties.EMPTY);

@@ -202,6 +202,11 @@ public final class Relay {
                 : "the remote broker rejects the subscriptions " + subscriptions.rejected();
     }
 
+    /** Returns whether this cluster has temporarily rejected an incoming message. */
+    public boolean wasRejectedLocally() {
+        return !localRejection.isEmpty();
+    }
+
     public boolean hasProgressed() {
         return outgoing.hasProgressed() || incoming.hasProgressed();
     }
