@@ -55,6 +55,9 @@ final class GroupConsumer {
     /** The messages that are sent or begun, and not completed. */
     private int inFlight;
 
+    /** How many messages in flight are {@link LeasedMessage#downgraded}. */
+    private int downgraded;
+
     /** The session's sequences below this one may be older messages of the group. */
     private long inheritedBelow = UNKNOWN;
 
@@ -229,6 +232,7 @@ final class GroupConsumer {
 
     void completed(LeasedMessage message) {
         inFlight--;
+        downgraded -= message.downgraded ? 1 : 0;
         handled++;
         progressAtTick = ticks;
         message.feed.complete(message.sequence);
@@ -320,9 +324,18 @@ final class GroupConsumer {
     private boolean hasCapacity(LeasedDeliveries client) {
         return !paused
                 && !awaitsSession
+                && !awaitsDowngraded()
                 && inFlight < IN_FLIGHT_MAX
                 && client.quota() > bound.unsent.size()
                 && client.hasSentBelow(inheritedBelow);
+    }
+
+    /**
+     * Returns whether the client has raised its QoS to 2 and has yet to acknowledge messages sent at QoS 1. After a
+     * reconnect, its session would resend later messages before the group redelivers those.
+     */
+    private boolean awaitsDowngraded() { // [MQTT-4.6.0-6]
+        return downgraded > 0 && subscription.qos() == QoS.EXACTLY_ONCE && connection.persistent();
     }
 
     /** Returns whether the member needs a place of the Receive Maximum, and has less than half of them. */
@@ -371,6 +384,8 @@ final class GroupConsumer {
             if (delivery.qos() != QoS.AT_LEAST_ONCE) {
                 bound.begin(next, delivery);
             } else {
+                next.downgraded = next.message.qos() == QoS.EXACTLY_ONCE;
+                downgraded += next.downgraded ? 1 : 0;
                 client.send(next, delivery, shard.clock.nowMillis());
             }
         }

@@ -24,6 +24,9 @@ final class LeasedMessage implements SharedDeliveryCallback {
     /** Whether the message is bound to this member, in the group's queue or in the session. */
     boolean bound;
 
+    /** Whether the message was published at QoS 2 and sent at QoS 1. */
+    boolean downgraded;
+
     // After a transfer: the range of the session's sequences that includes the message.
     long sessionFrom;
     long sessionTo;

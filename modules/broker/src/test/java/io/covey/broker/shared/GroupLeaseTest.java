@@ -501,4 +501,36 @@ class GroupLeaseTest {
         assertThat(resumed.payloads()).containsExactly("1", "2");
         assertThat(second.payloads()).containsExactly("3");
     }
+
+    @Test
+    void aRaisedQosDoesNotReorderRedeliveries() { // [MQTT-4.6.0-6]
+        TestClient first = member("a", "client", 10, PERSISTENT);
+        first.subscribe("$share/client/t/#", QoS.AT_LEAST_ONCE);
+        first.acknowledges = false;
+        connectDevices(1);
+        publish(2, QoS.EXACTLY_ONCE);
+        passSeconds(1);
+        first.subscribe("$share/client/t/#", QoS.EXACTLY_ONCE);
+        publish(2, QoS.EXACTLY_ONCE);
+        passSeconds(1);
+        first.breakConnection();
+
+        TestClient resumed = member("a", "client", 10, PERSISTENT);
+        passSeconds(3);
+
+        assertCompleteAndOrdered(resumed);
+    }
+
+    @Test
+    void deliveriesContinueAfterARaisedQos() {
+        TestClient member = member("a", "client", 10, PERSISTENT);
+        member.subscribe("$share/client/t/#", QoS.AT_LEAST_ONCE);
+        connectDevices(20);
+        publish(2, QoS.EXACTLY_ONCE);
+        member.subscribe("$share/client/t/#", QoS.EXACTLY_ONCE);
+        publish(2, QoS.EXACTLY_ONCE);
+        passSeconds(1);
+
+        assertCompleteAndOrdered(member);
+    }
 }
