@@ -35,6 +35,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     private static final int UNKNOWN_ATTEMPTS_MAX = 10;
 
     private final ShardAddress self;
+    private final ShardStatus status;
     private final NodeLink link;
     private final NodeState state;
     private final ConnectionRegistry<?> registry;
@@ -70,6 +71,7 @@ final class Takeovers { // [MQTT311-3.1.4-2]
             WillPublisher wills,
             Consumer<String> rechecked) {
         this.self = self;
+        this.status = status;
         this.link = link;
         this.state = state;
         this.registry = registry;
@@ -188,7 +190,8 @@ final class Takeovers { // [MQTT311-3.1.4-2]
     void resend() {
         for (String clientId : List.copyOf(pending.keySet())) {
             List<Takeover> ofClient = pending.get(clientId);
-            if (ofClient != null) {
+            // [lease required to serve] After a freeze, this timer can be the first task that runs.
+            if (ofClient != null && status.mayServe()) {
                 ofClient.forEach(this::kick);
                 recheck(clientId);
             }

@@ -14,6 +14,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.Disconnect;
 import io.covey.protocol.packet.PubAck;
@@ -144,6 +145,21 @@ class TakeoverTest {
         pass(50);
 
         assertThat(isConnected(second)).isTrue();
+    }
+
+    @Test // [lease required to serve]
+    void aNodeWithoutItsLeaseDoesNotCompleteATakeover() {
+        one.client().connect("c", true, 60);
+        answerForOneThatIsNotGone();
+        TestClient second = two.client().connect("c", false, 60);
+        pass(50);
+
+        two.loseLease();
+        cluster.kill(one);
+        pass(200);
+
+        assertThat(second.closed).isTrue();
+        assertThat(second.all(ConnAck.class)).extracting(ConnAck::reason).doesNotContain(ReasonCode.SUCCESS);
     }
 
     @Test // [single session owner]
