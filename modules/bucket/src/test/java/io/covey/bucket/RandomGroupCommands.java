@@ -73,7 +73,11 @@ public final class RandomGroupCommands {
         if (kind < 97) {
             return executeOutbox();
         }
-        return List.of(leave(filter, any(CLIENTS)));
+        String client = any(CLIENTS);
+        return List.of(
+                kind == 97
+                        ? leave(filter, client)
+                        : new SharedCommand.ReturnToGroup(filter, client, 1, List.of(), true, null));
     }
 
     /** Returns the commands that end all groups. */

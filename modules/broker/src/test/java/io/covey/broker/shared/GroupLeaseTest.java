@@ -533,4 +533,41 @@ class GroupLeaseTest {
 
         assertCompleteAndOrdered(member);
     }
+
+    @Test
+    void aSpreadGroupUnlocksKeysSoonAfterAnEndedSessionHasReturnedItsMessages() { // [MQTT-4.6.0-6]
+        GroupFixture groups = new GroupFixture(2);
+        TestClient device = groups.connect("device");
+        groups.member("offline", "client").disconnect();
+        IntStream.range(0, 5).forEach(i -> device.publish("t/0", "backlog", QoS.AT_LEAST_ONCE));
+        groups.passSeconds(3);
+        assertThat(groups.spreadGroups()).isOne();
+        TestClient first = groups.member("a", "client");
+        groups.passSeconds(2);
+        TestBuckets buckets = groups.cluster.buckets;
+        buckets.script = batch -> batch.has(SharedCommand.TransferToSession.class)
+                ? TestBuckets.Fault.ANSWER_HELD
+                : TestBuckets.Fault.NONE;
+        device.publish("t/0", "1", QoS.EXACTLY_ONCE);
+        groups.cluster.time.pass(50);
+        first.breakConnection();
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        buckets.release();
+        device.publish("t/0", "2", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+        assertThat(first.payloads()).containsOnly("backlog");
+
+        buckets.script = batch ->
+                batch.has(SharedCommand.ReturnToGroup.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        groups.node().client(0).connect("a", true, 0).disconnect();
+        TestClient second = groups.node().client(1).connect("a", false, PERSISTENT);
+        second.subscribe(GroupFixture.filter("client"), QoS.EXACTLY_ONCE);
+        groups.cluster.time.pass(500);
+        assertThat(second.payloads()).isEmpty();
+
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        groups.passSeconds(6);
+        assertThat(second.payloads()).containsExactly("1", "2");
+        groups.assertDrained();
+    }
 }

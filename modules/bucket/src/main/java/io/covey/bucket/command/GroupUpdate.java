@@ -7,6 +7,8 @@ import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import java.util.List;
 
 /** A notification between the home of a spread group and one of its parts. A later one replaces an earlier one. */
 public sealed interface GroupUpdate {
@@ -60,6 +62,33 @@ public sealed interface GroupUpdate {
         }
     }
 
+    /** Unlocks the keys of ended sessions, after the home queue has delivered the messages that they returned. */
+    record Unlock(QueueName part, List<EndedSession> sessions) implements GroupUpdate {
+        @Override
+        public void write(ByteWriter out) {
+            part.write(out.u8(4));
+            ListCodec.write(sessions, EndedSession::write, out);
+        }
+    }
+
+    /** The session of a former member. */
+    record EndedSession(String clientId, long incarnation) {
+        private static final int OVERHEAD_BYTES = 64;
+
+        /** Returns the estimated memory use. */
+        public long bytes() {
+            return OVERHEAD_BYTES + 2L * clientId.length();
+        }
+
+        public static void write(ByteWriter out, EndedSession session) {
+            out.string(session.clientId).varLong(session.incarnation);
+        }
+
+        public static EndedSession read(ByteReader in) {
+            return new EndedSession(in.string(), in.varLong());
+        }
+    }
+
     static GroupUpdate read(ByteReader in) {
         int tag = in.u8();
         return switch (tag) {
@@ -68,7 +97,8 @@ public sealed interface GroupUpdate {
                         QueueName.read(in), GroupLayout.read(in), SharedPolicy.read(in), in.bool(), GroupSize.read(in));
             case 2 -> new Delete(QueueName.read(in));
             case 3 -> new Size(QueueName.read(in), GroupLayout.read(in), GroupSize.read(in));
-            default -> throw new UnknownFormatException("a group update", tag, 3);
+            case 4 -> new Unlock(QueueName.read(in), ListCodec.read(in, EndedSession::read));
+            default -> throw new UnknownFormatException("a group update", tag, 4);
         };
     }
 }

@@ -111,7 +111,12 @@ public sealed interface OutboxEffect {
 
         @Override
         public long bytes() {
-            return 2L * update.part().name().length();
+            long sessions = update instanceof GroupUpdate.Unlock unlock
+                    ? unlock.sessions().stream()
+                            .mapToLong(GroupUpdate.EndedSession::bytes)
+                            .sum()
+                    : 0;
+            return 2L * update.part().name().length() + sessions;
         }
 
         @Override

@@ -193,6 +193,12 @@ public final class GroupQueueCommands {
             if (group != null && group.spread != null) {
                 group.spread.reported(size);
             }
+        } else if (update instanceof GroupUpdate.Unlock unlock) {
+            GroupPart part = groups.parts.get(name);
+            if (part != null) {
+                unlock.sessions()
+                        .forEach(ended -> part.queue.leases.sessionLeft(ended.clientId(), ended.incarnation()));
+            }
         } else {
             GroupPart part = groups.parts.remove(name);
             if (part != null) {

@@ -2,6 +2,7 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.GroupUpdate;
+import io.covey.bucket.command.GroupUpdate.EndedSession;
 import io.covey.bucket.command.LeaseGrant;
 import io.covey.bucket.command.LeaseReport;
 import io.covey.bucket.deduplication.DeduplicationTable;
@@ -10,6 +11,7 @@ import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -29,6 +31,13 @@ final class GroupSpread {
 
     private static final int BYTES = 8_192;
 
+    /** Bounds {@link #ended} to about 2,000 sessions. The keys of further ones stay locked until the stall timeout. */
+    private static final int ENDED_BYTES_MAX = 256 << 10;
+
+    // The flags of a snapshot.
+    private static final int SEALED = 1;
+    private static final int HAS_ENDED = 2;
+
     final GroupLayout layout;
     private final GroupQueue home;
     private final GroupContext context;
@@ -39,13 +48,18 @@ final class GroupSpread {
 
     private int accessTicks;
 
+    /** The ended sessions whose keys the parts may still have locked. */
+    private final List<EndedSession> ended = new ArrayList<>();
+
+    private long endedBytes;
+
     /** What the home knows of one part. */
     private static final class PartState {
         private boolean open;
         private GroupSize size = GroupSize.EMPTY;
         private GroupSize others = GroupSize.EMPTY;
 
-        // The last update, and its outbox number.
+        // The last configuration, and the outbox number of the last update.
         private @Nullable GroupUpdate sent;
         private long number;
     }
@@ -122,6 +136,36 @@ final class GroupSpread {
         }
     }
 
+    /** Records a session that has returned its messages to the home queue. */
+    void sessionLeft(EndedSession session) {
+        if (isSealed() && home.policy().strategy().isOrdered() && endedBytes < ENDED_BYTES_MAX) {
+            addEnded(session);
+        }
+    }
+
+    private void addEnded(EndedSession session) {
+        ended.add(session);
+        endedBytes += session.bytes();
+        context.memory().add(session.bytes());
+    }
+
+    /** Unlocks the keys of ended sessions, once no message of the parts can overtake those that they returned. */
+    private void unlockEnded() { // [MQTT-4.6.0-6]
+        // A part ignores an update that a later one has overtaken, so only one may be pending.
+        if (ended.isEmpty()
+                || parts.stream().anyMatch(part -> context.isPending(part.number))
+                || home.pendingSlots(SEALED_LOOKAHEAD) == null) {
+            return;
+        }
+        List<EndedSession> sessions = List.copyOf(ended);
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).number = context.send(new GroupUpdate.Unlock(nameOf(i), sessions));
+        }
+        ended.clear();
+        context.memory().add(-endedBytes);
+        endedBytes = 0;
+    }
+
     void reported(GroupUpdate.Size report) {
         if (report.layout().equals(layout)) {
             parts.get(report.part().part() - 1).size = report.size();
@@ -142,6 +186,7 @@ final class GroupSpread {
         LimitShares shares = new LimitShares(sizes, context.memory().limits(), nowMillis);
         parts.forEach(part -> part.others = shares.othersOf(part.size));
         home.setOthers(shares.othersOf(home.size()));
+        unlockEnded();
         announce();
         home.touch();
     }
@@ -164,7 +209,7 @@ final class GroupSpread {
             sealedOrigins.clear();
         }
         home.setOthers(GroupSize.EMPTY);
-        context.memory().add(-BYTES);
+        context.memory().add(-BYTES - endedBytes);
     }
 
     void write(ByteWriter out) {
@@ -178,7 +223,10 @@ final class GroupSpread {
                 part.sent.write(out);
             }
         }
-        out.bool(sealedOrigins != null);
+        out.u8((isSealed() ? SEALED : 0) | (ended.isEmpty() ? 0 : HAS_ENDED));
+        if (!ended.isEmpty()) {
+            ListCodec.write(ended, EndedSession::write, out);
+        }
         if (sealedOrigins != null) {
             sealedOrigins.writeSnapshot(out);
         }
@@ -194,7 +242,11 @@ final class GroupSpread {
             part.number = in.varLong();
             part.sent = in.bool() ? GroupUpdate.read(in) : null;
         }
-        if (in.bool()) {
+        int flags = in.u8();
+        if ((flags & HAS_ENDED) != 0) {
+            ListCodec.read(in, EndedSession::read).forEach(spread::addEnded);
+        }
+        if ((flags & SEALED) != 0) {
             spread.sealedOrigins = new DeduplicationTable(context.memory());
             spread.sealedOrigins.readSnapshot(in);
         }

@@ -200,6 +200,9 @@ public final class Groups {
         Group group = homes.get(back.filter());
         if (group != null && back.left()) {
             group.queue.leases.sessionLeft(back.clientId(), back.incarnation());
+            if (group.spread != null) {
+                group.spread.sessionLeft(new GroupUpdate.EndedSession(back.clientId(), back.incarnation()));
+            }
             leave(new SharedCommand.Leave(back.filter(), back.clientId(), back.incarnation(), Long.MAX_VALUE));
         }
         requeue(back.filter(), back.messages());

@@ -285,7 +285,7 @@ final class QueueLeases {
     /** Returns whether later messages must wait for those that a closed connection has left in its session. */
     private boolean locksKeys(LeaseHolder closed) {
         // An ended session returns its messages to the home queue, possibly after its client has joined again.
-        boolean awaitsReturn = queue.isHome() && !closed.expectsNoReturn && !closed.has(LeaseReport.LEAVING);
+        boolean awaitsReturn = !closed.expectsNoReturn && !closed.has(LeaseReport.LEAVING);
         return !closed.leases.isEmpty()
                 && queue.policy().strategy().isOrdered()
                 && holders.all().stream()
