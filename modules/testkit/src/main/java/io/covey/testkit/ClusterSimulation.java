@@ -68,6 +68,7 @@ public final class ClusterSimulation {
     private final List<String> faults = new ArrayList<>();
     private SimulationAddOn addOn = SimulationAddOn.NONE;
     private Consumer<String> trace = line -> {};
+    private boolean chunksSettled;
 
     /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
@@ -243,7 +244,7 @@ public final class ClusterSimulation {
     }
 
     private boolean isSettled() {
-        if (!population.isSettled() || !hosts.allServe() || !hosts.spill().isSettled()) {
+        if (!population.isSettled() || !hosts.allServe()) {
             return false;
         }
         if (!addOn.unsettled().isEmpty()) {
@@ -251,6 +252,9 @@ public final class ClusterSimulation {
         }
         List<Missing> missing = history.missing();
         SimulatedGrid grid = hosts.grid();
-        return missing.isEmpty() || grid.areQueuesEmpty() && grid.mayHaveDropped(missing);
+        boolean delivered = missing.isEmpty() || grid.areQueuesEmpty() && grid.mayHaveDropped(missing);
+        // Once is enough: the readers of retained messages keep causing client events, which may spill new chunks.
+        chunksSettled |= delivered && hosts.spill().isSettled();
+        return delivered && chunksSettled;
     }
 }
