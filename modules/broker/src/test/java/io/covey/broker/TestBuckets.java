@@ -280,4 +280,9 @@ public final class TestBuckets {
     static boolean isEmpty(BatchResult result) {
         return result.results().isEmpty();
     }
+
+    /** Replaces the script with one that applies a fault to the batches that have this command. */
+    public void inject(Class<? extends Command> command, Fault fault) {
+        script = submission -> submission.has(command) ? fault : Fault.NONE;
+    }
 }

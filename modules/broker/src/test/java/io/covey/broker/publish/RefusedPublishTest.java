@@ -86,7 +86,7 @@ class RefusedPublishTest {
     @DisplayName("[exactly once] the connection breaks before the refusal is known")
     void aClientThatIsGoneBeforeTheRefusalSendsItAgainAndItComesOnce() {
         TestClient publisher = node.client().connect("p", true, 60);
-        cluster.buckets.script = submission -> submission.has(Command.Append.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.inject(Command.Append.class, Fault.ANSWER_HELD);
         int packetId = publisher.publish("both", "message", QoS.EXACTLY_ONCE);
         pass();
         publisher.breakConnection();
@@ -137,7 +137,7 @@ class RefusedPublishTest {
         failSecondValidation();
         TestClient publisher = bridged ? connectBridge() : connectV311();
         // The first acknowledgement is held, so that the third message arrives before the rejection is sent.
-        cluster.buckets.script = submission -> submission.has(Command.Append.class) ? Fault.ANSWER_HELD : Fault.NONE;
+        cluster.buckets.inject(Command.Append.class, Fault.ANSWER_HELD);
         publisher.publish("ordered", "1", qos);
         int second = publisher.publish("ordered", "2", qos);
         int third = publisher.publish("ordered", "3", qos);

@@ -398,8 +398,7 @@ class GroupLeaseTest {
         TestClient member = groups.connect("a", 10, 0);
         TestClient device = groups.connect("device");
         TestBuckets buckets = groups.cluster.buckets;
-        buckets.script =
-                batch -> batch.has(SharedCommand.Join.class) ? TestBuckets.Fault.ANSWER_HELD : TestBuckets.Fault.NONE;
+        buckets.inject(SharedCommand.Join.class, TestBuckets.Fault.ANSWER_HELD);
         member.subscribe(GroupFixture.filter("any"), QoS.AT_LEAST_ONCE);
 
         device.publish("t/0", "1", QoS.AT_LEAST_ONCE);
@@ -416,8 +415,7 @@ class GroupLeaseTest {
         GroupFixture groups = new GroupFixture(0);
         TestClient device = groups.connect("device");
         TestBuckets buckets = groups.cluster.buckets;
-        buckets.script =
-                batch -> batch.has(Command.Subscribe.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        buckets.inject(Command.Subscribe.class, TestBuckets.Fault.REQUEST_LOST);
         TestClient member = groups.member("a", "sticky");
 
         device.publish("t/0", "1", QoS.EXACTLY_ONCE);
@@ -448,8 +446,7 @@ class GroupLeaseTest {
         device.publish("t/0", "2", QoS.EXACTLY_ONCE);
         groups.passSeconds(1);
 
-        buckets.script = batch ->
-                batch.has(SharedCommand.ReturnToGroup.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        buckets.inject(SharedCommand.ReturnToGroup.class, TestBuckets.Fault.REQUEST_LOST);
         groups.node().client(0).connect("a", true, 0).disconnect();
         groups.node()
                 .client(1)
@@ -472,9 +469,7 @@ class GroupLeaseTest {
         TestClient second = groups.member("b", "sticky");
         first.acknowledges = false;
         TestBuckets buckets = groups.cluster.buckets;
-        buckets.script = batch -> batch.has(SharedCommand.TransferToSession.class)
-                ? TestBuckets.Fault.ANSWER_HELD
-                : TestBuckets.Fault.NONE;
+        buckets.inject(SharedCommand.TransferToSession.class, TestBuckets.Fault.ANSWER_HELD);
         device.publish("t/0", "1", QoS.EXACTLY_ONCE);
         device.publish("t/0", "2", QoS.EXACTLY_ONCE);
         groups.cluster.time.pass(20);
@@ -545,9 +540,7 @@ class GroupLeaseTest {
         TestClient first = groups.member("a", "client");
         groups.passSeconds(2);
         TestBuckets buckets = groups.cluster.buckets;
-        buckets.script = batch -> batch.has(SharedCommand.TransferToSession.class)
-                ? TestBuckets.Fault.ANSWER_HELD
-                : TestBuckets.Fault.NONE;
+        buckets.inject(SharedCommand.TransferToSession.class, TestBuckets.Fault.ANSWER_HELD);
         device.publish("t/0", "1", QoS.EXACTLY_ONCE);
         groups.cluster.time.pass(50);
         first.breakConnection();
@@ -557,8 +550,7 @@ class GroupLeaseTest {
         groups.passSeconds(1);
         assertThat(first.payloads()).containsOnly("backlog");
 
-        buckets.script = batch ->
-                batch.has(SharedCommand.ReturnToGroup.class) ? TestBuckets.Fault.REQUEST_LOST : TestBuckets.Fault.NONE;
+        buckets.inject(SharedCommand.ReturnToGroup.class, TestBuckets.Fault.REQUEST_LOST);
         groups.node().client(0).connect("a", true, 0).disconnect();
         TestClient second = groups.node().client(1).connect("a", false, PERSISTENT);
         second.subscribe(GroupFixture.filter("client"), QoS.EXACTLY_ONCE);
