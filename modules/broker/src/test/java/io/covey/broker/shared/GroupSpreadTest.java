@@ -7,6 +7,8 @@ import io.covey.broker.TestCluster;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.batch.DeliveryBudget;
+import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.Partitions;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which groups are spread, and the limits of those that are. */
 @NullMarked
@@ -81,6 +84,74 @@ class GroupSpreadTest {
         List<TestClient> members = names.stream().map(groups::connect).toList();
         groups.passSeconds(2);
         assertThat(members).allSatisfy(member -> assertThat(member.payloads()).hasSize(60));
+        groups.assertDrained();
+    }
+
+    /** Spreads a group whose home queue has messages on a denied topic, and whose parts have later ones. */
+    private static GroupFixture spreadWithDeniedBacklog(String group, String laterTopic) {
+        GroupFixture groups = new GroupFixture(20);
+        groups.member("a", group).disconnect();
+        List<TestClient> devices = groups.devices(1);
+        publish(groups, devices, 20, "earlier");
+        groups.passSeconds(3);
+        assertThat(groups.spreadGroups()).isOne();
+        IntStream.range(0, 20).forEach(i -> devices.get(0).publish(laterTopic, "later", QoS.AT_LEAST_ONCE));
+        groups.denied.add("t/x");
+        return groups;
+    }
+
+    private static List<String> consume(GroupFixture groups, int ticks) {
+        TestClient member = groups.connect("a", 1, GroupFixture.PERSISTENT);
+        groups.passSeconds(ticks); // the fixture sends one Tick a second, and a node two
+        member.disconnect();
+        return member.payloads();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"any", "client"})
+    void deniedMessagesKeepTheirOrderWhileAllMembersAreOffline(String group) { // [MQTT-4.6.0-6]
+        GroupFixture groups = spreadWithDeniedBacklog(group, "t/x");
+        assertThat(consume(groups, 3)).isEmpty();
+
+        groups.passSeconds(60);
+        groups.denied.clear();
+
+        assertThat(consume(groups, 5)).hasSize(40).isSorted();
+        groups.assertDrained();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"any", "client"})
+    void deniedMessagesDelayOtherTopicsForSixtyTicksWithAConnectedMember(String group) {
+        GroupFixture groups = spreadWithDeniedBacklog(group, "t/y");
+        assertThat(consume(groups, 50)).isEmpty();
+        groups.passSeconds(60);
+        assertThat(consume(groups, 5)).isEmpty();
+
+        assertThat(consume(groups, 10)).hasSize(20).containsOnly("later");
+    }
+
+    @Test
+    void theEndedSessionsThatWaitForAnUnlockAreBounded() {
+        GroupFixture groups = new GroupFixture(20);
+        groups.member("a", "client");
+        publish(groups, groups.devices(1), 40, "m");
+        groups.passSeconds(3);
+        List<String> ids =
+                IntStream.range(0, 1_000).mapToObj("%0224d"::formatted).toList(); // 512 bytes each
+
+        for (String id : ids) {
+            groups.member(id, "client").disconnect();
+            groups.node().client(0).connect(id, true, 0).disconnect();
+        }
+        groups.passSeconds(5);
+
+        assertThat(groups.cluster.buckets.commands(GroupCommand.Update.class).stream()
+                        .mapToInt(command -> command.update() instanceof GroupUpdate.Unlock unlock
+                                ? unlock.sessions().size()
+                                : 0)
+                        .max())
+                .hasValue(512);
         groups.assertDrained();
     }
 

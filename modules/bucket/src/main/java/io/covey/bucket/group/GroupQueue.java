@@ -130,6 +130,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         return setAside != null && !setAside.backlog().isEmpty() && keepsOrderOfRejected();
     }
 
+    /** Returns whether members are connected, and none of them accepts the messages that were set aside. */
+    boolean isSetAsideRejected() {
+        return !reviewing && !isOffline();
+    }
+
     void setOpen(boolean now) {
         open = now;
         touch();

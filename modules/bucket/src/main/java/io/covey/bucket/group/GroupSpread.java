@@ -26,8 +26,11 @@ final class GroupSpread {
     /** The lookahead of a sealed home queue. It covers what arrives while the parts are being created. */
     static final int SEALED_LOOKAHEAD = 16_384;
 
-    /** How many Ticks the parts wait for messages of the home queue that no member may read. */
-    private static final int ACCESS_TICKS_MAX = 30;
+    /** The default stall timeout. A round-robin policy has none. */
+    private static final int ACCESS_WAIT_MILLIS = 30_000;
+
+    /** The interval between the Ticks of a bucket that has groups. */
+    private static final int TICK_MILLIS = 500;
 
     private static final int BYTES = 8_192;
 
@@ -46,6 +49,7 @@ final class GroupSpread {
     /** The unfinished publishes that the home queue had when it was sealed; null until then [exactly once]. */
     private @Nullable DeduplicationTable sealedOrigins;
 
+    /** How many Ticks the parts have waited for messages of the home queue that the connected members reject. */
     private int accessTicks;
 
     /** The ended sessions whose keys the parts may still have locked. */
@@ -116,13 +120,17 @@ final class GroupSpread {
 
     private void openParts() {
         BitSet slots = home.pendingSlots(SEALED_LOOKAHEAD);
-        if (slots != null && (accessTicks >= ACCESS_TICKS_MAX || !home.awaitsAccess())) {
+        if (slots != null && (accessTicks >= accessTicksMax() || !home.awaitsAccess())) {
             BitSet blocked = new BitSet();
             slots.stream().forEach(slot -> blocked.set(GroupLayout.partOfSlot(slot) - 1));
             for (int i = 0; i < parts.size(); i++) {
                 parts.get(i).open |= !blocked.get(i);
             }
         }
+    }
+
+    private int accessTicksMax() {
+        return (home.policy().strategy().isOrdered() ? home.policy().stallMillis() : ACCESS_WAIT_MILLIS) / TICK_MILLIS;
     }
 
     private void announce() {
@@ -179,7 +187,11 @@ final class GroupSpread {
 
     /** Divides the group's limits among its queues. */
     void tick(long nowMillis) {
-        accessTicks = home.awaitsAccess() ? Math.min(ACCESS_TICKS_MAX, accessTicks + 1) : 0;
+        if (!home.awaitsAccess()) {
+            accessTicks = 0;
+        } else if (home.isSetAsideRejected()) { // otherwise, opening the parts would only reorder [MQTT-4.6.0-6]
+            accessTicks = Math.min(accessTicksMax(), accessTicks + 1);
+        }
         List<GroupSize> sizes = Stream.concat(
                         Stream.of(home.size()), parts.stream().map(part -> part.size))
                 .toList();
