@@ -27,7 +27,7 @@ public final class SharedSubscriptionKeys {
             .duration(Unit.SECONDS, 30, 1, 86_400);
 
     public static final Key<Integer> SPREAD_AFTER = KEYS.define("mqtt.shared.spread-after")
-            .describe("the backlog, or the messages per second, at which a group's queue is spread over the partitions;"
+            .describe("the backlog, or the messages in 0.5 s, at which a group's queue is spread over the partitions;"
                     + " 0: never")
             .tuning()
             .integer(500, 0, 1_000_000_000);

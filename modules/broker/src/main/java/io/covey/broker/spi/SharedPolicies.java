@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param byName the strategies by ShareName
  * @param stallMillis see {@link SharedPolicy#stallMillis}
- * @param spreadAfter the backlog, or the messages per second, at which a group is spread over the partitions; 0 for never
+ * @param spreadAfter the backlog, or the messages in 0.5 s, at which a group is spread over the partitions; 0 for never
  */
 public record SharedPolicies(
         SharedStrategy otherwise, Map<String, SharedStrategy> byName, int stallMillis, int spreadAfter) {
