@@ -257,3 +257,14 @@ the headless Service.
 {{- end -}}
 {{- toYaml (mustMergeOverwrite $overridable (deepCopy .Values.config) $owned) -}}
 {{- end -}}
+
+{{/* Converts a duration such as 5s to milliseconds. Any other value is returned unchanged. */}}
+{{- define "covey.milliseconds" -}}
+{{- $text := toString . | nospace -}}
+{{- $number := regexFind "^[0-9.]+" $text -}}
+{{- with get (dict "us" 0.001 "ms" 1 "s" 1000 "m" 60000) (trimPrefix $number $text) -}}
+{{- mulf $number . -}}
+{{- else -}}
+{{- $text -}}
+{{- end -}}
+{{- end -}}

@@ -135,6 +135,10 @@
 {{- range $key, $default := dict "backup-count" 1 "lease" 5000 "partitions" 0 "name" "" -}}
 {{- $now := dig "cluster" $key $default $after -}}
 {{- $then := dig "cluster" $key $default $before -}}
+{{- if eq $key "lease" -}}
+{{- $now = include "covey.milliseconds" $now -}}
+{{- $then = include "covey.milliseconds" $then -}}
+{{- end -}}
 {{- if and $before $is (ne (toString $then) (toString $now)) -}}
 {{- $remedy := ternary "restore a backup into a new release, see docs/kubernetes.md" "scale the StatefulSet to 0 first" (has $key (list "partitions" "name")) -}}
 {{- fail (printf "config.cluster.%s: the running nodes use %v, and a rolling upgrade cannot change it to %v; %s" $key $then $now $remedy) -}}

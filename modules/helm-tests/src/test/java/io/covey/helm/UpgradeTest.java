@@ -229,6 +229,16 @@ class UpgradeTest {
     }
 
     @Test
+    void leasesAreComparedAsDurations() {
+        install("config: {cluster: {lease: 4.5s}}");
+
+        Chart.render("config: {cluster: {lease: 4500}}");
+        Chart.render("config: {cluster: {lease: 4500ms}}");
+        assertThat(Chart.refusal("config: {cluster: {lease: 5s}}"))
+                .contains("the running nodes use 4500, and a rolling upgrade cannot change it to 5000");
+    }
+
+    @Test
     void stoppedNodesMayBeChangedAsOneLikes() {
         Manifests installed = Chart.render("{}");
         Manifests.map(installed.statefulSet().get("spec")).put("replicas", 0);
