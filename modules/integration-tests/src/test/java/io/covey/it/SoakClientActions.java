@@ -12,14 +12,17 @@ final class SoakClientActions {
 
     private SoakClientActions() {}
 
+    /** Returns the use of {@code storage.max-size} that must still fit after an added node has been drained. */
+    static double backlogTarget(SoakSite site) {
+        return BACKLOG * site.options.nodes / site.cluster.runningNodes().size();
+    }
+
     /** Takes most consumers offline, and builds a backlog for them. */
     static void goOffline(SoakSite site) throws IOException, InterruptedException {
         for (SoakConsumer consumer : site.clients.intermittent) {
             consumer.setOffline(true);
         }
-        // The backlog must still fit after an added node has been drained.
-        double target =
-                BACKLOG * site.options.nodes / site.cluster.runningNodes().size();
+        double target = backlogTarget(site);
         site.tasks.await("the backlog is stored", () -> {
             double use = site.cluster.diskLimitUse(); // NaN while a node does not respond
             site.clients.bulk.forEach(publisher -> publisher.setFlooding(use < target));

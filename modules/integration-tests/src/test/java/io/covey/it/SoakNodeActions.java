@@ -96,7 +96,7 @@ final class SoakNodeActions {
     }
 
     /** Adds a node with an empty disk. If the spare node already runs, drains one first. */
-    static void add(SoakSite site) throws IOException, InterruptedException {
+    static void add(SoakSite site) throws Exception {
         if (site.cluster.spareNodes().isEmpty()) {
             drain(site);
             site.cluster.awaitHealthy();
@@ -105,18 +105,33 @@ final class SoakNodeActions {
     }
 
     /** Removes a node and deletes its disk. If the cluster has its initial size, adds one first. */
-    static void drain(SoakSite site) throws IOException, InterruptedException {
+    static void drain(SoakSite site) throws Exception {
         if (!site.cluster.spareNodes().isEmpty()) {
             add(site);
             site.cluster.awaitHealthy();
         }
         int index = site.drawNode();
         NodeProcess node = site.cluster.node(index);
-        assertThat(node.post("/api/v1/node/drain?deadline=120")).contains("\"draining\"");
-        site.tasks.await("the drain ends", () -> !node.get("/api/v1/node/drain").contains("\"draining\""));
-        assertThat(node.get("/api/v1/node/drain")).contains("\"drained\"");
+        double use = site.cluster.diskLimitUse();
+        String result = requestDrain(site, node);
+        // Publishers continue while consumers are offline, so the backlog can outgrow the remaining nodes.
+        if (result.contains("the replicas do not fit") && use > SoakClientActions.backlogTarget(site)) {
+            site.log("  the drain was rejected, so the consumers return: " + result.strip());
+            SoakClientActions.returnTogether(site);
+            site.tasks.await(
+                    "the backlog has shrunk",
+                    () -> site.cluster.diskLimitUse() < SoakClientActions.backlogTarget(site) / 2);
+            result = requestDrain(site, node);
+        }
+        assertThat(result).contains("\"drained\"");
         site.cluster.stop(index);
         site.cluster.processes().replaceDisk(index);
+    }
+
+    private static String requestDrain(SoakSite site, NodeProcess node) throws InterruptedException {
+        assertThat(node.post("/api/v1/node/drain?deadline=120")).contains("\"draining\"");
+        site.tasks.await("the drain ends", () -> !node.get("/api/v1/node/drain").contains("\"draining\""));
+        return node.get("/api/v1/node/drain");
     }
 
     /** Kills a node, and starts a replacement with an empty disk. */
