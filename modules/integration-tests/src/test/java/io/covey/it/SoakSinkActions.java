@@ -56,6 +56,8 @@ final class SoakSinkActions {
         site.targets.stop();
         publish(site);
         edit(site, "number", "number");
+        // A write in flight has two seconds to finish with the old statement, and would if the database were back.
+        site.tasks.sleep(3_000);
         site.targets.start();
         site.tasks.await(
                 "the backlog is in the dead letters", () -> deadLetters(site).size() == DEVICES * READINGS);
