@@ -27,6 +27,7 @@ import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,12 @@ public final class GridMember {
     /** Returns whether the member with this id is currently in the cluster. */
     public boolean isMember(UUID id) {
         return cluster.getMember(id) != null;
+    }
+
+    /** Returns the id of the oldest member, or this member's own while it has no member list. */
+    public UUID oldestMember() {
+        Iterator<Member> byAge = cluster.getMembers().iterator();
+        return byAge.hasNext() ? byAge.next().getUuid() : node.getThisUuid();
     }
 
     /** Returns the cluster time, which the oldest member distributes. */

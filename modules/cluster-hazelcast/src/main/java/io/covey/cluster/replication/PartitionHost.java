@@ -68,6 +68,7 @@ public final class PartitionHost {
     /** One per partition, confined to its thread. */
     private final List<LogThrottle> missingLogs;
 
+    private final HeartbeatTime heartbeatTime = new HeartbeatTime(System::nanoTime);
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
     private final BucketTransfer transfer;
@@ -138,7 +139,11 @@ public final class PartitionHost {
 
     private long agreedMillis() {
         GridMember known = member;
-        return known == null ? ProcessClock.time().millis() : known.clusterMillis() + aheadMillis;
+        if (known == null) {
+            return ProcessClock.time().millis();
+        }
+        // The member is read first, so that a merge cannot attribute the previous cluster's time to the new one.
+        return heartbeatTime.correct(known.oldestMember(), known.clusterMillis()) + aheadMillis;
     }
 
     /** Returns the cluster clock. */
