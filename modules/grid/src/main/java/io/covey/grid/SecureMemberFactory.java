@@ -9,6 +9,8 @@ import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.internal.cluster.Joiner;
+import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.JoinMessage;
 import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.hotrestart.InternalHotRestartService;
@@ -60,6 +62,15 @@ public final class SecureMemberFactory {
                         public NodeExtension createNodeExtension(Node node) {
                             node.getLoggingService().addLogListener(Level.SEVERE, refusal);
                             return new Extension(node, secret, encryption, refused, check);
+                        }
+
+                        @Override
+                        public Joiner createJoiner(Node node) {
+                            Joiner configured = super.createJoiner(node);
+                            return configured instanceof DiscoveryJoiner
+                                    ? new DiscoveryJoiner(
+                                            node, new ConnectedPeerDiscovery(node), /* usePublicAddress= */ false)
+                                    : configured;
                         }
                     });
             GridMember.of(started).cancelManagementPolling();

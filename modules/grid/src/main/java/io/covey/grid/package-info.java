@@ -29,6 +29,8 @@
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250
  * ms when it sees a pause</td></tr>
+ * <tr><td>{@link ConnectedPeerDiscovery}</td><td>the oldest member on each side of a split brain probes the joiner's
+ * addresses, skips those of its own side, and leaves the connections open</td></tr>
  * <tr><td>{@link SecureMemberFactory}</td><td>the node extension creates the connection handlers</td></tr>
  * <tr><td>{@link ProtocolNegotiation}</td><td>it does what {@code MemberChannelInitializer} does: each side sends three
  * bytes, the connecting one first, and no packet is sent before they are exchanged</td></tr>

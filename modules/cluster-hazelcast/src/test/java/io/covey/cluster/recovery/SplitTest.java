@@ -9,6 +9,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
+import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
@@ -138,6 +139,39 @@ class SplitTest {
             Replicas.heal(List.of(apart));
             stays.await(() -> stays.full && apart.full);
         }
+    }
+
+    /** A node that was added later becomes the oldest once the others have restarted. */
+    @Test
+    void anIsolatedNodeRejoinsAlthoughItsMemberListLacksTheOldestNode() {
+        List<ClusterSettings> settings = TestMember.settings(3, 2, 1, TestMember.APART);
+        try (TestMember oldest = new TestMember(settings.get(0));
+                TestMember listed = new TestMember(settings.get(1));
+                TestMember isolated = new TestMember(withoutFirstMember(settings.get(2)))) {
+            List<TestMember> byAge = List.of(oldest, listed, isolated);
+            byAge.forEach(TestMember::awaitFormed);
+            TestMember.atRest(byAge);
+            Replicas.split(byAge, List.of(isolated));
+            oldest.await(() ->
+                    oldest.view.nodes().size() == 2 && isolated.view.nodes().size() == 1);
+
+            Replicas.look(oldest); // both sides search periodically in production
+            Replicas.heal(List.of(isolated));
+
+            TestMember.atRest(byAge);
+            assertThat(oldest.view.nodes()).contains(isolated.incarnation);
+        }
+    }
+
+    private static ClusterSettings withoutFirstMember(ClusterSettings settings) {
+        ClusterSettings.Members all = settings.members();
+        List<String> others = all.addresses().stream().skip(1).toList();
+        return new ClusterSettings(
+                settings.clusterName(),
+                settings.address(),
+                new ClusterSettings.Members(others, all.expected(), all.minimum()),
+                settings.buckets(),
+                settings.timing());
     }
 
     /** Two members, the oldest not among them, one of which has a partition together with one of the others. */
