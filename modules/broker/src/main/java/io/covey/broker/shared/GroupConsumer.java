@@ -146,7 +146,9 @@ final class GroupConsumer {
             if (shard.isEnabled()) {
                 LeaseFeed feed = shard.open(this, QueueName.ofGroup(subscription.filter(), part));
                 feeds[part] = feed;
-                feed.attach(connection);
+                // Before the first tick, the messages that the session returns may follow this command in the lane.
+                LeasedDeliveries client = connection.leased();
+                feed.attach(connection, ticks > 0 && client != null && client.isIdle());
             }
         }
     }

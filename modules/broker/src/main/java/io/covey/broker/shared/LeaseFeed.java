@@ -89,15 +89,9 @@ final class LeaseFeed {
         return state == State.ATTACHED;
     }
 
-    void attach(GroupMember connection) {
-        LeasedDeliveries client = connection.leased();
+    void attach(GroupMember connection, boolean idle) {
         GroupCommand.Attachment attachment = new GroupCommand.Attachment(
-                shard.self,
-                id,
-                connection.clientId(),
-                connection.incarnation(),
-                connection.epoch(),
-                client != null && client.isIdle());
+                shard.self, id, connection.clientId(), connection.incarnation(), connection.epoch(), idle);
         reportedWindow = consumer.window(this);
         reports.lane.submit(
                 new GroupCommand.Attach(queue(), attachment, reportedWindow, shard.policies.spreadAfter()),

@@ -7,6 +7,7 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -139,6 +140,36 @@ class GroupConversionTest {
             assertThat(received).doesNotHaveDuplicates();
         }
         groups.assertDrained();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"client,true", "client,false", "sticky,true", "sticky,false"})
+    void messagesThatAFailedNodeDidNotReturnGoFirst(String group, boolean reconnectsBeforeRaise) {
+        TestCluster.TestNode failing = groups.cluster.start(2, 1);
+        TestClient first = failing.client().connect("a", false, GroupFixture.PERSISTENT);
+        first.subscribe(GroupFixture.filter(group), QoS.AT_LEAST_ONCE);
+        first.acknowledges = false;
+        publish(QoS.AT_LEAST_ONCE);
+        groups.cluster.buckets.script = submission -> submission.has(SharedCommand.ReturnToGroup.class)
+                ? TestBuckets.Fault.REQUEST_LOST
+                : TestBuckets.Fault.NONE;
+        first.breakConnection();
+        groups.cluster.time.pass(100);
+        groups.cluster.kill(failing);
+        groups.cluster.buckets.script = submission -> TestBuckets.Fault.NONE;
+
+        TestClient early = reconnectsBeforeRaise ? groups.connect("a") : null;
+        groups.cluster.atFormat(FormatVersion.GROUP_LEASES);
+        for (int i = 0; i < 5; i++) {
+            groups.cluster.tick(); // without redelivering the outboxes
+        }
+        TestClient back = early != null ? early : groups.connect("a");
+        groups.cluster.time.pass(2_000);
+        groups.passSeconds(3);
+        publish(QoS.AT_LEAST_ONCE);
+        groups.passSeconds(3);
+
+        assertCompleteAndOrdered(back);
     }
 
     @Test

@@ -48,7 +48,7 @@ public sealed interface GroupCommand extends Command.SharedBase {
      * A member's connection.
      *
      * @param feed see {@link LeaseGrant#feed}
-     * @param idle whether the client had no unacknowledged or unsent message when it attached
+     * @param idle whether the client was known to have no unacknowledged, unsent or returning message when it attached
      */
     record Attachment(ShardAddress shard, long feed, String clientId, long incarnation, long epoch, boolean idle) {
         public void write(ByteWriter out) {

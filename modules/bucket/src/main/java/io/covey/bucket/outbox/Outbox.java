@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +44,14 @@ public final class Outbox {
     private static final long CREATED_BYTES_MAX = 4 << 20;
 
     private static final int ENTRY_BYTES = 128;
-    private static final TreeSet<Long> NO_WILLS = new TreeSet<>();
+    private static final SortedSet<Long> NO_ENTRIES = new TreeSet<>();
 
     private final MemoryAccount memoryAccount;
     private final TreeMap<Long, OutboxEffect> entries = new TreeMap<>();
     /** The numbers of unfinished wills by client id, ascending. */
-    private final Map<String, TreeSet<Long>> wills = new HashMap<>();
+    private final Map<String, SortedSet<Long>> wills = new HashMap<>();
+    /** The same for the messages that sessions return to their groups. */
+    private final Map<String, SortedSet<Long>> returns = new HashMap<>();
 
     /** The publisher of each unfinished delayed message, by entry number. */
     private final Map<Long, String> delayedPublishers = new TreeMap<>();
@@ -131,12 +134,26 @@ public final class Outbox {
      * serves the client must publish them before the client's next messages [per-client ordering].
      */
     public void relistWills(String clientId) {
-        for (long number : wills.getOrDefault(clientId, NO_WILLS)) {
-            OutboxEffect will = Objects.requireNonNull(entries.get(number), "pending will is missing from the outbox");
+        relist(wills.getOrDefault(clientId, NO_ENTRIES));
+    }
+
+    /**
+     * Does the same for the messages that the client's session is returning to its groups. The node that began the
+     * return may have failed, and a group must have them before it learns that the new connection is idle [message
+     * ordering].
+     */
+    public void relistReturns(String clientId) {
+        relist(returns.getOrDefault(clientId, NO_ENTRIES));
+    }
+
+    private void relist(SortedSet<Long> numbers) {
+        for (long number : numbers) {
+            OutboxEffect effect =
+                    Objects.requireNonNull(entries.get(number), "pending entry is missing from the outbox");
             if (created.stream().noneMatch(entry -> entry.number() == number)) {
-                createdBytes += bytes(will);
+                createdBytes += bytes(effect);
                 if (createdBytes <= CREATED_BYTES_MAX) {
-                    created.add(new OutboxEntry(number, entries.firstKey(), will));
+                    created.add(new OutboxEntry(number, entries.firstKey(), effect));
                 }
             }
         }
@@ -183,8 +200,11 @@ public final class Outbox {
             if (effect != null) {
                 memoryAccount.add(-bytes(effect));
                 effect.messages().forEach(memoryAccount::releasePayload);
-                removeWill(number, effect);
-                if (effect instanceof OutboxEffect.PublishDelayed) {
+                if (effect instanceof OutboxEffect.PublishWill will) {
+                    unindex(wills, will.clientId(), number);
+                } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
+                    unindex(returns, back.clientId(), number);
+                } else if (effect instanceof OutboxEffect.PublishDelayed) {
                     delayedPublishers.remove(number);
                 }
                 hasEvents &= !(effect instanceof OutboxEffect.PublishEvents);
@@ -192,12 +212,10 @@ public final class Outbox {
         }
     }
 
-    private void removeWill(long number, OutboxEffect effect) {
-        if (effect instanceof OutboxEffect.PublishWill will) {
-            TreeSet<Long> ofClient = wills.get(will.clientId());
-            if (ofClient != null && ofClient.remove(number) && ofClient.isEmpty()) {
-                wills.remove(will.clientId());
-            }
+    private static void unindex(Map<String, SortedSet<Long>> index, String clientId, long number) {
+        SortedSet<Long> ofClient = index.get(clientId);
+        if (ofClient != null && ofClient.remove(number) && ofClient.isEmpty()) {
+            index.remove(clientId);
         }
     }
 
@@ -240,6 +258,8 @@ public final class Outbox {
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
+        } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
+            returns.computeIfAbsent(back.clientId(), id -> new TreeSet<>()).add(number);
         } else if (effect instanceof OutboxEffect.PublishDelayed due) {
             delayedPublishers.put(number, due.delayed().clientId());
         }

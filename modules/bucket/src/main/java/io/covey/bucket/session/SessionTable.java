@@ -124,6 +124,7 @@ public final class SessionTable {
             return no;
         }
         outbox.relistWills(open.clientId());
+        outbox.relistReturns(open.clientId());
         ShardAddress previous = present == null ? null : present.owner();
         if (present != null && previous != null) {
             predecessors.add(open.clientId(), previous, present.epoch());
