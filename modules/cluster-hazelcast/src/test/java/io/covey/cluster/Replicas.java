@@ -148,18 +148,32 @@ public final class Replicas {
 
     /** Does nothing while the member merges or compares what it brings: another merge would begin then. */
     public static void look(TestMember member) {
-        ClusterServiceImpl cluster = (ClusterServiceImpl) engine(member).getClusterService();
         String status = member.node.waitsFor();
         boolean merges = !status.isEmpty() && !status.contains("may be stale"); // that wait follows the comparison
-        if (!merges && cluster.isJoined() && cluster.isMaster()) {
+        if (!merges) {
+            search(member);
+        }
+    }
+
+    /** Makes the oldest member of a side search for the other side. */
+    public static void search(TestMember member) {
+        ClusterServiceImpl cluster = (ClusterServiceImpl) engine(member).getClusterService();
+        if (cluster.isJoined()
+                && cluster.isMaster()
+                && cluster.getClusterState().isJoinAllowed()) {
             engine(member).getNode().getJoiner().searchForOtherClusters();
         }
     }
 
     /** Whatever this member holds of buckets, Hazelcast brings none of it to the other side of a split: as after a merge that has failed. */
     public static void mergeFails(TestMember member) {
+        mergeFails(member, ClusterMaps.BUCKETS);
+    }
+
+    /** Makes merges discard this member's entries of a map. */
+    public static void mergeFails(TestMember member, String map) {
         MapService service = engine(member).getService(MapService.SERVICE_NAME);
-        MapContainer container = service.getMapServiceContext().getMapContainer(ClusterMaps.BUCKETS);
+        MapContainer container = service.getMapServiceContext().getMapContainer(map);
         container.setMapConfig(new MapConfig(container.getMapConfig())
                 .setMergePolicyConfig(new MergePolicyConfig().setPolicy(DiscardMergePolicy.class.getName())));
     }

@@ -113,6 +113,19 @@ public final class TestMember implements ClusterListener, AutoCloseable {
         return settings;
     }
 
+    /** Returns the settings without one member in the member list. */
+    public static ClusterSettings unlisting(ClusterSettings settings, TestMember member) {
+        ClusterSettings.Members all = settings.members();
+        List<String> others = new ArrayList<>(all.addresses());
+        others.remove("127.0.0.1:" + member.settings.address().port());
+        return new ClusterSettings(
+                settings.clusterName(),
+                settings.address(),
+                new ClusterSettings.Members(others, all.expected(), all.minimum()),
+                settings.buckets(),
+                settings.timing());
+    }
+
     /** Starts nodes at the same time and waits until the cluster is formed and at rest, and each has its share of the partitions. */
     public static List<TestMember> startAll(List<ClusterSettings> settings) {
         return startAll(settings, TestMember::new);

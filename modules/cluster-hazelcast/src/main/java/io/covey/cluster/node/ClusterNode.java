@@ -176,7 +176,7 @@ public final class ClusterNode {
                 nodeId,
                 gone -> onThread(() -> membership.earlier(gone)),
                 () -> onThread(this::startIfRecovered),
-                formation::mayStay);
+                formation);
         staleFileCleaner = new StaleFileCleaner(buckets, host, recovery::counts);
         replicas = new ReplicaCheck(buckets, host);
         replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, replicas::checkOwned);

@@ -111,18 +111,24 @@ public final class Formation implements Runnable {
     }
 
     /**
-     * Rewrites the markers after all members that held them have left. Does nothing unless this member has seen the
-     * cluster formed. Blocks.
+     * Rewrites the markers after all members that held them have left, or after a merge into members that have not
+     * formed the cluster. Those would wait for this member's inventory forever, and Hazelcast's merge may lose markers.
+     * Does nothing unless this member has seen the cluster formed. Blocks.
      */
     public void renew() {
         if (!status.isEmpty()) {
             return;
         }
         if (!storage.formation().isEmpty()) {
-            marks.putIfAbsent(ID, storage.formation());
+            Object other = marks.putIfAbsent(ID, storage.formation());
+            if (other != null && !other.equals(storage.formation())) {
+                return; // another formation: see mayStay
+            }
         }
         marks.putIfAbsent(TIME_AHEAD, host.timeAhead());
-        marks.putIfAbsent(ClusterMaps.FORMATION, ClusterMaps.FORMED);
+        if (!ClusterMaps.isFormed(hazelcast)) {
+            marks.set(ClusterMaps.FORMATION, ClusterMaps.FORMED);
+        }
     }
 
     /** Returns whether this member was present before the cluster was formed. Thread-safe. */
@@ -314,6 +320,7 @@ public final class Formation implements Runnable {
         if (marks.get(ID) instanceof String formation) {
             adopt(formation);
         }
+        inventories.forget(nodeId); // a later merge must not bring it, outdated, to members that plan a recovery
         storage.recordLeft(false);
         host.format().join(marks);
         adoptTime();
@@ -334,7 +341,8 @@ public final class Formation implements Runnable {
     }
 
     private void publishInventory() {
-        if (!inventoryPublished) {
+        // A merge may lose the entry.
+        if (!inventoryPublished || inventories.of(hazelcast.getCluster().getLocalMember()) == null) {
             inventories.publish(nodeId, ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount()));
             inventoryPublished = true;
         }

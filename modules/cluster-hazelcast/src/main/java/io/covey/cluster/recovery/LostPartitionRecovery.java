@@ -26,7 +26,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,7 +84,7 @@ public final class LostPartitionRecovery {
     private final RecoveryPoints points;
     private final Voters voters;
     private final Runnable counting;
-    private final BooleanSupplier sameFormation;
+    private final Formation formation;
     /** The number of split-brain merges that this member has started. */
     private final AtomicInteger merges = new AtomicInteger();
 
@@ -111,7 +110,7 @@ public final class LostPartitionRecovery {
     /**
      * @param departed receives the incarnations that a recovered bucket refers to and that are no longer members
      * @param counting runs when the owners have all recovered replicas, so that this node may vote
-     * @param sameFormation checked before replicas are compared, since versions of different formations are unrelated
+     * @param formation checked before replicas are compared, since versions of different formations are unrelated
      */
     public LostPartitionRecovery(
             HazelcastBuckets buckets,
@@ -121,8 +120,8 @@ public final class LostPartitionRecovery {
             String nodeId,
             Consumer<List<Long>> departed,
             Runnable counting,
-            BooleanSupplier sameFormation) {
-        this.sameFormation = sameFormation;
+            Formation formation) {
+        this.formation = formation;
         this.recovered = new RecoveredReplicas(buckets, storage);
         this.counting = counting;
         this.hazelcast = buckets.member();
@@ -261,8 +260,11 @@ public final class LostPartitionRecovery {
 
     private void runOnce() throws InterruptedException {
         int merge = merges.get();
-        if (merging || !counts() && !sameFormation.getAsBoolean()) {
+        if (merging || !counts() && !formation.mayStay()) {
             return;
+        }
+        if (merge > 0) {
+            formation.renew(); // each time, because an oldest member that was planning a recovery may overwrite it
         }
         UUID self = hazelcast.getCluster().getLocalMember().getUuid();
         boolean leads = leads();
@@ -279,7 +281,7 @@ public final class LostPartitionRecovery {
             return; // the responses came from the abandoned side of the split
         }
         // A partition may have resumed from another disk since the last check.
-        if (!storage.copies().isEmpty() && !sameFormation.getAsBoolean()) {
+        if (!storage.copies().isEmpty() && !formation.mayStay()) {
             return;
         }
         lost = found.missing().size();

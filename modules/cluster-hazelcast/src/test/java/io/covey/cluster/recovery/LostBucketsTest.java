@@ -8,6 +8,7 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.ReplicaDivergedException;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partitions all of whose holders were down, while other members stayed up. */
 @Timeout(180)
@@ -333,6 +336,52 @@ class LostBucketsTest {
             cutOff.await(() -> isThere(each));
             assertThat(version(partition)).isEqualTo(confirmed.get(partition));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartedNodesRecoverWithASurvivorWhoseMergeLosesTheFormationMarker(boolean recoveryHasBegun) {
+        startAll(3, TestMember.APART);
+        TestMember survivor = members.get(0);
+        Map<Integer, BucketVersion> confirmed = append(survivor, "t", 3);
+        List<TestMember> killed = List.copyOf(members.subList(1, 3));
+        crash(killed);
+        atRest();
+        killed.forEach(each -> members.add(start(TestMember.unlisting(each.settings, survivor))));
+        if (recoveryHasBegun) {
+            Replicas.hazelcast(members.get(1)).getMap(ClusterMaps.CLUSTER).set(ClusterMaps.FORMATION, "recovering");
+        }
+
+        Replicas.mergeFails(survivor, ClusterMaps.CLUSTER);
+        Replicas.heal(List.of(survivor));
+
+        members.forEach(TestMember::awaitFormed);
+        confirmed.forEach((partition, version) -> {
+            survivor.await(() -> isThere(partition));
+            assertThat(version(partition)).isEqualTo(version);
+        });
+    }
+
+    @Test
+    void aFullRestartRecoversAlthoughAMergeLosesANodesInventory() {
+        startAll(3, TestMember.APART);
+        Map<Integer, BucketVersion> confirmed = append(members.get(0), "t", 3);
+        List<TestMember> killed = List.copyOf(members);
+        crash(killed);
+        TestMember alone = start(killed.get(0).settings);
+        members.add(alone);
+        killed.subList(1, 3).forEach(each -> members.add(start(TestMember.unlisting(each.settings, alone))));
+        alone.await(() -> alone.node.waitsFor().contains("1 of 2 nodes"));
+
+        Replicas.mergeFails(alone, ClusterMaps.CLUSTER);
+        alone.await(() -> {
+            Replicas.search(alone);
+            return alone.restarts.poll() != null;
+        });
+        alone.begin();
+
+        members.forEach(TestMember::awaitFormed);
+        confirmed.forEach((partition, version) -> assertThat(version(partition)).isEqualTo(version));
     }
 
     @Test

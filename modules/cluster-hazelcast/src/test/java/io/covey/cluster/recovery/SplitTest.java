@@ -147,7 +147,7 @@ class SplitTest {
         List<ClusterSettings> settings = TestMember.settings(3, 2, 1, TestMember.APART);
         try (TestMember oldest = new TestMember(settings.get(0));
                 TestMember listed = new TestMember(settings.get(1));
-                TestMember isolated = new TestMember(withoutFirstMember(settings.get(2)))) {
+                TestMember isolated = new TestMember(TestMember.unlisting(settings.get(2), oldest))) {
             List<TestMember> byAge = List.of(oldest, listed, isolated);
             byAge.forEach(TestMember::awaitFormed);
             TestMember.atRest(byAge);
@@ -161,17 +161,6 @@ class SplitTest {
             TestMember.atRest(byAge);
             assertThat(oldest.view.nodes()).contains(isolated.incarnation);
         }
-    }
-
-    private static ClusterSettings withoutFirstMember(ClusterSettings settings) {
-        ClusterSettings.Members all = settings.members();
-        List<String> others = all.addresses().stream().skip(1).toList();
-        return new ClusterSettings(
-                settings.clusterName(),
-                settings.address(),
-                new ClusterSettings.Members(others, all.expected(), all.minimum()),
-                settings.buckets(),
-                settings.timing());
     }
 
     /** Two members, the oldest not among them, one of which has a partition together with one of the others. */
