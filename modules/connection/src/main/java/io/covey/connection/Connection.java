@@ -333,7 +333,7 @@ public final class Connection {
     private void resume(PendingConnect client, Result.SessionOpened opened, long nowMillis) {
         LiveSession session = live();
         session.writable(writable, nowMillis);
-        session.deliveries.resume(opened.entries(), opened.nextSequence(), opened.subscriptions(), nowMillis);
+        session.deliveries.resume(opened, nowMillis);
         session.sequencer.known(client.hinted(), nowMillis);
         session.requests.subscribeAutomatically(opened.subscriptions());
         ControlPacket packet = client.poll();

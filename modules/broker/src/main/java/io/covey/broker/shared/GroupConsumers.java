@@ -130,6 +130,10 @@ public final class GroupConsumers {
         active.add(consumer);
     }
 
+    boolean mayServe() {
+        return status.mayServe();
+    }
+
     private void tick() {
         List<GroupConsumer> due = active;
         active = new ArrayList<>();

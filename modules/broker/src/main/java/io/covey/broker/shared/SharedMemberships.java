@@ -48,6 +48,20 @@ public final class SharedMemberships {
                 join(subscription, completed(subscription.filter(), shares), result -> {});
             }
         }
+        if (!shares.isEmpty()) {
+            retryWithheldLater();
+        }
+    }
+
+    /** Polls, because an ACL change is not announced. The client may have left the group of a withheld message. */
+    private void retryWithheldLater() {
+        shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, () -> {
+            LeasedDeliveries client = shard.mayServe() ? connection.leased() : null;
+            if (client != null && client.isWithholding()) {
+                client.sendWithheld(shard.clock.nowMillis());
+                retryWithheldLater();
+            }
+        });
     }
 
     private static long completed(String filter, List<Result.ShareProgress> shares) {

@@ -122,4 +122,29 @@ class GroupMemberSessionTest {
                 .endsWith(new TestClient.Got("t/x", "withheld", packetId, QoS.EXACTLY_ONCE, true, false));
         groups.assertDrained();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWithheldMessageOutlivesItsSubscription(boolean unsubscribesFirst) { // [MQTT-4.8.2-4] [MQTT-3.10.4-3]
+        member.acknowledges = false;
+        device.publish("t/x", "withheld", QoS.EXACTLY_ONCE);
+        groups.passSeconds(1);
+        groups.denied.add("t/x");
+        if (unsubscribesFirst) {
+            member.unsubscribe(GroupFixture.filter("any"));
+        }
+        member.breakConnection();
+        TestClient back = groups.connect("a");
+        if (!unsubscribesFirst) {
+            back.unsubscribe(GroupFixture.filter("any"));
+        }
+        groups.passSeconds(2);
+        assertThat(back.payloads()).isEmpty();
+
+        groups.denied.clear();
+        groups.passSeconds(1);
+
+        assertThat(back.payloads()).containsExactly("withheld");
+        groups.assertDrained();
+    }
 }

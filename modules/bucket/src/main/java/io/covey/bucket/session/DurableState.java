@@ -218,10 +218,18 @@ public final class DurableState {
         return more;
     }
 
-    /** Returns how many messages of each Shared Subscription the session has completed. */
+    /**
+     * Returns how many messages of each Shared Subscription the session has completed. That includes unsubscribed ones
+     * with queued messages, which a new connection must recognize as a group's.
+     */
     List<Result.ShareProgress> progress() {
         List<Result.ShareProgress> all = new ArrayList<>(shares.size());
         shares.forEach(share -> all.add(new Result.ShareProgress(share.filter(), share.completed())));
+        for (SharedSubscriptionState share : unsubscribed) {
+            if (share.hasEntries() && !isSubscribed(share.filter())) {
+                all.add(new Result.ShareProgress(share.filter(), share.completed()));
+            }
+        }
         return all;
     }
 

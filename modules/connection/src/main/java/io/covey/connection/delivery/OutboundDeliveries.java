@@ -1,5 +1,6 @@
 package io.covey.connection.delivery;
 
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,9 +153,10 @@ public final class OutboundDeliveries {
      * Resumes a session: resends PUBREL for messages that had a PUBREC, and all other messages in their original order
      * [MQTT-4.4.0-1] [MQTT-4.6.0-1].
      */
-    public void resume(List<QueueEntry> entries, long nextSequence, List<Subscription> subscriptions, long nowMillis) {
+    public void resume(Result.SessionOpened opened, long nowMillis) {
+        List<QueueEntry> entries = opened.entries();
         if (persistent) {
-            lastSent = sentBefore(entries, nextSequence);
+            lastSent = sentBefore(entries, opened.nextSequence());
         }
         for (int i = 0; i < entries.size(); i++) {
             QueueEntry entry = entries.get(i);
@@ -161,7 +164,7 @@ public final class OutboundDeliveries {
             if (entry.state() == QueueEntry.State.RECEIVED) {
                 window.publishedBefore(entry.sequence());
                 sendPubRel(QueueEntry.packetId(entry.sequence()), ReasonCode.SUCCESS); // [MQTT-4.3.3-6]
-            } else if (isDeniedOfGroup(entry, subscriptions)) {
+            } else if (isDeniedOfGroup(entry, opened)) {
                 leased().withhold(entry);
             } else {
                 await(entry);
@@ -170,12 +173,14 @@ public final class OutboundDeliveries {
         sendWaiting(nowMillis);
     }
 
-    private boolean isDeniedOfGroup(QueueEntry entry, List<Subscription> subscriptions) {
+    /** Also considers the groups that the client has left while its session has their messages. */
+    private boolean isDeniedOfGroup(QueueEntry entry, Result.SessionOpened opened) {
         String topic = entry.message().topic();
         return entry.qos() == QoS.EXACTLY_ONCE
                 && !permissions.mayReceive(topic)
-                && subscriptions.stream()
-                        .map(Subscription::filter)
+                && Stream.concat(
+                                opened.subscriptions().stream().map(Subscription::filter),
+                                opened.shares().stream().map(Result.ShareProgress::filter))
                         .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
                         .map(TopicFilters::isShared)
                         .reduce(Boolean::logicalAnd)
