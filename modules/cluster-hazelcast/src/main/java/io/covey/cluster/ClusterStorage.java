@@ -213,6 +213,13 @@ public final class ClusterStorage {
         return known.isEmpty() ? null : known.get(partition).bucket();
     }
 
+    /** Releases the recovered replica of one partition. Call it only before the cluster is formed. */
+    public void release(int partition) {
+        copies = copies.stream()
+                .map(copy -> copy.partition() == partition ? new RecoveredReplica(partition, null, null) : copy)
+                .toList();
+    }
+
     /** Releases the recovered replicas of all other partitions, which the cluster already has. */
     public void releaseExcept(Set<Integer> missing) {
         List<RecoveredReplica> known = copies;

@@ -74,7 +74,9 @@ public final class Formation implements Runnable {
     private final PartitionHost host;
     private final ReplicaInventories inventories;
     private final RecoveryPoints points;
-    private volatile boolean inventoryPublished;
+    /** The disk's content at startup, once published. It still lists the replicas that were released from memory. */
+    private volatile @Nullable ReplicaInventory inventory;
+
     private byte @Nullable [] done;
     private final LogThrottle statusLog = new LogThrottle(TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS));
     private long changedNanos;
@@ -133,7 +135,7 @@ public final class Formation implements Runnable {
 
     /** Returns whether this member was present before the cluster was formed. Thread-safe. */
     public boolean tookPart() {
-        return inventoryPublished;
+        return inventory != null;
     }
 
     /** Stops {@link #run}. */
@@ -341,15 +343,18 @@ public final class Formation implements Runnable {
     }
 
     private void publishInventory() {
-        // A merge may lose the entry.
-        if (!inventoryPublished || inventories.of(hazelcast.getCluster().getLocalMember()) == null) {
-            inventories.publish(nodeId, ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount()));
-            inventoryPublished = true;
+        ReplicaInventory known = inventory;
+        if (known == null) {
+            known = ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount());
+            inventories.publish(nodeId, known);
+            inventory = known;
+        } else if (inventories.of(hazelcast.getCluster().getLocalMember()) == null) {
+            inventories.publish(nodeId, known); // a merge has lost it
         }
     }
 
     /** Does this member's part of the oldest member's plan, and marks it as done. */
-    private void executePlan() {
+    private void executePlan() throws RecoveryPlan.NotReadyException {
         if (marks.get(PLAN) instanceof byte[] plan) {
             if (!Arrays.equals(plan, done) && restore(RecoveryPlan.read(plan))) {
                 marks.set(DONE_PREFIX + nodeId, plan);
@@ -363,15 +368,19 @@ public final class Formation implements Runnable {
         }
     }
 
-    private boolean restore(RecoveryPlan plan) {
+    private boolean restore(RecoveryPlan plan) throws RecoveryPlan.NotReadyException {
         // Every member records the formation before the marker FORMED, so a disk that is still marked as restored by
         // then took no part.
         if (marks.get(ID) instanceof String formation) {
             adopt(formation);
         }
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
+            if (!nodeId.equals(plan.sources().get(partition))) {
+                continue;
+            }
             Bucket bucket = storage.copy(partition);
-            if (bucket == null || !nodeId.equals(plan.sources().get(partition))) {
+            if (bucket == null) {
+                requireStillPresent(partition);
                 continue;
             }
             points.record(partition, bucket.version());
@@ -379,8 +388,21 @@ public final class Formation implements Runnable {
                 return false; // its backups are not assigned yet, or a disk write failed
             }
             LOG.info("recovered a partition from the local disk; partition={} version={}", partition, bucket.version());
+            if ((inventory != null && inventory.isRestored()) || host.isReplica(hazelcast, partition)) {
+                // The heap may be too small for a second copy, above all on a restored node, which has every partition.
+                storage.release(partition);
+            }
         }
         return true;
+    }
+
+    /** Checks a released partition, which is missing only if all members that received it have failed. */
+    private void requireStillPresent(int partition) throws RecoveryPlan.NotReadyException {
+        if (state(partition, false) == FormationProcessor.ABSENT) {
+            throw RecoveryPlan.NotReadyException.routine(
+                    "the replicas of partition " + partition
+                            + " went offline during the recovery; restart this node, so that it reads the partition from its disk again");
+        }
     }
 
     private boolean mayForm() {

@@ -3,6 +3,7 @@ package io.covey.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.map.IMap;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.cluster.ClusterMaps;
@@ -37,7 +38,7 @@ class RestoreTest {
     @TempDir
     Path disks;
 
-    private final List<ClusterSettings> settings = TestMember.settings(3, 3, 1, TestMember.APART);
+    private List<ClusterSettings> settings = TestMember.settings(3, 3, 1, TestMember.APART);
     private final List<TestMember> members = new ArrayList<>();
 
     @AfterEach
@@ -132,6 +133,32 @@ class RestoreTest {
         List<Long> old = digestsOnDisk("old1");
         assertThatThrownBy(() -> start(1, "old1")).hasMessageContaining("belongs to another formation");
         assertThat(digestsOnDisk("old1")).isEqualTo(old);
+    }
+
+    @Test
+    void aRestoredNodeKeepsOneCopyOfEachPartitionInMemory() throws Exception {
+        settings = TestMember.settings(2, 2, 1, TestMember.APART); // both members hold every partition
+        start(0, "old0");
+        start(1, "old1");
+        fill("before");
+        BackupRestore.restore(
+                backUp(), disks.resolve("restored"), "n0", settings.get(0).clusterName());
+        List<Long> backedUp = digestsOnDisk("restored");
+        crashAll();
+        TestMember restored = start(0, "restored");
+        // The lock holds the formation just before its last step.
+        IMap<String, Object> marks = Replicas.hazelcast(restored).getMap(ClusterMaps.CLUSTER);
+        String done = "formation/done/" + Replicas.nodeId(restored);
+        marks.lock(done);
+        start(1, "new1");
+
+        restored.await(() -> restored.storage.copies().stream().allMatch(copy -> copy.bucket() == null));
+        assertThat(restored.formed).isNotDone();
+
+        marks.unlock(done);
+        members.forEach(TestMember::awaitFormed);
+        TestMember.atRest(members);
+        assertThat(digestsInCluster()).isEqualTo(backedUp);
     }
 
     @Test
