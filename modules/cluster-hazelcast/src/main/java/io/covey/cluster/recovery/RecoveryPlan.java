@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Assigns each partition the member that restores it after a full cluster restart: the one with the highest version.
@@ -81,6 +82,10 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
                 throw new NotReadyException("the restore waits for all members: " + here + " of "
                         + rules.membersNeeded() + " are present; start the others with empty directories");
             }
+            if (isPartlyRestored(inventories, partitions)) {
+                throw new NotReadyException("the restore was interrupted, and the running nodes have only part of the"
+                        + " backup; start the missing members, or repeat the restore with empty directories");
+            }
             throw new NotReadyException("recovery waits for the members that hold the data: " + here + " of "
                     + rules.membersNeeded() + " are present" + (empty == 0 ? "" : ", " + empty + " with an empty disk")
                     + drained(inventories.size() - counted.size())
@@ -95,6 +100,16 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
             sources.add(source(counted, partition, rules));
         }
         return new RecoveryPlan(formation, sources, List.copyOf(earlier));
+    }
+
+    /** Returns whether the disks have data from before their cluster first served, but lack some partition. */
+    private static boolean isPartlyRestored(Map<String, ReplicaInventory> disks, int partitions) {
+        return disks.values().stream().allMatch(disk -> disk.agreed() == 0 && !disk.left())
+                && disks.values().stream()
+                        .flatMap(disk -> disk.copies().stream())
+                        .anyMatch(copy -> !copy.version().equals(BucketVersion.ZERO))
+                && IntStream.range(0, partitions).anyMatch(partition -> disks.keySet().stream()
+                        .allMatch(node -> copy(disks, node, partition).state() == Copy.ABSENT));
     }
 
     /** Returns the advice for missing members, which says whether {@code cluster.recovery-members} loses data. */

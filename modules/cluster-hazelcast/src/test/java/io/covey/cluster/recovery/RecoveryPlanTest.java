@@ -59,6 +59,16 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void anInterruptedRestoreDoesNotAdviseContinuingWithoutTheRestoredNode() {
+        disk("b", "f", sound(1, 5), ABSENT);
+        disk("c", "f", ABSENT, ABSENT);
+
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
+                .hasMessageStartingWith("the restore was interrupted")
+                .hasMessageNotContaining("cluster.recovery-members");
+    }
+
+    @Test
     void aRestoreIsNeverMixedWithOtherData() {
         disk("restored", "", sound(1, 5), sound(1, 7));
         disk("empty", "", ABSENT, ABSENT);
