@@ -82,6 +82,11 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
                 throw new NotReadyException("the restore waits for all members: " + here + " of "
                         + rules.membersNeeded() + " are present; start the others with empty directories");
             }
+            if (inventories.values().stream().allMatch(ReplicaInventory::isEmpty)) {
+                // Inventories date from each node's start, so they do not show what it has received since.
+                throw new NotReadyException(
+                        "the nodes with the data left before they had distributed it; start them again");
+            }
             if (isPartlyRestored(inventories, partitions)) {
                 throw new NotReadyException("the restore was interrupted, and the running nodes have only part of the"
                         + " backup; start the missing members, or repeat the restore with empty directories");

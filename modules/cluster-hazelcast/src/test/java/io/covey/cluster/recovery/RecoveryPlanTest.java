@@ -60,6 +60,12 @@ class RecoveryPlanTest {
 
     @Test
     void anInterruptedRestoreDoesNotAdviseContinuingWithoutTheRestoredNode() {
+        disk("b", "", ABSENT, ABSENT);
+        disk("c", "", ABSENT, ABSENT);
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 2, THREE))
+                .hasMessage("the nodes with the data left before they had distributed it; start them again");
+
+        // The same nodes after a restart.
         disk("b", "f", sound(1, 5), ABSENT);
         disk("c", "f", ABSENT, ABSENT);
 
