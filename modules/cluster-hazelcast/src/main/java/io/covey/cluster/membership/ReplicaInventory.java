@@ -62,7 +62,12 @@ public record ReplicaInventory(
 
     /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
     public boolean isRestored() {
-        return formation.isEmpty() && copies.stream().anyMatch(ReplicaInventory::isUsed);
+        return formation.isEmpty() && hasData();
+    }
+
+    /** Returns whether any replica has applied a batch. */
+    public boolean hasData() {
+        return copies.stream().anyMatch(ReplicaInventory::isUsed);
     }
 
     /** Returns whether both disks have data of some partition, at different versions. */

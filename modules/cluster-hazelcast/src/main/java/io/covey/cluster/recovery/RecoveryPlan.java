@@ -110,9 +110,7 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     /** Returns whether the disks have data from before their cluster first served, but lack some partition. */
     private static boolean isPartlyRestored(Map<String, ReplicaInventory> disks, int partitions) {
         return disks.values().stream().allMatch(disk -> disk.agreed() == 0 && !disk.left())
-                && disks.values().stream()
-                        .flatMap(disk -> disk.copies().stream())
-                        .anyMatch(copy -> !copy.version().equals(BucketVersion.ZERO))
+                && disks.values().stream().anyMatch(ReplicaInventory::hasData)
                 && IntStream.range(0, partitions).anyMatch(partition -> disks.keySet().stream()
                         .allMatch(node -> copy(disks, node, partition).state() == Copy.ABSENT));
     }

@@ -95,14 +95,22 @@ class RestoreTest {
         return file;
     }
 
-    @Test
-    void aRestoreSurvivesEveryWrongOrderOfSteps() throws Exception {
+    /** Starts and fills two members, restores their backup for the given node, and returns its digests. */
+    private List<Long> restoreBackupOfNewCluster(int index) throws IOException {
         start(0, "old0");
         start(1, "old1");
         fill("before");
         BackupRestore.restore(
-                backUp(), disks.resolve("restored"), "n2", settings.get(2).clusterName());
-        List<Long> backedUp = digestsOnDisk("restored");
+                backUp(),
+                disks.resolve("restored"),
+                "n" + index,
+                settings.get(index).clusterName());
+        return digestsOnDisk("restored");
+    }
+
+    @Test
+    void aRestoreSurvivesEveryWrongOrderOfSteps() throws Exception {
+        List<Long> backedUp = restoreBackupOfNewCluster(2);
         fill("after");
 
         // The other members still run.
@@ -138,12 +146,7 @@ class RestoreTest {
     @Test
     void aRestoredNodeKeepsOneCopyOfEachPartitionInMemory() throws Exception {
         settings = TestMember.settings(2, 2, 1, TestMember.APART); // both members hold every partition
-        start(0, "old0");
-        start(1, "old1");
-        fill("before");
-        BackupRestore.restore(
-                backUp(), disks.resolve("restored"), "n0", settings.get(0).clusterName());
-        List<Long> backedUp = digestsOnDisk("restored");
+        List<Long> backedUp = restoreBackupOfNewCluster(0);
         crashAll();
         TestMember restored = start(0, "restored");
         // The lock holds the formation just before its last step.
