@@ -67,6 +67,8 @@ class PluginInstanceTest {
         return Covey.start(new CoveyOptions()
                 .plugin("sample", new Sample())
                 .set("auth.plugins", "sample")
+                .set("validations.v.topics", "t")
+                .set("validations.v.condition", "payload != 'invalid'")
                 .set("sinks.s.type", "plugin")
                 .set("sinks.s.plugin", "sample/queue")
                 .set("sinks.s.retry-min", "1ms")
@@ -138,6 +140,34 @@ class PluginInstanceTest {
                             Thread.currentThread().getName());
             broker.stop();
             assertThat(context.publish(Message.of("t", "late"))).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void aRejectedMessageFailsItsOwnFutureAtEveryQos() throws Exception {
+        try (Covey broker = start("topics", "t");
+                MqttClient pump = new MqttClient(broker.uri(), "pump", null)) {
+            pump.connect();
+            pump.subscribe("t", 0);
+            List<CompletableFuture<Void>> published = new ArrayList<>();
+            for (int i = 0; i < 900; i++) {
+                byte[] payload = (i % 7 == 0 ? "invalid" : "" + i).getBytes(StandardCharsets.UTF_8);
+                published.add(context.publish(Message.builder("t", payload)
+                        .qos(i % 3)
+                        .retain(i % 5 == 0)
+                        .build()));
+            }
+            for (int i = 0; i < 900; i++) {
+                if (i % 7 == 0) {
+                    assertThatThrownBy(published.get(i)::join)
+                            .hasCauseInstanceOf(PublishException.class)
+                            .hasMessageContaining("validation v: the condition is not met");
+                } else {
+                    published.get(i).join();
+                    assertThat(rows.take().message().text()).isEqualTo("" + i);
+                }
+            }
+            pump.disconnect();
         }
     }
 

@@ -37,7 +37,7 @@ public interface PluginContext {
      * do those that are pending when the node stops.
      *
      * @return a future that completes when a client would get its acknowledgement: at QoS 1 and 2, when the message is
-     *     replicated. At QoS 0, it completes when the node has forwarded or dropped the message. It fails with a
+     *     replicated. At QoS 0, it completes when the node has forwarded the message. A rejection fails it with a
      *     {@link PublishException}. Cancelling it does not withdraw the message. One thread of the plugin completes all
      *     these futures, so a callback must not wait for another of them
      */

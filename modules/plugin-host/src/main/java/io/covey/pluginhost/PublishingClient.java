@@ -39,7 +39,7 @@ final class PublishingClient extends InProcessClient {
     private final String plugin;
     private final Node node;
     private final Map<Integer, Pending> unacknowledged = new HashMap<>();
-    /** The broker reports these without an id and in any order, so only their number is exact. */
+    /** The broker reports these without an id, in the order in which they were sent. */
     private final Queue<Pending> atQos0 = new ArrayDeque<>();
 
     private boolean connecting;
@@ -137,7 +137,7 @@ final class PublishingClient extends InProcessClient {
     @Override
     public void completedAtQos0(ReasonCode reason, String detail) {
         loop.submit(() -> {
-            finish(atQos0.poll(), ReasonCode.SUCCESS, Properties.EMPTY);
+            publisher.finish(atQos0.remove(), reason, detail);
             proceed();
         });
     }

@@ -454,9 +454,6 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             } else if (publication.violation != null) {
                 connection.events().dropped(DropReason.INVALID, 1);
             }
-            if (wire.source().isApi()) {
-                wire.completedAtQos0(reason, publication.violation == null ? "" : publication.violation.detail());
-            }
         } else {
             long nowMicros = clock.monotonicMicros();
             if (!status.mayAct()) {
@@ -480,6 +477,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         } else {
             reject(publication, publication.violation);
         }
+    }
+
+    @Override
+    public void completedAtQos0(ReasonCode reason, String detail) {
+        wire.completedAtQos0(reason, detail);
     }
 
     private void reject(Publication publication, Violation violation) {

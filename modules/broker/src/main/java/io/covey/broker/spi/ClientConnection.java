@@ -77,7 +77,7 @@ public interface ClientConnection extends PacketOutput {
         return MessageSource.CLIENT;
     }
 
-    /** Reports the outcome of a QoS 0 publish, which no packet carries. Only called if {@link MessageSource#isApi}. */
+    /** Reports the outcome of a QoS 0 publish, which no packet carries. Outcomes are in the order of the publishes. */
     default void completedAtQos0(ReasonCode reason, String detail) {}
 
     /** Returns whether this client appears in traces. */

@@ -294,7 +294,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 return outcome; // [MQTT311-4.8.0-2]
             }
             switch (qos) {
-                case AT_MOST_ONCE -> {}
+                case AT_MOST_ONCE -> publishes.completedAtQos0(outcome, detail);
                 case AT_LEAST_ONCE -> acknowledge(packetId, outcome, detail); // [MQTT-2.2.1-5] [MQTT-3.3.4-1]
                 case EXACTLY_ONCE -> acknowledgeReceipt(packetId, outcome, detail);
             }

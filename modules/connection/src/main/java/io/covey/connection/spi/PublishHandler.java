@@ -1,6 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.protocol.Message;
+import io.covey.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
 /** Receives a client's publishes from its {@code Connection}. */
@@ -24,6 +25,9 @@ public interface PublishHandler {
      * {@code Connection.released}.
      */
     void release(int packetId);
+
+    /** Reports the outcome of a QoS 0 publish, which no packet carries, after those of all earlier publishes. */
+    default void completedAtQos0(ReasonCode reason, String detail) {}
 
     /** Validates the content of an authenticated client's Will Message. Returns null if it is accepted. */
     default @Nullable WillRejection validateWill(String clientId, Message will) {
