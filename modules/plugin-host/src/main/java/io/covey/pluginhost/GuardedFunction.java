@@ -100,8 +100,11 @@ final class GuardedFunction implements Consumer<FunctionCall> {
 
     private RuleException ruleFailure(CallFailure failure) {
         String message = "the plugin " + runtime.name + " " + failure.getMessage();
+        if (failure.reason == CallFailure.Reason.TIMEOUT) {
+            return FunctionCall.timeout(message);
+        }
         // A payload can cause an exception on every attempt, but not a missing class.
-        boolean retryable = failure.reason != CallFailure.Reason.ERROR || failure.getCause() instanceof LinkageError;
+        boolean retryable = failure.reason == CallFailure.Reason.BUSY || failure.getCause() instanceof LinkageError;
         return retryable ? FunctionCall.unavailable(message) : FunctionCall.failure(message);
     }
 

@@ -24,9 +24,14 @@ public final class FunctionCall {
         return new RuleException(RuleException.Reason.PLUGIN_ERROR, message);
     }
 
-    /** Creates the exception for a function that has timed out or is suspended. */
+    /** Creates the exception for a function that is suspended or lacks a class. */
     public static RuleException unavailable(String message) {
-        return new RuleException(RuleException.Reason.PLUGIN_ERROR, message, true);
+        return new RuleException(RuleException.Reason.PLUGIN_ERROR, message, RuleException.Retry.MAY_SUCCEED);
+    }
+
+    /** Creates the exception for a call that has timed out. */
+    public static RuleException timeout(String message) {
+        return new RuleException(RuleException.Reason.PLUGIN_ERROR, message, RuleException.Retry.MAY_TIME_OUT);
     }
 
     public int size() {

@@ -28,23 +28,31 @@ public final class RuleException extends RuntimeException {
         }
     }
 
-    private final Reason reason;
-    private final boolean retryable;
-
-    RuleException(Reason reason, String message) {
-        this(reason, message, reason == Reason.INTERNAL_ERROR);
+    /** What to expect from a retry with the same message. */
+    enum Retry {
+        FAILS,
+        MAY_SUCCEED,
+        /** It may succeed, or block the thread until the timeout again. */
+        MAY_TIME_OUT
     }
 
-    RuleException(Reason reason, String message, boolean retryable) {
+    private final Reason reason;
+    private final Retry retry;
+
+    RuleException(Reason reason, String message) {
+        this(reason, message, reason == Reason.INTERNAL_ERROR ? Retry.MAY_SUCCEED : Retry.FAILS);
+    }
+
+    RuleException(Reason reason, String message, Retry retry) {
         super(message, null, false, false);
-        this.retryable = retryable;
+        this.retry = retry;
         this.reason = reason;
     }
 
     RuleException(RuntimeException cause) {
         super("internal error: " + cause, cause, false, false);
         this.reason = Reason.INTERNAL_ERROR;
-        this.retryable = true;
+        this.retry = Retry.MAY_SUCCEED;
     }
 
     static RuleException invalid(String message) {
@@ -53,12 +61,17 @@ public final class RuleException extends RuntimeException {
 
     /** Returns a copy whose message starts with the clause or function that failed. */
     RuleException in(String context) {
-        return new RuleException(reason, context + ": " + getMessage(), retryable);
+        return new RuleException(reason, context + ": " + getMessage(), retry);
     }
 
     /** Returns whether the fault lies with the broker or a plugin, so that the same message may succeed later. */
     public boolean isRetryable() {
-        return retryable;
+        return retry != Retry.FAILS;
+    }
+
+    /** Returns whether a plugin's function was called for this message, and timed out. */
+    public boolean isTimeout() {
+        return retry == Retry.MAY_TIME_OUT;
     }
 
     public Reason reason() {

@@ -75,6 +75,8 @@ class MessageValidationTest {
                 "validations.boss.condition=username = 'boss'",
                 "validations.slow.topics=slow",
                 "validations.slow.condition=hang()",
+                "validations.poison.topics=poison",
+                "validations.poison.condition=hang_on_poison(payload)",
                 "validations.small.topics=small/#",
                 "validations.small.schema={\"maximum\":9}",
                 "validations.strict.topics=strict",
@@ -85,7 +87,7 @@ class MessageValidationTest {
                 "validations.trial.mode=report");
     }
 
-    /** Authenticates a client as its id, except for two, and provides a function that always times out. */
+    /** Authenticates a client as its id, except for two, and provides functions that time out. */
     public static final class Lab implements Plugin {
         @Override
         public void configure(PluginContext context) {
@@ -96,6 +98,12 @@ class MessageValidationTest {
                         default -> request.clientId();
                     }));
             context.registerFunction("hang", 0, 0, arguments -> new CountDownLatch(1).await(1, TimeUnit.MINUTES));
+            context.registerFunction(
+                    "hang_on_poison",
+                    1,
+                    1,
+                    arguments ->
+                            !arguments.string(0).equals("poison") || new CountDownLatch(1).await(1, TimeUnit.MINUTES));
         }
     }
 
@@ -209,6 +217,23 @@ class MessageValidationTest {
         node.await("/api/v1/sinks", "function is unavailable");
         node.api("PATCH", "configuration", JsonObject.of("validations.slow.mode", "disabled"));
         node.await("/api/v1/retained", "slow");
+    }
+
+    @Test
+    void retriesOfOneMessageDoNotKeepAFunctionSuspended() throws Exception {
+        try (Client faulty = new Client(V5, "faulty");
+                Client healthy = new Client(V5, "healthy")) {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+            int acceptedInARow = 0;
+            while (acceptedInARow < 5 && System.nanoTime() < deadline) {
+                PubAck retry = (PubAck) faulty.exchange(publish(1, 1, "poison", "poison"));
+                assertThat(retry.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+                PubAck other = (PubAck) healthy.exchange(publish(1, 1, "poison", "1"));
+                acceptedInARow = other.reason().isError() ? 0 : acceptedInARow + 1;
+                Thread.sleep(100);
+            }
+            assertThat(acceptedInARow).isEqualTo(5);
+        }
     }
 
     @ParameterizedTest

@@ -19,11 +19,12 @@ final class ValidationFailure extends RuntimeException {
         NUMBER_LIMIT,
         STEP_LIMIT,
         FUNCTION_UNAVAILABLE,
+        TIMEOUT_BACKOFF,
         INTERNAL_ERROR;
 
         /** Returns whether the message could not be checked, and may be valid. */
         boolean isRetryable() {
-            return this == FUNCTION_UNAVAILABLE || this == INTERNAL_ERROR;
+            return this == FUNCTION_UNAVAILABLE || this == TIMEOUT_BACKOFF || this == INTERNAL_ERROR;
         }
 
         String label() {

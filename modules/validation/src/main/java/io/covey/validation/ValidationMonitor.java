@@ -16,6 +16,7 @@ final class ValidationMonitor {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     final Validation validation;
+    final TimeoutBackoff backoff = new TimeoutBackoff();
     private final Meters meters;
     private final LongAdder checks;
     private final AtomicLong unlogged = new AtomicLong();
@@ -31,7 +32,7 @@ final class ValidationMonitor {
     @Nullable
     ValidationFailure check(RuleInput input) {
         checks.increment();
-        ValidationFailure failure = validation.check(input);
+        ValidationFailure failure = backoff.check(validation, input);
         if (failure != null) {
             meters.counter(
                             Metric.VALIDATION_FAILURES,

@@ -63,8 +63,9 @@ public final class Validations {
                 .toList();
     }
 
-    /** Reloads the schema files that have changed. Blocks on disk I/O. */
+    /** Reloads the schema files that have changed, and counts down the backoffs. Blocks on disk I/O. */
     public void poll() {
+        active.forEach(monitor -> monitor.backoff.tick());
         active.forEach(monitor -> monitor.validation.refresh());
     }
 
