@@ -8,6 +8,7 @@ import io.covey.bridge.runtime.LoopDetector;
 import io.covey.bridge.runtime.RemoteLink;
 import io.covey.bridge.settings.TopicMapper;
 import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
@@ -206,9 +207,9 @@ final class IncomingRelay {
     /** Handles an acknowledgement from this cluster. Called while the cluster is still processing the last packet. */
     void onLocalAck(ControlPacket packet) {
         if (packet instanceof PubAck ack) {
-            onLocalAck(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason());
+            onLocalAck(ack.packetId(), QoS.AT_LEAST_ONCE, ack.reason(), ack.properties());
         } else if (packet instanceof PubRec received) {
-            onLocalAck(received.packetId(), QoS.EXACTLY_ONCE, received.reason());
+            onLocalAck(received.packetId(), QoS.EXACTLY_ONCE, received.reason(), received.properties());
         } else {
             int packetId = ((PubComp) packet).packetId();
             if (forgetting.get(packetId)) {
@@ -220,7 +221,7 @@ final class IncomingRelay {
         }
     }
 
-    private void onLocalAck(int packetId, QoS qos, ReasonCode reason) {
+    private void onLocalAck(int packetId, QoS qos, ReasonCode reason, Properties properties) {
         if (suspended) {
             return;
         }
@@ -230,7 +231,7 @@ final class IncomingRelay {
             heldBytes = 0;
             updateBackPressure();
             // Without an acknowledgement the remote broker keeps the message, and resends it on the next connection.
-            failed.accept("this cluster is temporarily rejecting messages: " + BridgeLog.code(reason));
+            failed.accept("this cluster is temporarily rejecting messages: " + describe(reason, properties));
             return;
         }
         progressed = true;
@@ -239,7 +240,7 @@ final class IncomingRelay {
                     false,
                     BridgeEvents.Drop.REFUSED,
                     inFlight.getOrDefault(packetId, ""),
-                    "this cluster rejected it with " + BridgeLog.code(reason));
+                    "this cluster rejected it with " + describe(reason, properties));
         } else {
             context.events.copied(false);
         }
@@ -247,6 +248,11 @@ final class IncomingRelay {
             completed(packetId);
         }
         acknowledge(packetId, qos);
+    }
+
+    private static String describe(ReasonCode reason, Properties properties) {
+        String cause = properties.string(Property.REASON_STRING);
+        return BridgeLog.code(reason) + (cause == null ? "" : " (" + cause + ")");
     }
 
     private void completed(int packetId) {
