@@ -214,7 +214,12 @@ class MessageValidationTest {
                         "sinks.retry.retain",
                         true));
         node.api("POST", "publish", message("retry", "1", 1));
-        node.await("/api/v1/sinks", "function is unavailable");
+        node.api("POST", "publish", message("retry", "2", 1));
+        node.await("/api/v1/sinks/retry", "function is unavailable", "\"attempts\"");
+        JsonObject blocked =
+                node.api("GET", "sinks/retry", "").getJsonArray("blocked").getJsonObject(0);
+        node.api("POST", "sinks/retry/skip?row=" + blocked.getString("row"), "");
+        node.await("/api/v1/sinks/retry/dead-letters", "skipped by an operator");
         node.api("PATCH", "configuration", JsonObject.of("validations.slow.mode", "disabled"));
         node.await("/api/v1/retained", "slow");
     }
@@ -258,6 +263,7 @@ class MessageValidationTest {
             remote.api("POST", "publish", message(name + "/first", "1", qos).put("retain", false));
             remote.api("POST", "publish", message(name + "/second", "1", qos).put("retain", false));
             node.await("/metrics", "reason=\"function_unavailable\",validation=\"" + name);
+            node.await("/api/v1/bridges", "validation " + name + ": a plugin's function is unavailable");
             node.api("PATCH", "configuration", JsonObject.of("validations." + name + ".mode", "disabled"));
 
             assertThat(((Publish) subscriber.receive()).topic()).isEqualTo(name + "/first");

@@ -107,7 +107,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
 
         @Override
         public void unavailable(int published, String reason) {
-            result.complete(new WriteResult.Retry(published, reason));
+            result.complete(new WriteResult.Retry(published, reason, WriteResult.Cause.RECORD));
         }
 
         @Override

@@ -77,7 +77,7 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
 
         @Override
         public void unavailable(int published, String reason) {
-            result.complete(new WriteResult.Retry(published, reason));
+            result.complete(new WriteResult.Retry(published, reason, WriteResult.Cause.RECORD));
         }
 
         @Override
