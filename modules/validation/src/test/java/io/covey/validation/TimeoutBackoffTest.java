@@ -64,13 +64,41 @@ class TimeoutBackoffTest {
     }
 
     @Test
-    void aMessageIsTriedTwiceAndThenOncePerBackoff() {
-        assertThat(callsForTenRetries()).isEqualTo(2);
+    void theBackoffDoublesUpToItsLimit() {
+        assertThat(callsForTenRetries()).isOne();
         assertThat(meters.sum(Metric.VALIDATION_FAILURES, List.of("v", "enforce", "timeout_backoff")::equals))
-                .isEqualTo(8);
-        advance(TimeoutBackoff.BACKOFF_TICKS - 1);
-        assertThat(callsForTenRetries()).isZero();
-        advance(1);
+                .isEqualTo(9);
+        for (int factor : List.of(1, 2, 4, 8, 8)) {
+            advance(factor * TimeoutBackoff.BACKOFF_TICKS - 1);
+            assertThat(callsForTenRetries()).isZero();
+            advance(1);
+            assertThat(callsForTenRetries()).isOne();
+        }
+    }
+
+    @Test
+    void retriesOfSeveralMessagesTakeTurnsAndRecoverTogether() {
+        List<String> clients = List.of("a", "b", "c");
+        clients.forEach(client -> validate(client, "t", "poison"));
+        for (int round = 0; round < 30; round++) {
+            advance(TimeoutBackoff.BACKOFF_TICKS);
+            calls = 0;
+            clients.forEach(client -> validate(client, "t", "poison"));
+            assertThat(calls).isLessThanOrEqualTo(1);
+        }
+        fault = null;
+        advance(TimeoutBackoff.BACKOFF_TICKS_MAX);
+        assertThat(clients).allMatch(client -> validate(client, "t", "poison") == null);
+    }
+
+    @Test
+    void timeoutsOfOtherMessagesCannotStarveARetry() {
+        callsForTenRetries();
+        for (int i = 0; i < TimeoutBackoff.BACKOFF_TICKS + TimeoutBackoff.BACKOFF_TICKS_MAX; i++) {
+            validate("valve", "t", "poison" + i);
+            assertThat(callsForTenRetries()).isZero();
+            advance(1);
+        }
         assertThat(callsForTenRetries()).isOne();
     }
 
@@ -84,26 +112,20 @@ class TimeoutBackoffTest {
     }
 
     @Test
-    void aSuspensionNeitherStartsNorResetsABackoff() {
-        for (int expected : List.of(2, 1)) {
-            fault = FunctionCall.unavailable("suspended");
-            assertThat(callsForTenRetries()).isEqualTo(10);
-            fault = timeout;
-            assertThat(callsForTenRetries()).isEqualTo(expected);
-            advance(TimeoutBackoff.BACKOFF_TICKS);
-        }
+    void aSuspensionStartsNoBackoff() {
+        fault = FunctionCall.unavailable("suspended");
+        assertThat(callsForTenRetries()).isEqualTo(10);
     }
 
     @Test
-    void successAndExpiryResetTheBackoff() {
-        callsForTenRetries();
-        advance(TimeoutBackoff.BACKOFF_TICKS);
-        fault = null;
-        assertThat(validate("pump", "t", "poison")).isNull();
-        fault = timeout;
-        assertThat(callsForTenRetries()).isEqualTo(2);
-        advance(TimeoutBackoff.BACKOFF_TICKS + TimeoutBackoff.EXPIRY_TICKS);
-        assertThat(callsForTenRetries()).isEqualTo(2);
+    void successResetsTheBackoff() {
+        for (int round = 0; round < 2; round++) {
+            fault = timeout;
+            assertThat(callsForTenRetries()).isOne();
+            advance(TimeoutBackoff.BACKOFF_TICKS);
+            fault = null;
+            assertThat(validate("pump", "t", "poison")).isNull();
+        }
     }
 
     @Test
