@@ -147,9 +147,11 @@ final class OutboxDelivery {
                 hints.appended(over.message(), handed.recipients());
                 done(key);
             } else {
+                // A transfer can overtake the member's SUBSCRIBE, so a missing subscription must not remove the member.
+                // A client that has really left is removed by its Leave, or by the end of its session.
                 lane(partition)
                         .submit(
-                                new SharedCommand.DeclineTransfer(number, handed.gone(), handed.offlineEpoch()),
+                                new SharedCommand.DeclineTransfer(number, /* gone= */ false, handed.offlineEpoch()),
                                 true,
                                 declined -> done(key));
             }

@@ -6,6 +6,7 @@ import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.batch.Spill;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.FormatVersion;
@@ -84,6 +85,24 @@ class GroupConversionTest {
         groups.passSeconds(2);
 
         assertCompleteAndOrdered(member);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other,1", "other,2", "client,1", "client,2", "sticky,1", "sticky,2"})
+    void aTransferThatOvertakesTheSubscribeDoesNotRemoveTheMember(String group, int qos) {
+        TestBuckets buckets = groups.cluster.buckets;
+        buckets.inject(Command.Subscribe.class, TestBuckets.Fault.REQUEST_LOST);
+        TestClient member = member(group, GroupFixture.PERSISTENT);
+        devices.get(1).publish("t/early", "0", QoS.of(qos));
+        groups.cluster.time.pass(100);
+        assertThat(buckets.commands(SharedCommand.DeclineTransfer.class)).isNotEmpty();
+
+        buckets.script = batch -> TestBuckets.Fault.NONE;
+        groups.passSeconds(2);
+        devices.get(1).publish("t/late", "1", QoS.of(qos));
+        groups.passSeconds(2);
+
+        assertThat(member.payloads()).containsExactly("0", "1");
     }
 
     @ParameterizedTest
