@@ -27,9 +27,17 @@ record Distribution(Map<String, Integer> connections) {
         return Collections.max(connections.values()) - least <= Math.max(difference, least * percent / 100);
     }
 
-    /** Returns by how many connections a node exceeds the mean. */
+    /**
+     * Returns by how many connections a node exceeds the mean. The mean is rounded up for the fullest nodes, because the
+     * remainder would otherwise be closed again in every wave.
+     */
     int surplus(String node) {
-        return Math.max(0, connections.getOrDefault(node, 0) - total() / connections.size());
+        boolean roundedUp = connections.entrySet().stream()
+                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
+                .limit(total() % connections.size())
+                .anyMatch(entry -> entry.getKey().equals(node));
+        int share = total() / connections.size() + (roundedUp ? 1 : 0);
+        return Math.max(0, connections.getOrDefault(node, 0) - share);
     }
 
     /** Returns the Euclidean distance from an even distribution. Any move to an emptier node reduces it. */

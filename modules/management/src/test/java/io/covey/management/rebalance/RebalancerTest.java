@@ -70,6 +70,24 @@ class RebalancerTest {
         assertThat(fleet.run().state()).isEqualTo("balanced");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {209, 210, 211, 212})
+    void twoFlappingClientsDoNotKeepTheRemainderOfTheMeanCirculating(int crowded) {
+        for (int phase = 0; phase < 12; phase++) {
+            SimulatedFleet fleet = new SimulatedFleet(false, 1, crowded - 5, 2, 3, 3);
+            fleet.loadBalancer = from -> (from + 1) % 4;
+            fleet.start(0);
+            for (int second = phase; second < phase + 60; second++) {
+                fleet.pass(1);
+                // They move to the next node every 1.5 s.
+                fleet.nodes.get(second * 2 / 3 % 4).connections -= 2;
+                fleet.nodes.get((second + 1) * 2 / 3 % 4).connections += 2;
+            }
+
+            assertThat(fleet.run().state()).as("phase %d", phase).isEqualTo("balanced");
+        }
+    }
+
     @Test
     void slowClientsAreAwaited() {
         manual.reconnectSeconds = 60;
