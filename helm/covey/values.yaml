@@ -78,8 +78,8 @@ clusterSecret:
 # installation, the current setting for an upgrade, and permissive when rendering without cluster access.
 clusterEncryption: ""
 
-# The newest format version that the cluster may write. Set 8 in the upgrade from Covey 0.1 to keep a rollback possible,
-# and auto afterwards. A version that was raised cannot be lowered (docs/upgrading.md).
+# The newest format version that the cluster may write. Set 9 in the upgrade from Covey 0.2, or 8 from 0.1, to keep a
+# rollback possible, and auto afterwards. A version that was raised cannot be lowered (docs/upgrading.md).
 formatVersion: auto
 
 # auto: after scaling or a restart, the cluster closes connections until the pods have equal numbers of clients.

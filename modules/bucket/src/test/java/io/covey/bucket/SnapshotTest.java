@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.bucket.model.FormatVersion;
 import static io.covey.bucket.TestBucket.NEVER_EXPIRES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -125,11 +126,11 @@ class SnapshotTest {
     @Test
     void anotherFormatIsRefusedByName() {
         byte[] bytes = written();
-        bytes[0] = 10;
+        bytes[0] = FormatVersion.NEWEST + 1;
 
         assertThatThrownBy(() -> Bucket.restore(new ByteReader(bytes), BucketLimits.DEFAULT))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("a bucket's snapshot has format 10, this release reads up to 9");
+                .hasMessage("a bucket's snapshot has format %d, this release reads up to %d", FormatVersion.NEWEST + 1, FormatVersion.NEWEST);
     }
 
     @Test

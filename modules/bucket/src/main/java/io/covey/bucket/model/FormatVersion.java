@@ -25,7 +25,7 @@ public final class FormatVersion {
     public static final int WILL_SENDERS = 9;
 
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     private FormatVersion() {}
 }
