@@ -337,6 +337,7 @@ public final class TestCluster {
         nodes.remove(node.incarnation);
         buckets.members.remove(node.incarnation);
         routes.removeNode(node.incarnation);
+        routes.sweep(Integer.MAX_VALUE);
         departed.add(node.incarnation);
         changed();
         TestNode other = nodes.values().iterator().next();
@@ -379,7 +380,7 @@ public final class TestCluster {
             int partition = each;
             time.turn(() -> node.commands.submit(partition, new Command.ReadRoutes(), true, result -> {
                 Result.RouteList list = (Result.RouteList) result;
-                routes.replaceAll(partition, list.version(), list.filters());
+                routes.applyChanges(routes.source(partition), list.version(), ShardRoute.ofPartition(list.filters()));
                 node.state.setRoutes(routes.current());
             }));
         }

@@ -1,5 +1,6 @@
 package io.covey.bucket;
 
+import io.covey.routing.RoutePage;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
@@ -199,7 +200,10 @@ public final class Bucket {
             Command command = batch.commands().get(i);
             if (Batch.isQuery(command)) {
                 results = results == null ? new ArrayList<>(cached.results()) : results;
-                results.set(i, state.apply(command, timeMillis()));
+                // Later batches may be unconfirmed. If a failover discarded them, their route versions would be reused.
+                boolean mayShowLater = command instanceof MaintenanceCommand.ReadRoutePage
+                        && cached.routes().version() != state.index().routes().version();
+                results.set(i, mayShowLater ? new Result.RoutesRead(RoutePage.RETRY) : state.apply(command, timeMillis()));
             }
         }
         List<LeaseGrant> leases = state.groups().current().remind(batch.sender());

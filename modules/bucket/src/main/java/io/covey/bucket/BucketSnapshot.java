@@ -41,6 +41,7 @@ final class BucketSnapshot {
     static void read(BucketState state, BatchRetryCache senders, ByteReader in, int format) {
         state.setTime(in.i64());
         QueueDecoder queues = new QueueDecoder(in, format, RefCountedMessage::new);
+        state.index().routes().beginRestore();
         SessionSnapshot.read(state.sessions(), state.index(), queues);
         state.groups().readSnapshot(queues);
         SessionSnapshot.readSuperseded(state.sessions(), in, format);

@@ -170,6 +170,9 @@ public final class BucketState {
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
             case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
             case READ_ROUTES -> requestRoutes();
+            case READ_ROUTE_PAGE ->
+                new Result.RoutesRead(
+                        index.routes().feed().read(((MaintenanceCommand.ReadRoutePage) command).request(), nowMillis));
             case RECONCILE -> connections.reconcile((Command.Reconcile) command);
             case TICK -> tick(nowMillis);
             case NODE_DEPARTED -> removeNode((Command.NodeDeparted) command, nowMillis);
@@ -278,6 +281,7 @@ public final class BucketState {
     BatchResult finishBatch(List<Result> results, List<LeaseGrant> leases) {
         events.finishBatch(timeMillis);
         delayed.finishBatch(timeMillis);
+        index.routes().feed().expire(timeMillis);
         RouteDelta delta = index.routes().takeDelta();
         if (routesRequested) {
             routesRequested = false;

@@ -13,6 +13,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.nio.charset.StandardCharsets;
@@ -152,7 +153,11 @@ public final class RandomCommands {
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
         return switch (random.nextInt(14)) {
             case 13 -> new MaintenanceCommand.Rank(rankedQuery(clientIds), 1 + random.nextInt(9));
-            case 12 -> new MaintenanceCommand.ReadAdminChanges(random.nextInt(5));
+            case 12 ->
+                random.nextBoolean()
+                        ? new MaintenanceCommand.ReadAdminChanges(random.nextInt(5))
+                        : new MaintenanceCommand.ReadRoutePage(
+                                new RouteRequest(random.nextLong(), random.nextInt(5), random.nextBoolean(), 0, 0, 3));
             case 11 -> new MaintenanceCommand.ListSinkQueues();
             case 9 -> new MaintenanceCommand.PinQueue("a");
             case 10 -> new MaintenanceCommand.LoadSpilled(List.of());

@@ -1,5 +1,7 @@
 package io.covey.control;
 
+import io.covey.routing.RoutePage;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.List;
@@ -57,7 +59,18 @@ public sealed interface ControlMessage extends NodeMessage {
         public record LeaseHolder(long node, int endedMillisAgo) {}
     }
 
-    /** Requests all routes of a node's shards. */
+    /** Requests a page of the routes of one of the receiver's shards. */
+    record RoutePageRequest(long from, int shard, RouteRequest request) implements ControlMessage {}
+
+    /**
+     * Responds to a {@link RoutePageRequest}.
+     *
+     * @param shards the number of shards on the node
+     * @param request the id of the request
+     */
+    record RoutePageResponse(ShardAddress shard, int shards, long request, RoutePage page) implements ControlMessage {}
+
+    /** Requests all routes of a node's shards, in a cluster that does not read routes in pages yet. */
     record RoutePull(long from) implements ControlMessage {}
 
     /**

@@ -8,6 +8,9 @@ import java.util.List;
  * methods, which each shard calls on its own loop.
  */
 public interface ControlPlane extends RouteAnnouncer {
+    /** The reason for {@link #endIncarnation} when the lease has expired. The control adds whether this node stalled. */
+    String LEASE_EXPIRED = "lost quorum: the lease expired";
+
     /**
      * The settings and dependencies of a control.
      *

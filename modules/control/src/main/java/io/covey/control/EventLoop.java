@@ -36,6 +36,11 @@ public interface EventLoop {
     /** Reports how long a lane will need for its queued commands, so that the loop can throttle new work. */
     default void reportBacklog(long micros) {}
 
+    /** Returns how many items of bulk work one task may handle, so that it takes only a few milliseconds. */
+    default int sliceItems() {
+        return 1_000;
+    }
+
     /** Wakes the loop if it is pausing to batch more tasks. Thread-safe. */
     default void wakeUp() {}
 

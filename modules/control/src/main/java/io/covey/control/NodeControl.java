@@ -1,16 +1,10 @@
 package io.covey.control;
 
 import io.covey.bucket.batch.RouteDelta;
-import io.covey.bucket.command.Command;
-import io.covey.bucket.command.Result;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
-import io.covey.control.ControlMessage.RouteDigest.PartitionDigest;
-import io.covey.control.ControlMessage.RouteDigest.ShardDigest;
-import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,9 +62,6 @@ public final class NodeControl implements ControlPlane {
     /** The interval between anti-entropy comparisons of the nodes' routes. */
     static final int DIGEST_MILLIS = 10_000;
 
-    /** The maximum number of routes per message when a shard's full route set is sent. */
-    static final int ROUTES_PER_PART_MAX = 10_000;
-
     /**
      * How long a cluster member postpones bucket maintenance for its stored configuration. The clients of other members
      * depend on that maintenance.
@@ -89,8 +80,7 @@ public final class NodeControl implements ControlPlane {
     private final EventLoop loop;
     private final Lease lease;
     private final PeerClock peerClock = new PeerClock();
-    private final RouteTableWriter writer = new RouteTableWriter();
-    private final RouteUpdateReceiver receiver;
+    private final RouteReplication routes;
     private final RouteBroadcast broadcast;
     private final BucketMaintenance maintenance;
     private final QueueEvictor evictor;
@@ -105,6 +95,11 @@ public final class NodeControl implements ControlPlane {
     private long requestedMillis = Long.MIN_VALUE / 2;
     private long comparedMillis;
     private long servingSinceMillis;
+    private long timerDueMillis = Long.MAX_VALUE / 2;
+
+    /** By how much the timers have been late in total since the lease was last renewed. */
+    private long stalledMillis;
+
     private int timerGeneration;
     private boolean flushing;
     private boolean proposalScheduled;
@@ -117,26 +112,26 @@ public final class NodeControl implements ControlPlane {
         this.loop = ports.loops().get(0);
         this.view = new MembershipView(0, List.of(), List.of());
         this.lease = new Lease(self, ports.membership(), loop.monotonicMillis());
-        this.receiver = new RouteUpdateReceiver(ports.buckets().partitionCount(), writer, new ReceiverOutput());
+        this.routes = new RouteReplication(ports, () -> view, new RouteListener());
         this.broadcast = new RouteBroadcast(self, lease, new BroadcastOutput());
         this.maintenance = new BucketMaintenance(ports.tickMillis(), ports.buckets());
         this.evictor = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
     }
 
-    private final class ReceiverOutput implements RouteUpdateReceiver.Output {
+    private final class RouteListener implements RouteReplication.Listener {
         @Override
         public void confirm(long to, long number) {
-            NodeControl.this.confirm(to, number);
+            long now = loop.monotonicMillis();
+            if (to == self) {
+                broadcast.confirmedBySelf(number, now);
+            } else {
+                send(to, new ControlMessage.RouteConfirm(self, number, lease.isWitness(now), lease.leaseHolders(now)));
+            }
         }
 
         @Override
-        public void readRoutes(int partition) {
-            ports.buckets().submit(partition, new Command.ReadRoutes(), true, result -> read(partition, result));
-        }
-
-        @Override
-        public void pull(long node) {
-            send(node, new ControlMessage.RoutePull(self));
+        public void loaded() {
+            serveWhenCaughtUp();
         }
     }
 
@@ -168,8 +163,11 @@ public final class NodeControl implements ControlPlane {
         if (phase == Phase.HALTED) {
             return;
         }
+        long now = loop.monotonicMillis();
+        stalledMillis += Math.max(0, now - timerDueMillis);
+        timerDueMillis = now;
         try {
-            runDueTasks(loop.monotonicMillis());
+            runDueTasks(now);
         } finally {
             scheduleTimer(isIdle() ? IDLE_TIMER_MILLIS : ACTIVE_TIMER_MILLIS);
         }
@@ -177,6 +175,9 @@ public final class NodeControl implements ControlPlane {
 
     private void scheduleTimer(int millis) {
         int number = ++timerGeneration;
+        long now = loop.monotonicMillis();
+        stalledMillis += Math.max(0, now - timerDueMillis);
+        timerDueMillis = now + millis;
         loop.schedule(millis * 1_000L, () -> {
             if (number == timerGeneration) { // otherwise this timer was superseded by a newer one
                 onTimer();
@@ -206,7 +207,7 @@ public final class NodeControl implements ControlPlane {
 
     private void runDueTasks(long now) {
         if (lease.hasExpired(now)) {
-            endIncarnation("lost quorum: the lease expired");
+            endIncarnation(LEASE_EXPIRED);
             return;
         }
         ports.state().setMembersNeeded(lease.quorum(), lease.expected());
@@ -222,7 +223,7 @@ public final class NodeControl implements ControlPlane {
         broadcast.tick(now);
         reportDepartures(now);
         if (held) {
-            receiver.tick(now);
+            routes.tick(now);
         }
         serveWhenCaughtUp();
         if (phase == Phase.SERVING) {
@@ -273,13 +274,14 @@ public final class NodeControl implements ControlPlane {
             return;
         }
         publishTerm();
+        if (isGranted()) {
+            stalledMillis = 0;
+        }
         ports.state().setLeaseUntil(lease.validUntilMillis());
         if (phase == Phase.JOINING) {
             phase = Phase.CATCHING_UP;
             ports.events().lease(true);
-            List<Long> others = new ArrayList<>(view.nodes());
-            others.remove(self);
-            receiver.catchUp(others, now);
+            routes.catchUp(now);
         }
     }
 
@@ -292,9 +294,8 @@ public final class NodeControl implements ControlPlane {
     }
 
     private void serveWhenCaughtUp() {
-        if (phase == Phase.CATCHING_UP && receiver.isCaughtUp()) {
+        if (phase == Phase.CATCHING_UP && routes.isCaughtUp()) {
             phase = Phase.SERVING;
-            publishRoutes();
             comparedMillis = loop.monotonicMillis();
             servingSinceMillis = comparedMillis;
             peerClock.at(comparedMillis).ifPresent(ports.lifecycle()::peerTime);
@@ -330,17 +331,16 @@ public final class NodeControl implements ControlPlane {
         publishTerm();
         for (long node : before.nodes()) {
             if (!newest.nodes().contains(node)) {
-                receiver.departed(node);
+                routes.departed(node, now);
             }
         }
         newest.departed().forEach(this::departed);
         for (long node : newest.nodes()) {
             if (phase == Phase.CATCHING_UP && !before.nodes().contains(node)) {
-                receiver.joined(node, now);
+                routes.joined(node, now);
             }
         }
         broadcast.members(newest.nodes(), now);
-        publishRoutes();
         ports.state().setMembers(newest);
         // Request a lease now. After a departure this node cannot modify buckets until a quorum agrees on a term, and a
         // new member becomes a witness only once every node has sent it a request.
@@ -370,7 +370,7 @@ public final class NodeControl implements ControlPlane {
 
     private void departed(long node) {
         if (!view.nodes().contains(node)) {
-            receiver.departed(node);
+            routes.departed(node, loop.monotonicMillis());
             departing.add(node);
             reportDepartures(loop.monotonicMillis());
         }
@@ -431,9 +431,7 @@ public final class NodeControl implements ControlPlane {
         }
         long now = loop.monotonicMillis();
         if (lease.hasExpired(now)) {
-            endIncarnation(
-                    "lost quorum: the lease expired"); // a node that was paused past its lease must not act on queued
-            // messages
+            endIncarnation(LEASE_EXPIRED); // a node that was paused past its lease must not act on queued messages
             return;
         }
         if (message instanceof ControlMessage.LeaseRequest request) {
@@ -449,10 +447,13 @@ public final class NodeControl implements ControlPlane {
             withoutLease(returned.from(), now);
         } else if (message instanceof ControlMessage.RouteConfirm confirm) {
             broadcast.confirmed(confirm, now);
-        } else if (message instanceof ControlMessage.RoutePull pull) {
-            sendRoutes(pull.from());
+        } else if (message instanceof ControlMessage.RouteDigest digest) {
+            if (view.nodes().contains(digest.from()) && phase == Phase.SERVING) {
+                digest.departed().forEach(this::departed);
+                routes.compare(digest, now);
+            }
         } else {
-            routes(message, now);
+            routes.message(message, now);
         }
     }
 
@@ -469,107 +470,10 @@ public final class NodeControl implements ControlPlane {
         }
     }
 
-    /** Applies route messages from members only, since routes of a non-member would never be cleaned up. */
-    private void routes(ControlMessage message, long now) {
-        if (message instanceof ControlMessage.RouteBatch batch) {
-            if (isMember(batch.from())) {
-                batch(batch, now);
-            }
-        } else if (message instanceof ControlMessage.RouteSet set) {
-            if (isMember(set.shard().node())) {
-                receiver.set(set, now);
-                publishRoutes();
-                serveWhenCaughtUp();
-            }
-        } else if (message instanceof ControlMessage.RouteDigest digest) {
-            if (isMember(digest.from()) && phase == Phase.SERVING) {
-                digest(digest, now);
-            }
-        } else {
-            throw new IllegalArgumentException("unexpected control message: " + message);
-        }
-    }
-
-    private boolean isMember(long node) {
-        return view.nodes().contains(node);
-    }
-
-    private void batch(ControlMessage.RouteBatch batch, long now) {
-        if (phase == Phase.JOINING) {
-            receiver.batchWithoutLease(batch, now);
-        } else {
-            receiver.batch(batch, now);
-        }
-        publishRoutes();
-    }
-
-    /** Publishes the route table to all shards, then confirms the batch of route changes. */
-    private void confirm(long to, long number) {
-        publishRoutes();
-        long now = loop.monotonicMillis();
-        if (to == self) {
-            broadcast.confirmedBySelf(number, now);
-        } else {
-            send(to, new ControlMessage.RouteConfirm(self, number, lease.isWitness(now), lease.leaseHolders(now)));
-        }
-    }
-
-    private void publishRoutes() {
-        ports.state().setRoutes(writer.current());
-    }
-
-    private void read(int partition, Result result) {
-        if (phase != Phase.HALTED && result instanceof Result.RouteList routes) {
-            receiver.partitionRead(partition, routes, loop.monotonicMillis());
-            publishRoutes();
-            serveWhenCaughtUp();
-        }
-    }
-
-    private void sendRoutes(long to) {
-        int shards = ports.loops().size();
-        for (int index = 0; index < shards; index++) {
-            ShardAddress shard = new ShardAddress(self, index);
-            List<ShardRoute> routes = writer.routes(shard);
-            int parts = Math.max(1, (routes.size() + ROUTES_PER_PART_MAX - 1) / ROUTES_PER_PART_MAX);
-            for (int part = 0; part < parts; part++) {
-                int from = part * ROUTES_PER_PART_MAX;
-                List<ShardRoute> some =
-                        List.copyOf(routes.subList(from, Math.min(routes.size(), from + ROUTES_PER_PART_MAX)));
-                send(to, new ControlMessage.RouteSet(shard, shards, writer.version(shard), part, parts, some));
-            }
-        }
-    }
-
-    // Anti-entropy.
-
     private void compare(long now) {
-        if (now - comparedMillis < DIGEST_MILLIS) {
-            return;
-        }
-        comparedMillis = now;
-        List<PartitionDigest> partitions = new ArrayList<>();
-        for (int partition = 0; partition < ports.buckets().partitionCount(); partition++) {
-            partitions.add(new PartitionDigest(partition, writer.version(partition), writer.digest(partition)));
-        }
-        List<ShardDigest> shards = new ArrayList<>();
-        for (int index = 0; index < ports.loops().size(); index++) {
-            ShardAddress shard = new ShardAddress(self, index);
-            shards.add(new ShardDigest(shard, writer.version(shard), writer.digest(shard)));
-        }
-        NodeMessage digest = new ControlMessage.RouteDigest(self, partitions, shards, maintenance.departed());
-        for (long node : view.nodes()) {
-            if (node != self) {
-                send(node, digest);
-            }
-        }
-    }
-
-    private void digest(ControlMessage.RouteDigest digest, long now) {
-        digest.departed().forEach(this::departed);
-        int differing = receiver.digest(digest, now);
-        if (differing > 0) {
-            ports.events().lifecycle("route table differs from another node's, reloading; sources=" + differing);
+        if (now - comparedMillis >= DIGEST_MILLIS) {
+            comparedMillis = now;
+            routes.sendDigests(maintenance.departed());
         }
     }
 
@@ -641,7 +545,16 @@ public final class NodeControl implements ControlPlane {
         if (held) {
             ports.events().lease(false);
         }
-        ports.lifecycle().restart(reason);
+        ports.lifecycle().restart(reason.equals(LEASE_EXPIRED) ? whyLeaseExpired() : reason);
+    }
+
+    /** Blames the other members only if this node was running for most of the lease. */
+    private String whyLeaseExpired() {
+        long stalled = stalledMillis + Math.max(0, loop.monotonicMillis() - timerDueMillis);
+        return stalled < ports.membership().leaseMillis() / 2
+                ? LEASE_EXPIRED
+                : "the lease expired because this node stalled for " + stalled
+                        + " ms; check its CPU, garbage collection and host";
     }
 
     @Override
@@ -662,6 +575,7 @@ public final class NodeControl implements ControlPlane {
 
     private void halt() {
         phase = Phase.HALTED;
+        routes.close();
         ports.state().setLeaseUntil(NodeState.NO_LEASE);
         ports.state().setServing(false);
     }

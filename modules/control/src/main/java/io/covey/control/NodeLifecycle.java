@@ -1,5 +1,7 @@
 package io.covey.control;
 
+import io.covey.routing.RouteTableWriter;
+
 /** Receives notifications from the control when the node may start serving and when its incarnation ends. */
 public interface NodeLifecycle {
     /**
@@ -8,6 +10,14 @@ public interface NodeLifecycle {
      * lease.
      */
     default void peerTime(long clusterMillis) {}
+
+    /** Hands over the routes of an incarnation that has ended, so that the next one loads only their changes. */
+    default void keepRoutes(RouteTableWriter routes) {}
+
+    /** Returns the argument of the previous incarnation's {@link #keepRoutes} once, or an empty table. */
+    default RouteTableWriter takeRoutes() {
+        return new RouteTableWriter();
+    }
 
     /** Reports that the node may serve clients, so its listeners can open. */
     void serving();

@@ -2,6 +2,7 @@ package io.covey.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -252,6 +253,7 @@ class NodeControlSimulationTest {
         Random random = new Random(seed * 31);
         SimulatedNodes nodes = new SimulatedNodes(seed, 3 + (int) (seed % 3));
         nodes.lossRate = random.nextInt(3) * 0.08;
+        nodes.formatVersion = seed % 4 == 3 ? FormatVersion.OLDEST : FormatVersion.NEWEST;
         nodes.run(12_000);
         for (int step = 0; step < 600; step++) {
             subscribe(nodes, random, step);

@@ -2,43 +2,100 @@ package io.covey.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.bucket.command.Result;
 import io.covey.control.ControlMessage.RouteBatch;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
 import io.covey.control.ControlMessage.RouteDigest;
 import io.covey.control.ControlMessage.RouteSet;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
+/** Tests the receiver in a cluster without paged routes. {@link RouteLoadingTest} covers pages. */
 class RouteIntakeTest {
     private static final int PARTITIONS = 4;
     private static final ShardAddress SHARD = new ShardAddress(2, 0);
 
     private final List<String> out = new ArrayList<>();
     private final RouteTableWriter writer = new RouteTableWriter();
-    private final RouteUpdateReceiver intake =
-            new RouteUpdateReceiver(PARTITIONS, writer, new RouteUpdateReceiver.Output() {
-                @Override
-                public void confirm(long to, long number) {
-                    out.add("confirm " + number + " to " + to);
-                }
-
-                @Override
-                public void readRoutes(int partition) {
-                    out.add("read " + partition);
-                }
-
-                @Override
-                public void pull(long node) {
-                    out.add("pull " + node);
-                }
-            });
+    private final Unpaged output = new Unpaged();
+    private final RouteLoader loader = new RouteLoader(PARTITIONS, writer, 1_000, output);
+    private final RouteUpdateReceiver intake = new RouteUpdateReceiver(writer, loader, output);
     private long now = 1_000;
+
+    private final class Unpaged implements RouteLoader.Output, RouteUpdateReceiver.Output {
+        @Override
+        public void confirm(long to, long number) {
+            out.add("confirm " + number + " to " + to);
+        }
+
+        @Override
+        public void applied(ShardDelta delta) {}
+
+        @Override
+        public boolean isPaged() {
+            return false;
+        }
+
+        @Override
+        public long requestId() {
+            return 1;
+        }
+
+        @Override
+        public void readPage(int partition, RouteRequest request) {
+            throw new AssertionError("an older node cannot decode this");
+        }
+
+        @Override
+        public void requestPage(ShardAddress shard, RouteRequest request) {
+            throw new AssertionError("an older node cannot decode this");
+        }
+
+        @Override
+        public void readRoutes(int partition) {
+            out.add("read " + partition);
+        }
+
+        @Override
+        public void pull(long node) {
+            out.add("pull " + node);
+        }
+
+        @Override
+        public void resumeSoon() {
+            throw new AssertionError("the routes fit into one slice");
+        }
+    }
+
+    @BeforeEach
+    void serve(TestInfo test) {
+        if (!test.getTags().contains("joining")) {
+            intake.catchUp(List.of(), now);
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                read(partition, 0);
+            }
+            assertThat(intake.isCaughtUp()).isTrue();
+            out.clear();
+        }
+    }
+
+    private void read(int partition, long version, String... filters) {
+        loader.partitionList(partition, version, List.of(filters), now);
+        intake.settle();
+    }
+
+    private void set(RouteSet set) {
+        loader.set(set, now);
+        intake.settle();
+    }
 
     private void delta(long from, long number, int partition, long version, String... added) {
         PartitionDelta delta = new PartitionDelta(partition, version, List.of(added), List.of());
@@ -55,7 +112,7 @@ class RouteIntakeTest {
     private void later(int millis) {
         for (int i = 0; i < millis; i += 20) {
             now += 20;
-            intake.tick(now);
+            loader.tick(now);
         }
     }
 
@@ -78,16 +135,56 @@ class RouteIntakeTest {
     @Test
     void whatStaysMissingIsReadFromTheBucket() {
         delta(2, 1, 0, 3, "c");
-        later(RouteUpdateReceiver.GAP_WAIT_MILLIS - 20);
+        later(RouteLoader.GAP_WAIT_MILLIS - 20);
         assertThat(out).isEmpty();
         later(400);
         assertThat(out).containsExactly("read 0");
 
-        intake.partitionRead(0, new Result.RouteList(2, List.of("a", "b")), now);
+        read(0, 2, "a", "b");
 
         assertThat(writer.version(0)).isEqualTo(3);
         assertThat(writer.current().filters()).isEqualTo(3);
         assertThat(out).containsExactly("read 0", "confirm 1 to 2");
+    }
+
+    @Test
+    void aListingThatChangesHaveOvertakenIsIgnored() {
+        delta(2, 1, 0, 2, "b");
+        later(RouteLoader.GAP_WAIT_MILLIS);
+        delta(3, 1, 0, 1, "a");
+
+        read(0, 1, "a");
+
+        assertThat(writer.version(0)).isEqualTo(2);
+        assertThat(writer.current().filters()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("joining")
+    void aJoiningNodeServesOnlyWithTheVersionsThatItHasConfirmed() {
+        intake.catchUp(List.of(), now);
+        delta(2, 1, 0, 3, "c");
+        assertThat(out).endsWith("confirm 1 to 2");
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            read(partition, 1, "a");
+        }
+        assertThat(intake.isCaughtUp()).isFalse();
+
+        delta(3, 1, 0, 2, "b");
+
+        assertThat(intake.isCaughtUp()).isTrue();
+    }
+
+    @Test
+    @Tag("joining")
+    void aVersionThatASalvagedPartitionHasLostIsNotAwaited() {
+        delta(2, 1, 0, 9);
+        intake.catchUp(List.of(), now);
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            read(partition, 0);
+        }
+
+        assertThat(intake.isCaughtUp()).isTrue();
     }
 
     @Test
@@ -99,7 +196,7 @@ class RouteIntakeTest {
         later(200);
         assertThat(out).contains("read 0");
 
-        intake.partitionRead(0, new Result.RouteList(2, List.of("a", "b")), now);
+        read(0, 2, "a", "b");
 
         assertThat(out).contains("confirm 3 to 2");
     }
@@ -113,29 +210,31 @@ class RouteIntakeTest {
     }
 
     @Test
+    @Tag("joining")
     void withoutTheLeaseABatchIsConfirmedAsItIs() {
         PartitionDelta delta = new PartitionDelta(0, 3, List.of("c"), List.of());
-        intake.batchWithoutLease(new RouteBatch(2, 7, List.of(delta), List.of()), now);
+        intake.batch(new RouteBatch(2, 7, List.of(delta), List.of()), now);
 
         assertThat(out).containsExactly("confirm 7 to 2");
     }
 
     @Test
+    @Tag("joining")
     void catchingUpTakesAllPartitionsAndAllShardsOfAllNodes() {
         intake.catchUp(List.of(2L, 3L), now);
         assertThat(out).containsExactly("read 0", "read 1", "read 2", "read 3", "pull 2", "pull 3");
         for (int partition = 0; partition < PARTITIONS; partition++) {
             assertThat(intake.isCaughtUp()).isFalse();
-            intake.partitionRead(partition, new Result.RouteList(0, List.of()), now);
+            read(partition, 0);
         }
-        intake.set(new RouteSet(SHARD, 2, 5, 0, 2, List.of(new ShardRoute("a", 3))), now);
-        intake.set(new RouteSet(new ShardAddress(2, 1), 2, 0, 0, 1, List.of()), now);
-        intake.departed(3);
+        set(new RouteSet(SHARD, 2, 5, 0, 2, List.of(new ShardRoute("a", 3))));
+        set(new RouteSet(new ShardAddress(2, 1), 2, 0, 0, 1, List.of()));
+        intake.departed(3, now);
         assertThat(intake.isCaughtUp()).as("a part is missing").isFalse();
 
-        later(RouteUpdateReceiver.PULL_RETRY_MILLIS);
+        later(RouteLoader.RESEND_MILLIS);
         assertThat(out).endsWith("pull 2");
-        intake.set(new RouteSet(SHARD, 2, 5, 1, 2, List.of(new ShardRoute("b", 3))), now);
+        set(new RouteSet(SHARD, 2, 5, 1, 2, List.of(new ShardRoute("b", 3))));
 
         assertThat(intake.isCaughtUp()).isTrue();
         assertThat(writer.version(SHARD)).isEqualTo(5);
@@ -144,11 +243,12 @@ class RouteIntakeTest {
 
     @Test
     void partsOfAnOlderVersionAreNotMixedWithThoseOfANewer() {
-        intake.set(new RouteSet(SHARD, 1, 5, 0, 2, List.of(new ShardRoute("a", 3))), now);
-        intake.set(new RouteSet(SHARD, 1, 6, 1, 2, List.of(new ShardRoute("y", 3))), now);
-        intake.set(new RouteSet(SHARD, 1, 5, 1, 2, List.of(new ShardRoute("b", 3))), now);
+        loader.reload(loader.origin(SHARD), now);
+        set(new RouteSet(SHARD, 1, 5, 0, 2, List.of(new ShardRoute("a", 3))));
+        set(new RouteSet(SHARD, 1, 6, 1, 2, List.of(new ShardRoute("y", 3))));
+        set(new RouteSet(SHARD, 1, 5, 1, 2, List.of(new ShardRoute("b", 3))));
         assertThat(writer.version(SHARD)).isZero();
-        intake.set(new RouteSet(SHARD, 1, 6, 0, 2, List.of(new ShardRoute("x", 3))), now);
+        set(new RouteSet(SHARD, 1, 6, 0, 2, List.of(new ShardRoute("x", 3))));
 
         assertThat(writer.routes(SHARD)).containsExactlyInAnyOrder(new ShardRoute("x", 3), new ShardRoute("y", 3));
     }
@@ -156,9 +256,9 @@ class RouteIntakeTest {
     @Test
     void whatStaysMissingOfAShardIsAskedOfItsNode() {
         shardDelta(1, 2, "b");
-        later(RouteUpdateReceiver.GAP_WAIT_MILLIS);
+        later(RouteLoader.GAP_WAIT_MILLIS);
         assertThat(out).containsExactly("pull 2");
-        intake.set(new RouteSet(SHARD, 1, 1, 0, 1, List.of(new ShardRoute("a", 3))), now);
+        set(new RouteSet(SHARD, 1, 1, 0, 1, List.of(new ShardRoute("a", 3))));
 
         assertThat(writer.version(SHARD)).isEqualTo(2);
         assertThat(out).containsExactly("pull 2", "confirm 1 to 2");
@@ -169,7 +269,7 @@ class RouteIntakeTest {
         shardDelta(1, 1, "a");
         shardDelta(2, 3, "c");
         out.clear();
-        intake.departed(2);
+        intake.departed(2, now);
         later(1_000);
 
         assertThat(out).isEmpty();

@@ -2,10 +2,15 @@ package io.covey.control;
 
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.routing.MatchScratch;
+import io.covey.routing.RouteFeed;
+import io.covey.routing.RoutePage;
 import io.covey.routing.RouteSink;
+import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
@@ -48,6 +53,20 @@ final class SimulatedNodes {
 
     int restarts;
 
+    int formatVersion = FormatVersion.NEWEST;
+
+    /** The number of routes in a slice and a page. */
+    int sliceItems = 3;
+
+    /** The virtual time that a node's event loop takes to add or remove one route. */
+    long microsPerRoute;
+
+    /** The routes in all pages that buckets and shards have sent. */
+    long pagedRoutes;
+
+    int largestPage;
+    final List<String> restartReasons = new ArrayList<>();
+
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atMicros).thenComparingLong(Event::order));
     private long nowMicros;
@@ -65,9 +84,50 @@ final class SimulatedNodes {
     /** A route that every serving node has to know from then on. */
     record Live(String filter, int partition, ShardAddress shard) {}
 
-    private static final class Bucket {
+    private static final class Bucket implements RouteFeed.Origin {
         private long version;
         private final Set<String> filters = new LinkedHashSet<>();
+        private final RouteFeed feed = new RouteFeed(this);
+
+        @Override
+        public long version() {
+            return version;
+        }
+
+        @Override
+        public int size() {
+            return filters.size();
+        }
+
+        @Override
+        public long digest() {
+            return filters.stream()
+                    .mapToLong(filter -> ShardRoute.digest(filter, 1))
+                    .sum();
+        }
+
+        @Override
+        public List<ShardRoute> list() {
+            return ShardRoute.ofPartition(List.copyOf(filters));
+        }
+
+        void changed(String filter, int flags) {
+            version++;
+            feed.changed(List.of(new ShardRoute(filter, flags)));
+        }
+    }
+
+    /** Replaces a bucket's routes without announcing anything, as a restore does. */
+    void store(int partition, long version, List<String> filters) {
+        buckets[partition] = new Bucket();
+        buckets[partition].version = version;
+        buckets[partition].filters.addAll(filters);
+    }
+
+    private RoutePage counted(RoutePage page) {
+        pagedRoutes += page.routes().size();
+        largestPage = Math.max(largestPage, page.routes().size());
+        return page;
     }
 
     SimulatedNodes(long seed, int count) {
@@ -120,10 +180,12 @@ final class SimulatedNodes {
         final int index;
         boolean cut;
         long frozenUntilMicros;
-        Process process = new Process(this);
+        RouteTableWriter keptRoutes = new RouteTableWriter();
+        Process process;
 
         Machine(int index) {
             this.index = index;
+            this.process = new Process(this);
         }
 
         void boot() {
@@ -156,6 +218,7 @@ final class SimulatedNodes {
         boolean started;
         boolean dead;
         boolean abandoned;
+        private long busyUntilMicros;
         private long viewDueMicros;
         private long toldView;
         private List<Long> seen = List.of();
@@ -165,6 +228,7 @@ final class SimulatedNodes {
             for (int i = 0; i < SHARDS; i++) {
                 loops.add(new Loop(this));
             }
+            state.setRoutes(machine.keptRoutes.current()); // so that kept routes are not charged as new ones
             control = new NodeControl(new ControlPlane.Dependencies(
                     settings,
                     TICK_MILLIS,
@@ -205,8 +269,13 @@ final class SimulatedNodes {
                 }
                 if (machine.isFrozen()) {
                     execute(machine.frozenUntilMicros, task);
+                } else if (busyUntilMicros > nowMicros) {
+                    execute(busyUntilMicros, task);
                 } else {
+                    int before = state.routes().filters();
                     task.run();
+                    busyUntilMicros =
+                            nowMicros + microsPerRoute * Math.abs(state.routes().filters() - before);
                 }
             });
         }
@@ -224,7 +293,7 @@ final class SimulatedNodes {
             seen = nodes;
             execute(viewDueMicros, () -> {
                 trace(node + " sees " + nodes);
-                control.members(new MembershipView(number, nodes, left));
+                control.members(new MembershipView(number, nodes, left, formatVersion));
             });
         }
 
@@ -276,6 +345,11 @@ final class SimulatedNodes {
         }
 
         @Override
+        public int sliceItems() {
+            return sliceItems;
+        }
+
+        @Override
         public boolean isBusy() {
             return true;
         }
@@ -299,6 +373,18 @@ final class SimulatedNodes {
         }
 
         @Override
+        public void keepRoutes(RouteTableWriter routes) {
+            process.machine.keptRoutes = routes;
+        }
+
+        @Override
+        public RouteTableWriter takeRoutes() {
+            RouteTableWriter kept = process.machine.keptRoutes;
+            process.machine.keptRoutes = new RouteTableWriter();
+            return kept;
+        }
+
+        @Override
         public void serving() {
             trace(process.node + " serves");
         }
@@ -306,6 +392,7 @@ final class SimulatedNodes {
         @Override
         public void restart(String reason) {
             restarts++;
+            restartReasons.add(reason);
             trace(process.node + " over: " + reason);
             process.machine.boot();
         }
@@ -317,6 +404,9 @@ final class SimulatedNodes {
         if (target.node() == from.node) {
             from.execute(nowMicros + 5, () -> from.control.message(message));
             return;
+        }
+        if (message instanceof ControlMessage.RoutePageResponse response) {
+            counted(response.page());
         }
         int copies = random.nextInt(50) == 0 ? 2 : 1;
         for (int i = 0; i < copies; i++) {
@@ -371,7 +461,7 @@ final class SimulatedNodes {
         }
         process.started = true;
         process.seen = List.copyOf(members);
-        MembershipView first = new MembershipView(++viewNumber, process.seen, List.of());
+        MembershipView first = new MembershipView(++viewNumber, process.seen, List.of(), formatVersion);
         process.execute(nowMicros, () -> process.control.start(first));
         tellMembers();
     }
@@ -496,6 +586,11 @@ final class SimulatedNodes {
                     Result.RouteList routes = new Result.RouteList(bucket.version, List.copyOf(bucket.filters));
                     process.execute(nowMicros + between(200, 5 * MILLI), () -> confirmed.accept(routes));
                 });
+            } else if (command instanceof MaintenanceCommand.ReadRoutePage read) {
+                apply(process, partition, bucket -> {
+                    Result page = new Result.RoutesRead(counted(bucket.feed.read(read.request(), nowMicros / MILLI)));
+                    process.execute(nowMicros + between(200, 5 * MILLI), () -> confirmed.accept(page));
+                });
             } else if (command instanceof Command.NodeDeparted departed) {
                 process.reportedDepartures.add(departed.node());
             }
@@ -527,7 +622,9 @@ final class SimulatedNodes {
         int shard = random.nextInt(SHARDS);
         apply(process, partition, bucket -> {
             boolean changed = bucket.filters.add(filter);
-            bucket.version += changed ? 1 : 0;
+            if (changed) {
+                bucket.changed(filter, 1);
+            }
             RouteDelta delta =
                     new RouteDelta(bucket.version, changed, changed ? List.of(filter) : List.of(), List.of());
             Runnable confirmed =
@@ -538,11 +635,18 @@ final class SimulatedNodes {
         });
     }
 
+    /** Adds a route to a bucket, and loses its announcement. */
+    void subscribeUnannounced(String filter, int partition) {
+        buckets[partition].filters.add(filter);
+        buckets[partition].changed(filter, 1);
+    }
+
     /** The last persistent session with this filter goes. */
     void unsubscribePersistent(Process process, String filter, int partition) {
         apply(process, partition, bucket -> {
             if (bucket.filters.remove(filter)) {
-                RouteDelta delta = new RouteDelta(++bucket.version, true, List.of(), List.of(filter));
+                bucket.changed(filter, 0);
+                RouteDelta delta = new RouteDelta(bucket.version, true, List.of(), List.of(filter));
                 process.execute(
                         nowMicros + between(100, 20 * MILLI),
                         () -> process.control.partitionRoutes(0, partition, delta, null));

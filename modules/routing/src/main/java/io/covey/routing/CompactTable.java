@@ -1,6 +1,7 @@
 package io.covey.routing;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -190,12 +191,24 @@ abstract class CompactTable {
 
     /** Returns an arbitrary element, or null if the table is empty. */
     final @Nullable Object first() {
-        for (int i = 0; i < count; i++) {
+        int slot = nextSlot(0);
+        return slot < 0 ? null : elementIn(slot);
+    }
+
+    /** Returns the index of the first slot from {@code from} on that has an element, or -1. Removals move no element. */
+    final int nextSlot(int from) {
+        for (int i = from; i < count; i++) {
             if (slots[i] != null) {
-                return slots[i] instanceof Object[] chain ? chain[0] : slots[i];
+                return i;
             }
         }
-        return null;
+        return -1;
+    }
+
+    /** Returns an element of a slot that {@link #nextSlot} has found. */
+    final Object elementIn(int slot) {
+        Object content = Objects.requireNonNull(slots[slot]);
+        return content instanceof Object[] chain ? chain[0] : content;
     }
 
     /** Passes all elements to the sink, in no particular order. The sink must not change the table. */

@@ -1,5 +1,6 @@
 package io.covey.routing;
 
+import io.covey.protocol.topic.TopicFilters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,12 @@ public final class RouteTable {
         if (child != null) {
             match(child, topic, end + 1, false, scratch);
         }
+    }
+
+    /** Returns the destinations of exactly this Topic Filter, or null. */
+    @Nullable
+    Destinations find(String topicFilter) {
+        return TopicFilters.hasWildcard(topicFilter) ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
     }
 
     /** Returns the client events that some route can match; see {@link io.covey.protocol.topic.EventTopics#interestOf}. */

@@ -1,13 +1,16 @@
 package io.covey.routing;
 
+import static io.covey.routing.ShardRoute.mix;
+
 import io.covey.protocol.topic.TopicFilters;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the filter.
  */
 public final class RouteTableWriter {
-    private static final int PARTITION_FLAGS = 1;
+    private static final int PARTITION_FLAGS = ShardRoute.OF_PARTITION;
 
     private final HashTrie.Editor<String, Destinations> exact =
             HashTrie.<String, Destinations>empty().edit();
@@ -27,7 +30,7 @@ public final class RouteTableWriter {
 
     private @Nullable RouteSource[] partitions = new RouteSource[32];
     private final Map<ShardAddress, RouteSource> shards = new LinkedHashMap<>();
-    /** The shards by index. When a node is removed, the indexes of its shards become null and are used again. */
+    /** The shards by index. When a node is removed, its shards become null, which disables their routes. */
     private @Nullable ShardAddress[] shardsByIndex = new ShardAddress[8];
 
     /** Whether the current table uses the array, so that it must be copied before a change. */
@@ -41,19 +44,11 @@ public final class RouteTableWriter {
     private final Interner<RouteNode> commonNodes = new Interner<>();
     private final EventRouteCounts eventRoutes = new EventRouteCounts();
 
-    /** The filters of one partition or shard. Their flags are stored in the table's {@link Destinations}. */
-    private static final class RouteSource {
-        private final boolean isPartition;
-        private final int index;
-        private final FilterTable filters = new FilterTable();
-        private long version;
-        private long digest;
+    /** The sources that may have stale filters, including those of departed nodes. */
+    private final Set<RouteSource> unswept = new LinkedHashSet<>();
 
-        private RouteSource(boolean isPartition, int index) {
-            this.isPartition = isPartition;
-            this.index = index;
-        }
-    }
+    /** The indexes of the shards, including departed ones that still have routes. */
+    private final BitSet usedIndexes = new BitSet();
 
     /**
      * Applies the next change of a partition's routes.
@@ -83,9 +78,7 @@ public final class RouteTableWriter {
         RouteSource source = source(shard);
         RouteChangeOutcome outcome = advance(source, version);
         if (outcome == RouteChangeOutcome.APPLIED) {
-            for (int i = 0; i < routes.size(); i++) {
-                route(source, routes.get(i).filter(), routes.get(i).flags());
-            }
+            put(source, routes);
         }
         return outcome;
     }
@@ -101,53 +94,45 @@ public final class RouteTableWriter {
         return RouteChangeOutcome.APPLIED;
     }
 
-    /** Replaces all routes of a partition. Returns false, and changes nothing, if a later version is known. */
-    public boolean replaceAll(int partition, long version, Collection<String> filters) {
-        RouteSource source = source(partition);
-        if (version < source.version) {
-            return false;
-        }
-        Map<String, Integer> flags = new LinkedHashMap<>();
-        for (String filter : filters) {
-            flags.put(filter, PARTITION_FLAGS);
-        }
-        replace(source, version, flags);
-        return true;
-    }
-
-    /** Replaces all routes of a shard. Returns false, and changes nothing, if a later version is known. */
-    public boolean replaceAll(ShardAddress shard, long version, Collection<ShardRoute> routes) {
-        RouteSource source = source(shard);
-        if (version < source.version) {
-            return false;
-        }
-        Map<String, Integer> flags = new LinkedHashMap<>();
-        for (ShardRoute route : routes) {
-            flags.put(route.filter(), route.flags());
-        }
-        replace(source, version, flags);
-        return true;
-    }
-
-    private void replace(RouteSource source, long version, Map<String, Integer> flags) {
-        List<String> gone = new ArrayList<>();
-        source.filters.each(filter -> {
-            if (!flags.containsKey((String) filter)) {
-                gone.add((String) filter);
-            }
-        });
-        gone.forEach(filter -> route(source, filter, 0));
-        flags.forEach((filter, value) -> route(source, filter, value));
+    /** Applies the changes of several consecutive versions, which begin at or before the source's version. */
+    public void applyChanges(RouteSource source, long version, List<ShardRoute> changes) {
+        put(source, changes);
         source.version = version;
     }
 
-    /** Removes all shards of a departed node, with their routes. */
+    /**
+     * Begins to replace all routes of a source: {@link #put} each route, and then call {@link #endReload}. The present
+     * routes stay active meanwhile. No delta may be applied until the reload has ended, but it may begin again.
+     */
+    public void beginReload(RouteSource source) {
+        source.markAllStale();
+        source.reloading = true;
+        unswept.remove(source);
+    }
+
+    /** Adds, changes or removes routes without changing the source's version. */
+    public void put(RouteSource source, List<ShardRoute> routes) {
+        for (int i = 0; i < routes.size(); i++) {
+            ShardRoute route = routes.get(i);
+            route(source, route.filter(), route.flags());
+        }
+    }
+
+    /** Ends a reload. {@link #sweep} removes the routes that it has not listed. */
+    public void endReload(RouteSource source, long version) {
+        source.version = version;
+        source.reloading = false;
+        unswept.add(source);
+    }
+
+    /** Disables the routes of a departed node immediately. {@link #sweep} removes them. */
     public void removeNode(long node) {
-        for (ShardAddress shard : new ArrayList<>(shards.keySet())) {
+        for (ShardAddress shard : shards()) {
             if (shard.node() == node) {
-                RouteSource source = source(shard);
-                replace(source, source.version, Map.of());
-                shards.remove(shard);
+                RouteSource source = Objects.requireNonNull(shards.remove(shard));
+                source.markAllStale();
+                source.departed = true;
+                unswept.add(source);
                 ownShards();
                 shardsByIndex[source.index] = null;
                 changed = true;
@@ -155,7 +140,32 @@ public final class RouteTableWriter {
         }
     }
 
-    private RouteSource source(int partition) {
+    /** Removes up to this many routes that a reload or a departure has left, and returns how many it has removed. */
+    public int sweep(int routesMax) {
+        int removed = 0;
+        while (removed < routesMax && !unswept.isEmpty()) {
+            RouteSource source = unswept.iterator().next();
+            String filter = source.peekStale();
+            if (filter != null) {
+                route(source, filter, 0);
+                removed++;
+            } else {
+                unswept.remove(source);
+                if (source.departed) {
+                    usedIndexes.clear(source.index);
+                }
+            }
+        }
+        return removed;
+    }
+
+    /** Returns whether {@link #sweep} has nothing to do. */
+    public boolean isSwept() {
+        return unswept.isEmpty();
+    }
+
+    /** Returns the routes of a partition. */
+    public RouteSource source(int partition) {
         if (partition >= partitions.length) {
             partitions = Arrays.copyOf(partitions, Math.max(partition + 1, 2 * partitions.length));
         }
@@ -167,7 +177,8 @@ public final class RouteTableWriter {
         return source;
     }
 
-    private RouteSource source(ShardAddress shard) {
+    /** Returns the routes of a shard, which becomes known if it was not. */
+    public RouteSource source(ShardAddress shard) {
         RouteSource source = shards.get(shard);
         if (source == null) {
             int index = freeIndex();
@@ -181,13 +192,11 @@ public final class RouteTableWriter {
 
     private int freeIndex() {
         ownShards();
-        for (int i = 0; i < shardsByIndex.length; i++) {
-            if (shardsByIndex[i] == null) {
-                return i;
-            }
+        int index = usedIndexes.nextClearBit(0);
+        usedIndexes.set(index);
+        if (index == shardsByIndex.length) {
+            shardsByIndex = Arrays.copyOf(shardsByIndex, 2 * index);
         }
-        int index = shardsByIndex.length;
-        shardsByIndex = Arrays.copyOf(shardsByIndex, 2 * index);
         return index;
     }
 
@@ -204,6 +213,11 @@ public final class RouteTableWriter {
         boolean wildcard = TopicFilters.hasWildcard(topicFilter);
         Destinations present = wildcard ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
         int flagsBefore = present == null ? 0 : flags(present, filter, source);
+        String stale = source.takeStale(filter);
+        if (stale != null && flagsBefore != 0) {
+            source.filters.putIfAbsent(stale);
+            source.digest += ShardRoute.digest(filter, flagsBefore);
+        }
         if (flagsBefore == flags) {
             return;
         }
@@ -212,11 +226,11 @@ public final class RouteTableWriter {
             eventRoutes.count(topicFilter, -1);
         } else if (flagsBefore == 0) {
             eventRoutes.count(topicFilter, 1);
-            String known = exact.key(filter);
+            String known = wildcard || present == null ? null : exact.key(filter);
             source.filters.putIfAbsent(
                     known == null ? filter : known); // share one string instance between all sources of the filter
         }
-        source.digest += hash(filter, flags) - hash(filter, flagsBefore);
+        source.digest += ShardRoute.digest(filter, flags) - ShardRoute.digest(filter, flagsBefore);
         changed = true;
         Destinations next = changed(present == null ? Destinations.NONE : present, filter, source, flags);
         if (next.isCommon()) {
@@ -277,22 +291,19 @@ public final class RouteTableWriter {
         return source == null ? 0 : source.version;
     }
 
-    /** Returns the known routes of a shard. */
+    /**
+     * Returns the known routes of a shard, in a list that later changes do not affect. Only references to the filters
+     * are copied; their flags are looked up when the list is read.
+     */
     public List<ShardRoute> routes(ShardAddress shard) {
         RouteSource source = shards.get(shard);
         if (source == null) {
             return List.of();
         }
-        List<ShardRoute> routes = new ArrayList<>(source.filters.size());
-        source.filters.each(each -> {
-            String filter = (String) each;
-            String topicFilter = TopicFilters.plainFilter(filter);
-            Destinations destinations = TopicFilters.hasWildcard(topicFilter)
-                    ? RouteNode.find(wildcards, topicFilter)
-                    : exact.get(topicFilter);
-            routes.add(new ShardRoute(filter, flags(Objects.requireNonNull(destinations), filter, source)));
-        });
-        return routes;
+        RouteTable table = current();
+        return ShardRoute.view(
+                source.listFilters(),
+                filter -> flags(Objects.requireNonNull(table.find(TopicFilters.plainFilter(filter))), filter, source));
     }
 
     /** Returns a hash of the partition's routes, by which nodes with the same version can compare them. */
@@ -328,22 +339,5 @@ public final class RouteTableWriter {
             }
         }
         return digest;
-    }
-
-    private static long hash(String filter, int flags) {
-        if (flags == 0) {
-            return 0;
-        }
-        long hash = 0xCBF29CE484222325L;
-        for (int i = 0; i < filter.length(); i++) {
-            hash = (hash ^ filter.charAt(i)) * 0x100000001B3L;
-        }
-        return mix(hash + flags);
-    }
-
-    private static long mix(long value) {
-        long z = (value ^ value >>> 30) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
-        return z ^ z >>> 31;
     }
 }

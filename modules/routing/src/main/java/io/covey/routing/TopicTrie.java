@@ -2,6 +2,7 @@ package io.covey.routing;
 
 import io.covey.protocol.topic.TopicFilters;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,16 +115,19 @@ public final class TopicTrie<V extends FilterEntry> {
 
     /** Returns the combined {@link ShardRoute} flags of the values stored under exactly this filter. */
     public int wants(String filter) {
-        Object entry = find(filter);
+        return wantsOf(find(filter));
+    }
+
+    private int wantsOf(@Nullable Object entry) {
         if (entry instanceof ValueSet<?> values) {
             return values.wants();
         }
         return entry == null ? 0 : value(entry).wants();
     }
 
-    /** Passes each filter with values to the sink, in no particular order. */
-    public void forEachFilter(Consumer<String> sink) {
-        Consumer<Object> each = entry -> sink.accept(FilterTable.filterOf(entry));
+    /** Passes each filter with values to the sink, with its {@link #wants}, in no particular order. */
+    public void forEachFilter(ObjIntConsumer<String> sink) {
+        Consumer<Object> each = entry -> sink.accept(FilterTable.filterOf(entry), wantsOf(entry));
         exact.each(each);
         root.each(each);
     }

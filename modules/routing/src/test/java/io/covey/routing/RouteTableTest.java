@@ -97,6 +97,7 @@ class RouteTableTest {
         writer.applyDelta(1, 2, List.of(), List.of("$share/h/a/#"));
         writer.removeNode(SHARD_A.node());
         assertThat(matched("a/b")).containsExactly("$share/g/a/b p-1 [200x1]");
+        writer.sweep(Integer.MAX_VALUE);
 
         writer.applyDelta(SHARD_B, 2, List.of(new ShardRoute("$share/g/a/b", 0)));
         assertThat(matched("a/b")).isEmpty();
@@ -113,8 +114,7 @@ class RouteTableTest {
         assertThat(matched("b")).isEmpty();
         assertThat(matched("c")).isEmpty();
 
-        assertThat(writer.replaceAll(1, 3, List.of("b", "c"))).isTrue();
-        assertThat(writer.replaceAll(1, 2, List.of("a"))).isFalse();
+        replaceAll(writer, writer.source(1), 3, ShardRoute.ofPartition(List.of("b", "c")));
         assertThat(writer.applyDelta(1, 4, List.of("d"), List.of("b"))).isEqualTo(RouteChangeOutcome.APPLIED);
         assertThat(matched("a")).isEmpty();
         assertThat(matched("b")).isEmpty();
@@ -145,8 +145,47 @@ class RouteTableTest {
 
         writer.removeNode(other.node());
         writer.removeNode(SHARD_B.node());
+        writer.sweep(Integer.MAX_VALUE);
         assertThat(writer.digest()).isEqualTo(empty);
         assertThat(writer.current().filters()).isZero();
+    }
+
+    private static void replaceAll(RouteTableWriter in, RouteSource source, long version, List<ShardRoute> routes) {
+        in.beginReload(source);
+        in.put(source, routes);
+        in.endReload(source, version);
+        in.sweep(Integer.MAX_VALUE);
+    }
+
+    @Test
+    void routesStayActiveDuringAReloadAndUnlistedOnesAreSweptInSlices() {
+        writer.applyDelta(1, 1, List.of("a", "b/#", "c", "d"), List.of());
+        RouteSource source = writer.source(1);
+        writer.beginReload(source);
+        writer.put(source, ShardRoute.ofPartition(List.of("d", "e")));
+        writer.beginReload(source);
+        writer.put(source, ShardRoute.ofPartition(List.of("a")));
+        assertThat(writer.sweep(10)).isZero();
+        assertThat(writer.current().filters()).isEqualTo(5);
+
+        writer.endReload(source, 7);
+        writer.applyDelta(1, 8, List.of("c"), List.of());
+
+        assertThat(source.digest()).isEqualTo(ShardRoute.digest("a", 1) + ShardRoute.digest("c", 1));
+        assertThat(writer.sweep(2)).isEqualTo(2);
+        assertThat(writer.sweep(2)).isEqualTo(1);
+        assertThat(writer.isSwept()).isTrue();
+        assertThat(writer.current().filters()).isEqualTo(2);
+        assertThat(matched("c")).containsExactly("p1");
+    }
+
+    @Test
+    void aNewShardDoesNotInheritTheUnsweptRoutesOfADepartedOne() {
+        writer.applyDelta(SHARD_A, 1, List.of(new ShardRoute("a", 3)));
+        writer.removeNode(SHARD_A.node());
+        writer.applyDelta(SHARD_B, 1, List.of(new ShardRoute("b", 3)));
+
+        assertThat(matched("a")).isEmpty();
     }
 
     @Test
@@ -220,7 +259,7 @@ class RouteTableTest {
         long version = ++versions[partition];
         assertThat(writer.applyDelta(partition, version, added, removed)).isEqualTo(RouteChangeOutcome.APPLIED);
         if (random.nextBoolean()) {
-            assertThat(other.replaceAll(partition, version, filters)).isTrue();
+            replaceAll(other, other.source(partition), version, ShardRoute.ofPartition(List.copyOf(filters)));
         } else {
             assertThat(other.applyDelta(partition, version, added, removed)).isEqualTo(RouteChangeOutcome.APPLIED);
         }
@@ -240,7 +279,7 @@ class RouteTableTest {
         assertThat(writer.applyDelta(shard, version, List.of(route))).isEqualTo(RouteChangeOutcome.APPLIED);
         List<ShardRoute> all = new ArrayList<>();
         filters.forEach((filter, flags) -> all.add(new ShardRoute(filter, flags)));
-        assertThat(other.replaceAll(shard, version, all)).isTrue();
+        replaceAll(other, other.source(shard), version, all);
         assertThat(other.digest(shard)).isEqualTo(writer.digest(shard));
     }
 

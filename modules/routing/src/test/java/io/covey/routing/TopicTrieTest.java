@@ -34,7 +34,7 @@ class TopicTrieTest {
 
     private Set<String> filters() {
         Set<String> filters = new LinkedHashSet<>();
-        trie.forEachFilter(filter -> assertThat(filters.add(filter)).isTrue());
+        trie.forEachFilter((filter, wants) -> assertThat(filters.add(filter)).isTrue());
         return filters;
     }
 

@@ -1,5 +1,7 @@
 package io.covey.server;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.covey.routing.RouteTableWriter;
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.WillAcl;
@@ -111,6 +113,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
     private final ManagementPort management;
     private final SecureRandom random = new SecureRandom();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final AtomicReference<RouteTableWriter> keptRoutes = new AtomicReference<>(new RouteTableWriter());
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private volatile @Nullable AuthenticatorChain authenticatorChain;
@@ -506,6 +509,16 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                     @Override
                     public void peerTime(long clusterMillis) {
                         backend.clock().holdAtLeast(clusterMillis);
+                    }
+
+                    @Override
+                    public void keepRoutes(RouteTableWriter routes) {
+                        keptRoutes.set(routes);
+                    }
+
+                    @Override
+                    public RouteTableWriter takeRoutes() {
+                        return keptRoutes.getAndSet(new RouteTableWriter());
                     }
 
                     @Override

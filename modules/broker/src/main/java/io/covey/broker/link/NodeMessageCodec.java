@@ -11,6 +11,8 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.routing.RoutePage;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.List;
@@ -47,7 +49,9 @@ public final class NodeMessageCodec {
         QUESTION,
         REPLY,
         QUEUE_LOADED,
-        LEASES;
+        LEASES,
+        ROUTE_PAGE_REQUEST,
+        ROUTE_PAGE_RESPONSE;
 
         private static final Kind[] VALUES = values();
 
@@ -161,6 +165,14 @@ public final class NodeMessageCodec {
                     .varLong(confirm.number())
                     .bool(confirm.witness());
             ListCodec.write(confirm.leaseHolders(), NodeMessageCodec::writeBacked, out);
+        } else if (message instanceof ControlMessage.RoutePageRequest request) {
+            request.request()
+                    .write(kind(Kind.ROUTE_PAGE_REQUEST, out)
+                            .i64(request.from())
+                            .varInt(request.shard()));
+        } else if (message instanceof ControlMessage.RoutePageResponse response) {
+            response.shard().write(kind(Kind.ROUTE_PAGE_RESPONSE, out));
+            response.page().write(out.varInt(response.shards()).i64(response.request()));
         } else if (message instanceof ControlMessage.RoutePull pull) {
             kind(Kind.ROUTE_PULL, out).i64(pull.from());
         } else if (message instanceof ControlMessage.RouteSet set) {
@@ -212,6 +224,10 @@ public final class NodeMessageCodec {
                 new ControlMessage.RouteConfirm(
                         in.i64(), in.varLong(), in.bool(), ListCodec.read(in, NodeMessageCodec::readBacked));
             case ROUTE_PULL -> new ControlMessage.RoutePull(in.i64());
+            case ROUTE_PAGE_REQUEST ->
+                new ControlMessage.RoutePageRequest(in.i64(), in.varInt(), RouteRequest.read(in));
+            case ROUTE_PAGE_RESPONSE ->
+                new ControlMessage.RoutePageResponse(ShardAddress.read(in), in.varInt(), in.i64(), RoutePage.read(in));
             case ROUTE_SET ->
                 new ControlMessage.RouteSet(
                         ShardAddress.read(in),
@@ -219,7 +235,7 @@ public final class NodeMessageCodec {
                         in.varLong(),
                         in.varInt(),
                         in.varInt(),
-                        ListCodec.read(in, NodeMessageCodec::readRoute));
+                        ListCodec.read(in, ShardRoute::read));
             case ROUTE_DIGEST ->
                 new ControlMessage.RouteDigest(
                         in.i64(),
@@ -318,11 +334,7 @@ public final class NodeMessageCodec {
     }
 
     private static void writeRoute(ByteWriter out, ShardRoute route) {
-        out.string(route.filter()).varInt(route.flags());
-    }
-
-    private static ShardRoute readRoute(ByteReader in) {
-        return new ShardRoute(in.string(), in.varInt());
+        route.write(out);
     }
 
     private static void writePartitionDelta(ByteWriter out, ControlMessage.RouteBatch.PartitionDelta delta) {
@@ -346,7 +358,7 @@ public final class NodeMessageCodec {
 
     private static ControlMessage.RouteBatch.ShardDelta readShardDelta(ByteReader in) {
         return new ControlMessage.RouteBatch.ShardDelta(
-                ShardAddress.read(in), in.varLong(), ListCodec.read(in, NodeMessageCodec::readRoute));
+                ShardAddress.read(in), in.varLong(), ListCodec.read(in, ShardRoute::read));
     }
 
     private static void writePartitionDigest(ByteWriter out, ControlMessage.RouteDigest.PartitionDigest digest) {

@@ -1,5 +1,6 @@
 package io.covey.broker.runtime;
 
+import io.covey.control.ControlPlane;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import java.util.function.Consumer;
@@ -37,7 +38,7 @@ public final class ShardStatus {
         if (!leaseSeen) {
             return true; // the node is starting and has no clients yet
         }
-        endIncarnation.accept("lost quorum: the lease expired");
+        endIncarnation.accept(ControlPlane.LEASE_EXPIRED);
         return false;
     }
 

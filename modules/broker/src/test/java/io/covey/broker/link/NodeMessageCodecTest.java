@@ -17,6 +17,8 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
+import io.covey.routing.RoutePage;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
@@ -49,6 +51,9 @@ class NodeMessageCodecTest {
                             new ControlMessage.RouteConfirm.LeaseHolder(NODE, 0),
                             new ControlMessage.RouteConfirm.LeaseHolder(1, 1_999))),
             new ControlMessage.RoutePull(4),
+            new ControlMessage.RoutePageRequest(NODE, 1, new RouteRequest(-2, 3, true, -4, 5, 6)),
+            new ControlMessage.RoutePageResponse(
+                    SHARD, 4, -2, new RoutePage(RoutePage.Kind.LISTING, 7, 8, -9, -4, List.of(new ShardRoute("g", 1)))),
             new ControlMessage.RouteSet(SHARD, 2, 10, 1, 3, List.of(new ShardRoute("g", 1), new ShardRoute("h", 2))),
             new ControlMessage.RouteDigest(
                     5,

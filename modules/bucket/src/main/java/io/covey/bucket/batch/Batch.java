@@ -129,6 +129,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     ADVANCE_WATERMARK,
                     READ_RETAINED,
                     READ_ROUTES,
+                    READ_ROUTE_PAGE,
                     RECONCILE,
                     TICK,
                     NODE_DEPARTED,

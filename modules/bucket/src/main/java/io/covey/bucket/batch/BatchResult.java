@@ -70,6 +70,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
     private static Result forRetryCache(Result result) {
         return switch (result.type()) {
             case SESSION_LIST,
+                    ROUTE_PAGE,
                     SUBSCRIPTION_LIST,
                     QUEUE_CONTENTS,
                     QUEUE_ON_DISK,

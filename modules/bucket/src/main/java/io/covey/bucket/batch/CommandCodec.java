@@ -20,6 +20,7 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 
@@ -53,6 +54,8 @@ public final class CommandCodec {
             case STORE_RETAINED -> writeStoreRetained(out, (Command.StoreRetained) command);
             case READ_RETAINED -> writeReadRetained(out, (Command.ReadRetained) command);
             case READ_ROUTES -> out;
+            case READ_ROUTE_PAGE ->
+                ((MaintenanceCommand.ReadRoutePage) command).request().write(out);
             case RECONCILE -> writeReconcile(out, (Command.Reconcile) command);
             case TICK -> out;
             case NODE_DEPARTED -> writeNodeDeparted(out, (Command.NodeDeparted) command);
@@ -127,6 +130,7 @@ public final class CommandCodec {
             case STORE_RETAINED -> new Command.StoreRetained(Message.read(in), DeduplicationId.read(in));
             case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
             case READ_ROUTES -> new Command.ReadRoutes();
+            case READ_ROUTE_PAGE -> new MaintenanceCommand.ReadRoutePage(RouteRequest.read(in));
             case RECONCILE -> new Command.Reconcile(ListCodec.read(in, CommandCodec::readProgress));
             case TICK -> new Command.Tick();
             case NODE_DEPARTED -> new Command.NodeDeparted(in.i64());

@@ -1,5 +1,6 @@
 package io.covey.bucket.batch;
 
+import io.covey.routing.RoutePage;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -47,6 +48,7 @@ public final class ResultCodec {
             case QOS2_RELEASED -> writeQos2Released(out, (Result.Qos2Released) result);
             case RETAINED_STORED -> writeRetainedStored(out, (Result.RetainedStored) result);
             case RETAINED_PAGE -> writePage(out, (Result.RetainedPage) result);
+            case ROUTE_PAGE -> ((Result.RoutesRead) result).page().write(out);
             case ROUTE_LIST -> writeRouteList(out, (Result.RouteList) result);
             case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
             case TICK_RESULT -> writeTickResult(out, (Result.TickResult) result);
@@ -92,6 +94,7 @@ public final class ResultCodec {
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
             case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
             case RETAINED_PAGE -> readPage(in);
+            case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in);
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));

@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.protocol.Message;
+import io.covey.routing.RouteRequest;
 import java.util.Comparator;
 import java.util.List;
 
@@ -231,6 +232,19 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public boolean isQuery() {
             return false;
+        }
+    }
+
+    /** Reads a page of the bucket's routes, or of their changes. Returns {@link Result.RoutesRead}. */
+    record ReadRoutePage(RouteRequest request) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_ROUTE_PAGE;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
         }
     }
 

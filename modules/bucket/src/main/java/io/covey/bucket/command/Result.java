@@ -8,6 +8,7 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -357,6 +358,14 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.ROUTE_LIST;
+        }
+    }
+
+    /** The result of {@link MaintenanceCommand.ReadRoutePage}. */
+    record RoutesRead(RoutePage page) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.ROUTE_PAGE;
         }
     }
 

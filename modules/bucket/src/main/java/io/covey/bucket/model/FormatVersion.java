@@ -24,6 +24,9 @@ public final class FormatVersion {
     /** Wills carry the user name and address of their client, and what is needed to authorize them again. */
     public static final int WILL_SENDERS = 9;
 
+    /** Nodes read routes in pages, and close gaps with the missing changes. */
+    public static final int PAGED_ROUTES = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

@@ -2,18 +2,21 @@ package io.covey.bucket.session;
 
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.RouteFeed;
+import io.covey.routing.ShardRoute;
 import io.covey.routing.TopicTrie;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which Topic Filters each batch adds to or removes from the bucket's routes. QoS 0 subscriptions are excluded,
  * since their messages go directly to the connection's shard.
  */
-public final class RouteCounts {
+public final class RouteCounts implements RouteFeed.Origin {
     private final TopicTrie<Subscriber> subscribers;
     /** The filters of the Shared Subscription groups that are routed to this bucket. */
     private final TreeSet<String> shared = new TreeSet<>();
@@ -21,6 +24,12 @@ public final class RouteCounts {
     /** The filters modified by the current batch, each mapped to whether it was a route before the batch. */
     private Map<String, Boolean> touched = new HashMap<>();
 
+    private final RouteFeed feed = new RouteFeed(this);
+
+    /** The digest at {@link #version}. Null until it is first read, since most replicas never need it. */
+    private @Nullable Long digest;
+
+    private boolean restoring;
     private long version;
     private int qos0Subscriptions;
 
@@ -28,15 +37,25 @@ public final class RouteCounts {
         this.subscribers = subscribers;
     }
 
+    /** Stops tracking changes until {@link #restoreVersion}, while a snapshot's subscriptions are added. */
+    public void beginRestore() {
+        restoring = true;
+    }
+
     /** Restores the version from a snapshot. Call it after all the snapshot's subscriptions have been added. */
     public void restoreVersion(long restoredVersion) {
         version = restoredVersion;
+        restoring = false;
+        digest = null;
+        feed.clear();
         touched = new HashMap<>();
     }
 
     /** Records the state of a filter. Call it before modifying the filter's subscriptions. */
     void touch(String filter) {
-        touched.putIfAbsent(filter, isRoute(filter));
+        if (!restoring) {
+            touched.putIfAbsent(filter, isRoute(filter));
+        }
     }
 
     private boolean isRoute(String filter) {
@@ -62,23 +81,62 @@ public final class RouteCounts {
         qos0Subscriptions += by;
     }
 
+    @Override
     public long version() {
         return version;
     }
 
-    /** Returns all filters, sorted. */
+    /** Returns the pages of the routes. They do not include the changes of the current batch. */
+    public RouteFeed feed() {
+        return feed;
+    }
+
+    @Override
+    public int size() {
+        return subscribers.size() + shared.size();
+    }
+
+    @Override
+    public long digest() {
+        if (digest == null) {
+            digest = digestOf(filtersAtVersion());
+        }
+        return digest;
+    }
+
+    @Override
+    public List<ShardRoute> list() {
+        return ShardRoute.ofPartition(filtersAtVersion());
+    }
+
+    /** Returns all filters, sorted. Call it after {@link #takeDelta}. */
     public List<String> filters() {
-        List<String> all = new ArrayList<>(shared);
-        subscribers.forEachFilter(filter -> {
-            if (subscribers.wants(filter) != 0) {
+        List<String> all = filtersAtVersion();
+        all.sort(null);
+        return List.copyOf(all);
+    }
+
+    /** Returns the filters as they were before the current batch, whose changes have no version yet. */
+    private List<String> filtersAtVersion() {
+        List<String> all = new ArrayList<>(size() + 1);
+        all.addAll(shared);
+        subscribers.forEachFilter((filter, wants) -> {
+            if (wants != 0) {
                 all.add(filter);
             }
         });
         if (qos0Subscriptions > 0) {
             all.add(RouteDelta.QOS_0_MARKER);
         }
-        all.sort(null);
-        return List.copyOf(all);
+        if (!touched.isEmpty()) {
+            all.removeIf(touched::containsKey);
+            touched.forEach((filter, wasRoute) -> {
+                if (wasRoute) {
+                    all.add(filter);
+                }
+            });
+        }
+        return all;
     }
 
     /** Returns the filters added or removed since the last call, and increments the version if there are any. */
@@ -103,6 +161,25 @@ public final class RouteCounts {
         added.sort(null);
         removed.sort(null);
         version++;
+        record(added, removed);
         return new RouteDelta(version, true, List.copyOf(added), List.copyOf(removed));
+    }
+
+    private void record(List<String> added, List<String> removed) {
+        List<ShardRoute> changes = new ArrayList<>(added.size() + removed.size());
+        removed.forEach(filter -> changes.add(new ShardRoute(filter, 0)));
+        changes.addAll(ShardRoute.ofPartition(added));
+        feed.changed(changes);
+        if (digest != null) {
+            digest += digestOf(added) - digestOf(removed);
+        }
+    }
+
+    private static long digestOf(List<String> filters) {
+        long sum = 0;
+        for (String filter : filters) {
+            sum += ShardRoute.digest(filter, ShardRoute.OF_PARTITION);
+        }
+        return sum;
     }
 }

@@ -36,7 +36,9 @@ import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
+import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -231,6 +233,8 @@ class BatchCodecTest {
                                         List.of(new GroupQueuesQuery.Member("a", 1, 2, 3, 4, 5))),
                                 new RankedQuery.Branch("a", true, 8))),
                 new Result.AdminChanges(List.of(), 7, true, 3),
+                new Result.RoutesRead(
+                        new RoutePage(RoutePage.Kind.CHANGES, 7, 8, -9, 0, List.of(new ShardRoute("g", 1)))),
                 new Result.SinksAppended(
                         7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),
                 new Result.SinkQueueList(List.of(new Result.SinkQueueList.Queue("q", "t", 1, true, 2, 3, 4, -1))),

@@ -1,5 +1,6 @@
 package io.covey.testkit.cluster;
 
+import io.covey.routing.RouteTableWriter;
 import io.covey.broker.Node;
 import io.covey.bucket.Bucket;
 import io.covey.control.MembershipView;
@@ -40,6 +41,9 @@ final class GridMember {
 
     /** The time until which this member is a slow backup. */
     long slowUntilMicros;
+
+    /** The routes that the last incarnation has left for the next. */
+    RouteTableWriter keptRoutes = new RouteTableWriter();
 
     boolean merging;
 

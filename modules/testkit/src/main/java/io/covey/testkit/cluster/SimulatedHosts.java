@@ -1,5 +1,6 @@
 package io.covey.testkit.cluster;
 
+import io.covey.routing.RouteTableWriter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.broker.Node;
@@ -243,6 +244,18 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
             @Override
             public void peerTime(long clusterMillis) {
                 member.time.clock().holdAtLeast(clusterMillis);
+            }
+
+            @Override
+            public void keepRoutes(RouteTableWriter routes) {
+                member.keptRoutes = routes;
+            }
+
+            @Override
+            public RouteTableWriter takeRoutes() {
+                RouteTableWriter kept = member.keptRoutes;
+                member.keptRoutes = new RouteTableWriter();
+                return kept;
             }
 
             @Override

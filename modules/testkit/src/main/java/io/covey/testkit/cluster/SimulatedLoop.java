@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
 
 /** A shard's event loop in virtual time. */
 final class SimulatedLoop implements EventLoop {
+    private static final int SLICE_ITEMS_MAX = 8;
+
     /** The true wall-clock time at the start of a run. */
     static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
@@ -50,6 +52,12 @@ final class SimulatedLoop implements EventLoop {
     @Override
     public long monotonicMillis() {
         return bugInjector.monotonicMillis(process, events.nowMillis());
+    }
+
+    /** Returns a size at which the simulation's few routes take several slices and pages. */
+    @Override
+    public int sliceItems() {
+        return 1 + (int) (process.id() % SLICE_ITEMS_MAX);
     }
 
     @Override
