@@ -354,9 +354,10 @@ public final class MqttKeys {
             .size(0, 0, 1L << 50);
 
     public static final Key<Long> BUCKET_BYTES = KEYS.define("mqtt.bucket.bytes")
-            .describe("maximum memory for all sessions and messages in one partition")
+            .describe("maximum memory for all sessions and messages in one partition, at most 1 GiB; 0: an eighth of"
+                    + " mqtt.memory-limit, and at least 64 MiB")
             .tuning()
-            .size(64L << 20, 1L << 20, 1L << 40);
+            .size(0, 0, 1L << 40);
 
     public static final Key<Long> MEMORY_LIMIT = KEYS.define("mqtt.memory-limit")
             .describe("maximum memory for all sessions and messages on this node; 0: half of the heap")

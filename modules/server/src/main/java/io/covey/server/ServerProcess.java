@@ -6,6 +6,7 @@ import io.covey.broker.Node;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ListenerKeys;
+import io.covey.config.MemoryLimits;
 import io.covey.config.NodeKeys;
 import io.covey.control.EventLoop;
 import io.covey.local.BucketMemoryTracker;
@@ -49,6 +50,7 @@ public final class ServerProcess {
     public ServerProcess(Configuration configuration) {
         this.logOutput = LogOutput.open(configuration, (LoggerContext) LoggerFactory.getILoggerFactory());
         configuration.warnings().forEach(LOG::warn);
+        MemoryLimits.warning(configuration).ifPresent(LOG::warn);
         this.settings = ServerSettings.of(configuration);
         this.server = new CoveyServer(settings, new ProcessEnvironment());
     }
@@ -57,7 +59,7 @@ public final class ServerProcess {
      * Validates a configuration and the files it names, without starting a node.
      *
      * @param startPlugins whether to start and stop the plugins, which may have side effects
-     * @return the warnings about sinks and plugins
+     * @return the warnings about sinks, plugins and limits
      * @throws io.covey.config.ConfigurationException for the first error
      */
     public static List<String> check(Configuration configuration, boolean startPlugins) {
@@ -71,6 +73,7 @@ public final class ServerProcess {
                 plugins.start(LOG::info);
             }
             List<String> warnings = new ArrayList<>(plugins.warnings());
+            MemoryLimits.warning(configuration).ifPresent(warnings::add);
             settings.sinks().forEach(sink -> warnings.addAll(sink.warnings()));
             return warnings;
         } catch (InterruptedException e) {

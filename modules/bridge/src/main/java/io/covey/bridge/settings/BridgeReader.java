@@ -6,7 +6,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
-import io.covey.config.MqttKeys;
+import io.covey.config.MemoryLimits;
 import io.covey.config.StorageKeys;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -112,7 +112,7 @@ final class BridgeReader {
 
     private QueueLimits queue() {
         long bytes = get(BridgeKeys.QUEUE_BYTES);
-        long bucketBytes = configuration.get(MqttKeys.BUCKET_BYTES);
+        long bucketBytes = MemoryLimits.bucketBytes(configuration);
         if (bytes > bucketBytes && !StorageKeys.spills(configuration)) {
             throw configuration.notAllowed(
                     key(BridgeKeys.QUEUE_BYTES),

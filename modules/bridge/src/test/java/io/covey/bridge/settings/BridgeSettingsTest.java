@@ -363,6 +363,7 @@ class BridgeSettingsTest {
                         "storage.spill=false",
                         "bridges.plant.address=far:1999",
                         "bridges.plant.topics=" + RULES,
+                        "mqtt.memory-limit=256MiB",
                         "bridges.plant.queue-bytes=100000000"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll(

@@ -39,6 +39,7 @@ public final class ActiveLimits {
     public long value(String key) {
         return switch (key) {
             case "mqtt.memory-limit" -> started.bucketMemoryBytes();
+            case "mqtt.bucket.bytes" -> started.buckets().bucketBytesMax();
             case "mqtt.output-bytes" -> started.connections().outputBytesMax();
             case "mqtt.message-expiry.max" -> node.session().expiry().messageSecondsMax();
             default -> (Configuration.isChangeable(key) ? configuration : started.configuration()).number(key);

@@ -9,6 +9,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.DelayedPublishKeys;
 import io.covey.config.Key;
+import io.covey.config.MemoryLimits;
 import io.covey.config.MqttKeys;
 import io.covey.config.SharedSubscriptionKeys;
 import io.covey.config.StorageKeys;
@@ -199,7 +200,7 @@ public final class LimitReader {
 
     static BucketLimits buckets(Configuration configuration, int partitions) {
         BucketLimits fixed = BucketLimits.builder()
-                .bucketBytesMax(configuration.get(MqttKeys.BUCKET_BYTES))
+                .bucketBytesMax(MemoryLimits.bucketBytes(configuration))
                 .sessionsMax((int) share(configuration.get(MqttKeys.SESSIONS), partitions, Integer.MAX_VALUE))
                 .retainedMessagesMax(
                         (int) share(configuration.get(MqttKeys.RETAINED_MESSAGES), partitions, Integer.MAX_VALUE))
@@ -229,12 +230,6 @@ public final class LimitReader {
         return limit == 0 ? unlimited : (limit + partitions - 1) / partitions;
     }
 
-    /** Returns the memory limit for all buckets of this node. */
-    static long bucketMemory(Configuration configuration) {
-        long configured = configuration.get(MqttKeys.MEMORY_LIMIT);
-        return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;
-    }
-
     /** Returns whether the configuration and the platform let queues move to disk. */
     public static boolean spills(Configuration configuration) {
         return StorageKeys.spills(configuration) && ChunkStore.isSupported();
@@ -252,8 +247,8 @@ public final class LimitReader {
                 .withVolume(QueueVolume.of(
                         Path.of(configuration.get(StorageKeys.DIRECTORY)), configuration.get(StorageKeys.RESERVE)))
                 .withMemory(
-                        bucketMemory(configuration),
-                        configuration.get(MqttKeys.BUCKET_BYTES),
+                        MemoryLimits.nodeBytes(configuration),
+                        MemoryLimits.bucketBytes(configuration),
                         replicas,
                         configuration.get(MqttKeys.MAX_PACKET_SIZE));
     }

@@ -11,6 +11,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.config.MemoryLimits;
 import io.covey.config.MqttKeys;
 import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
@@ -117,7 +118,7 @@ public record ServerSettings(
                         .withUnreadBytesMax(LimitReader.outputLimit(configuration) / 2 / loops)
                         .with(new NodeSettings.QueueSettings(buckets.queueMessagesMax(), buckets.queueBytesMax())),
                 buckets,
-                LimitReader.bucketMemory(configuration),
+                MemoryLimits.nodeBytes(configuration),
                 ManagementSettings.of(configuration),
                 plugins,
                 AuthSettings.of(configuration, passwords, plugins.authenticators()),
@@ -189,6 +190,7 @@ public record ServerSettings(
                 spills ? assignment(MqttKeys.QUEUE_BYTES) : MqttKeys.QUEUE_BYTES + "=" + buckets.queueBytesMax(),
                 assignment(MqttKeys.SESSION_EXPIRY_MAX),
                 MqttKeys.MEMORY_LIMIT + "=" + bucketMemoryBytes,
+                MqttKeys.BUCKET_BYTES + "=" + buckets.bucketBytesMax(),
                 StorageKeys.SPILL + "=" + spills);
     }
 

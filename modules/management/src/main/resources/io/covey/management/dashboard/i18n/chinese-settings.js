@@ -204,7 +204,7 @@ export default {
   'mqtt.pending-publishes': '背压阈值：客户端处理中的发布达到此数量时，节点暂停读取该客户端',
   'mqtt.pending-publish-bytes': '背压阈值：客户端处理中的发布达到此大小时，节点暂停读取该客户端',
   'mqtt.waiting-bytes': '背压阈值：事件循环待处理的发布、遗嘱和过滤器达到此大小时，它暂停读取发布者',
-  'mqtt.bucket.bytes': '一个分区中所有会话和消息的内存上限',
+  'mqtt.bucket.bytes': '一个分区中所有会话和消息的内存上限，最多 1 GiB；0：mqtt.memory-limit 的八分之一，且至少 64 MiB',
   'bridges.*.enabled': '是否运行此桥接',
   'validations.*.topics': '需要校验消息的主题过滤器；见 docs/validation.md',
   'validations.*.schema': '载荷必须符合的 JSON Schema，写成 JSON 文本或嵌套的 YAML',
