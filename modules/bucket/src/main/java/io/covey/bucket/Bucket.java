@@ -1,12 +1,14 @@
 package io.covey.bucket;
 
-import io.covey.routing.RoutePage;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.BatchRetryCache;
 import io.covey.bucket.batch.ReorderBuffer;
+import io.covey.bucket.batch.ReplicaPosition;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.command.Command;
@@ -28,6 +30,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.PayloadReferences;
 import io.covey.protocol.SplicedBytes;
+import io.covey.routing.RoutePage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Bucket {
     private static final int WRITTEN_BYTES_MIN = 4 << 10;
+
+    /** A subscription or retained message takes at least this much more heap than snapshot, and a session twice that. */
+    private static final int HEAP_ONLY_BYTES = 220;
 
     private final BucketLimits limits;
     private final BucketState state;
@@ -93,6 +99,16 @@ public final class Bucket {
      */
     public long owner() {
         return owner;
+    }
+
+    /** Returns the version together with the {@link #owner}. */
+    public ReplicaVersion replicaVersion() {
+        return new ReplicaVersion(version, owner);
+    }
+
+    /** Returns a copy of the state that decides whether this replica may confirm a batch. */
+    public ReplicaPosition position() {
+        return ReplicaPosition.of(replicaVersion(), senders);
     }
 
     /**
@@ -203,7 +219,8 @@ public final class Bucket {
                 // Later batches may be unconfirmed. If a failover discarded them, their route versions would be reused.
                 boolean mayShowLater = command instanceof MaintenanceCommand.ReadRoutePage
                         && cached.routes().version() != state.index().routes().version();
-                results.set(i, mayShowLater ? new Result.RoutesRead(RoutePage.RETRY) : state.apply(command, timeMillis()));
+                results.set(
+                        i, mayShowLater ? new Result.RoutesRead(RoutePage.RETRY) : state.apply(command, timeMillis()));
             }
         }
         List<LeaseGrant> leases = state.groups().current().remind(batch.sender());
@@ -240,10 +257,7 @@ public final class Bucket {
             // For the latest batch the steps must match, or two owners applied it to diverged states.
             return last.sequence() > batch.sequence() || last.step().equals(step);
         }
-        if (!version.equals(step.before())
-                || owner != step.ownerBefore()
-                || !version.mayBeFollowedBy(step.after(), step.owner() == owner)
-                || !isNext(batch, last)) {
+        if (!replicaVersion().precedes(step) || !isNext(batch, last)) {
             return false;
         }
         mutate(batch.forLog(), step); // skip queries: a backup's results are unused, and some queries scan all sessions
@@ -260,7 +274,7 @@ public final class Bucket {
      * Removes and returns the buffered batch that follows this replica's version, or null. A backup calls this after
      * each batch, and replicates and logs the result like a batch that has just arrived.
      */
-    public ReorderBuffer.@Nullable Entry pollBuffered() {
+    public @Nullable AppliedBatch pollBuffered() {
         return reorderBuffer.poll(version);
     }
 
@@ -343,10 +357,19 @@ public final class Bucket {
 
     /** Like {@link #snapshot()}, but the given references decide which payloads are written. */
     public SplicedBytes snapshot(PayloadReferences references) {
-        long estimate = Math.min(state.memoryAccount().bytes() - largePayloadBytes(), Integer.MAX_VALUE / 2);
-        SplicedBytes bytes = new SplicedBytes((int) Math.max(WRITTEN_BYTES_MIN, estimate), references);
+        SplicedBytes bytes = new SplicedBytes(snapshotCapacity(), references);
         write(bytes.writer());
         return bytes;
+    }
+
+    /** Estimates the size of a snapshot without its large payloads. */
+    public int snapshotCapacity() {
+        BucketStatistics counts = statistics();
+        long items = 2L * counts.sessions().all()
+                + counts.subscriptions().plain()
+                + counts.retained().messages();
+        long estimate = Math.min(counts.bytes() - largePayloadBytes() - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
+        return (int) Math.max(WRITTEN_BYTES_MIN, estimate);
     }
 
     /** Returns the estimated size, in which each large payload counts once. The call does not allocate. */

@@ -1,14 +1,29 @@
 package io.covey.cluster;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.storage.log.BucketJournal;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A partition's entry in the Hazelcast map of buckets. The entry is permanent and its bucket is mutable. Confined to
  * the partition thread.
  */
 public final class BucketHolder {
+    /** A bucket with a smaller estimated size is copied and decoded in a few milliseconds, on the partition thread. */
+    public static final long LARGE_BYTES = 1 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BucketHolder.class);
+
+    private final ReplicaTail tail = new ReplicaTail();
+    private final List<Runnable> awaitingBuild = new ArrayList<>(0);
     private @Nullable Bucket bucket;
+    private @Nullable PendingReplica pending;
+    private @Nullable UnloggedReplica unlogged;
     private boolean discarded;
 
     /** @param bucket null if the entry was copied from an owner that had discarded its bucket */
@@ -16,15 +31,83 @@ public final class BucketHolder {
         this.bucket = bucket;
     }
 
-    /** Returns the bucket, or null if this member has discarded it. */
+    /** Creates the entry of a replica that has arrived, with either its bucket or the means to build it. */
+    public BucketHolder(@Nullable Bucket bucket, @Nullable PendingReplica pending, UnloggedReplica unlogged) {
+        this.bucket = bucket;
+        this.pending = pending;
+        this.unlogged = unlogged;
+    }
+
+    /** Returns the bucket, or null if this member has discarded it. Blocks to finish a {@link #pending} replica. */
     public @Nullable Bucket bucket() {
+        PendingReplica unbuilt = pending;
+        if (unbuilt != null) {
+            try {
+                bucket = unbuilt.finish();
+                endPending();
+            } catch (IllegalStateException internalError) {
+                LOG.error("a replica could not be built and was discarded", internalError);
+                discard();
+            }
+        }
         return bucket;
     }
 
-    /** Replaces the bucket with a complete copy. */
+    /** Returns the replica while it is not built yet, otherwise null. */
+    public @Nullable PendingReplica pending() {
+        return pending;
+    }
+
+    /** Runs a task once the replica is no longer {@link #pending}. The task must not use the bucket directly. */
+    public void whenBuilt(Runnable task) {
+        awaitingBuild.add(task);
+    }
+
+    private void endPending() {
+        pending = null;
+        awaitingBuild.forEach(Runnable::run);
+        awaitingBuild.clear();
+    }
+
+    /** Returns the replica's state without building it, or null if there is no replica. */
+    public @Nullable ReplicaVersion version() {
+        if (pending != null) {
+            return pending.position().version();
+        }
+        return bucket == null ? null : bucket.replicaVersion();
+    }
+
+    /** Returns whether the replica is worth copying in the background. */
+    public boolean isLarge() {
+        return pending != null || bucket != null && bucket.distinctBytes() >= LARGE_BYTES;
+    }
+
+    public ReplicaTail tail() {
+        return tail;
+    }
+
+    /** Writes a replica that has arrived to disk, unless that was attempted before. */
+    public void writeReceived(BucketJournal journal, int partition) {
+        UnloggedReplica received = unlogged;
+        if (received != null) {
+            unlogged = null;
+            received.writeTo(journal, partition);
+        }
+    }
+
+    /** Replaces the replica with a complete copy. */
     public void replace(Bucket whole) {
-        bucket = whole;
+        replace(new BucketHolder(whole));
+    }
+
+    /** Replaces the replica with that of an entry that is not used otherwise. */
+    public void replace(BucketHolder received) {
+        bucket = received.bucket;
+        unlogged = received.unlogged;
         discarded = false;
+        tail.clear();
+        endPending();
+        pending = received.pending;
     }
 
     /**
@@ -33,7 +116,9 @@ public final class BucketHolder {
      */
     public void discard() {
         bucket = null;
+        unlogged = null;
         discarded = true;
+        endPending();
     }
 
     /** Returns whether this member has discarded its bucket. Its disk still has everything that it confirmed. */

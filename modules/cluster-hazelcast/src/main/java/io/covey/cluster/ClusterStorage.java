@@ -1,6 +1,7 @@
 package io.covey.cluster;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.local.SpillSettings;
@@ -11,9 +12,12 @@ import io.covey.storage.log.BucketJournal;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +35,7 @@ public final class ClusterStorage {
     private final boolean synced;
     private final RecoveryOverride recoveryOverride;
     private final SpillSettings spill;
+    private final SpareReplicas spares = new SpareReplicas();
     private volatile List<RecoveredReplica> copies;
     /** Whether an in-memory member was drained. */
     private volatile boolean leftInMemory;
@@ -195,8 +200,13 @@ public final class ClusterStorage {
      * would ignore it. Runs on the partition thread.
      */
     public boolean isWritable(int partition, Bucket bucket) {
+        return acceptsReplicas() && journal().isWritable(partition, bucket);
+    }
+
+    /** Returns whether the directory may store replicas of the cluster, whatever the state of the disk. */
+    public boolean acceptsReplicas() {
         // A restored disk takes no batches until a recovery has adopted its data, or they would overwrite it.
-        return !hasLeft() && !isRestored() && journal().isWritable(partition, bucket);
+        return !hasLeft() && !isRestored();
     }
 
     /**
@@ -213,25 +223,41 @@ public final class ClusterStorage {
         return known.isEmpty() ? null : known.get(partition).bucket();
     }
 
+    /** Returns whether a replica is intact, and large enough that catching up is cheaper than a full copy. */
+    public static boolean isReusable(RecoveredReplica copy) {
+        Bucket bucket = copy.bucket();
+        return bucket != null && copy.isIntact() && bucket.distinctBytes() >= BucketHolder.LARGE_BYTES;
+    }
+
+    /** Returns the reusable replicas that were released. */
+    public SpareReplicas spares() {
+        return spares;
+    }
+
     /** Releases the recovered replica of one partition. Call it only before the cluster is formed. */
     public void release(int partition) {
-        copies = copies.stream()
-                .map(copy -> copy.partition() == partition ? new RecoveredReplica(partition, null, null) : copy)
-                .toList();
+        releaseIf(other -> other == partition);
     }
 
     /** Releases the recovered replicas of all other partitions, which the cluster already has. */
     public void releaseExcept(Set<Integer> missing) {
-        List<RecoveredReplica> known = copies;
-        if (known.stream().noneMatch(copy -> missing.contains(copy.partition()) && isPresent(copy))) {
+        releaseIf(partition -> !missing.contains(partition));
+        if (copies.stream().noneMatch(ClusterStorage::isPresent)) {
             copies = List.of();
-        } else if (known.stream().anyMatch(copy -> !missing.contains(copy.partition()) && isPresent(copy))) {
-            copies = known.stream()
-                    .map(copy -> missing.contains(copy.partition())
-                            ? copy
-                            : new RecoveredReplica(copy.partition(), null, null))
-                    .toList();
         }
+    }
+
+    private void releaseIf(IntPredicate released) {
+        List<RecoveredReplica> kept = new ArrayList<>(copies);
+        for (RecoveredReplica copy : copies) {
+            if (released.test(copy.partition())) {
+                kept.set(copy.partition(), new RecoveredReplica(copy.partition(), null, null));
+                if (isReusable(copy)) {
+                    spares.add(copy.partition(), Objects.requireNonNull(copy.bucket()));
+                }
+            }
+        }
+        copies = List.copyOf(kept);
     }
 
     /**
@@ -271,25 +297,53 @@ public final class ClusterStorage {
         return directory == null ? "" : directory.node();
     }
 
-    /**
-     * Stores a bucket that the cluster has restored. If this disk has the same version, its files are reused; otherwise
-     * a snapshot is written. Runs on the partition thread.
-     *
-     * @return whether the disk now has the bucket
-     */
-    public boolean keep(int partition, Bucket restored) {
+    /** Returns whether the recovered replica of a partition is not released yet, and is intact and in this state. */
+    public boolean hasRecovered(int partition, ReplicaVersion version) {
+        return recovered(partition, version) != null;
+    }
+
+    private @Nullable Bucket recovered(int partition, ReplicaVersion version) {
         List<RecoveredReplica> known = copies;
         Bucket mine = known.isEmpty() || !known.get(partition).isIntact()
                 ? null
                 : known.get(partition).bucket();
-        if (disk != null
-                && mine != null
-                && mine.version().equals(restored.version())
-                && mine.owner() == restored.owner()) {
-            disk.adopt(partition, restored);
+        return mine != null && mine.replicaVersion().equals(version) ? mine : null;
+    }
+
+    /**
+     * Stores a replica that the cluster has restored. If this disk has the same version, its files are reused; otherwise
+     * a snapshot is written. Runs on the partition thread.
+     *
+     * @return whether the disk now has the replica
+     */
+    public boolean keep(int partition, BucketHolder restored) {
+        Bucket mine = recovered(partition, Objects.requireNonNull(restored.version()));
+        if (disk != null && mine != null) {
+            disk.adopt(partition, mine);
             return true;
         }
-        return journal().writeSnapshot(partition, restored) && journal().flush();
+        return ensureWritten(partition, restored);
+    }
+
+    /** Writes a replica unless the disk has it, if possible without building it. Runs on the partition thread. */
+    public boolean ensureWritten(int partition, BucketHolder holder) {
+        if (holder.pending() != null && isLogged(partition, holder)) {
+            return journal().flush();
+        }
+        Bucket bucket = holder.bucket();
+        holder.writeReceived(journal(), partition);
+        return bucket != null
+                && journal().ensureWritten(partition, bucket)
+                && journal().flush();
+    }
+
+    /**
+     * Writes a replica that has arrived, and returns whether the log can continue it without the bucket. Runs on the
+     * partition thread.
+     */
+    public boolean isLogged(int partition, BucketHolder holder) {
+        holder.writeReceived(journal(), partition);
+        return journal().endsAt(partition, Objects.requireNonNull(holder.version()));
     }
 
     /** Returns whether this member's files may hold data of a partition. Runs on the partition thread. */

@@ -19,6 +19,7 @@ public final class TypeIds {
     public static final int CHUNKS_PROCESSOR = 17;
     public static final int FRAME = 18;
     public static final int SNAPSHOT_QUERY = 19;
+    public static final int REPLICA_QUERY = 20;
 
     private TypeIds() {}
 }

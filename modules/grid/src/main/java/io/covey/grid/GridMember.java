@@ -234,6 +234,13 @@ public final class GridMember {
         return partition(partition).isMigrating();
     }
 
+    /** Returns the id of the member that the partition's running migration copies a replica to, or null if there is none. */
+    public @Nullable UUID migrationDestination(int partition) {
+        MigrationInfo running = partitions.getMigrationManager().getActiveMigration(partition);
+        PartitionReplica destination = running == null ? null : running.getDestination();
+        return destination == null ? null : destination.uuid();
+    }
+
     /** Returns whether both partitions use the same partition thread on this member. */
     public boolean isSameThread(int partition, int other) {
         var executor = operations.getOperationExecutor();
@@ -300,7 +307,10 @@ public final class GridMember {
             @Override
             public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
                 if (participant == MigrationParticipant.MASTER) {
-                    moves.beforeMigration();
+                    moves.beforeMigration(
+                            migration.getPartitionId(),
+                            migration.getDestinationAddress(),
+                            migration.getDestinationNewReplicaIndex());
                 }
             }
 

@@ -23,6 +23,8 @@
  * time, and the owner does not modify the partition while it takes the copy</td></tr>
  * <tr><td>{@link GridMember#setMigrationListener}</td><td>one thread on the oldest member coordinates migrations and calls the
  * interceptor before each</td></tr>
+ * <tr><td>{@link GridMember#migrationDestination}</td><td>the owner serializes a migrating entry while the migration is
+ * active, and the destination deserializes it once, on the partition thread</td></tr>
  * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table</td></tr>
  * <tr><td>{@link ReplicaRows}, {@link GridMember#continueRebalancing}</td><td>the migration planner reaches any row from
  * any other unless members trade indexes in a cycle; the control task computes a new table</td></tr>
@@ -49,7 +51,7 @@
  *
  * <p>{@code ClusterSecretTest}, {@code EncryptionTest}, {@code ZonesTest},
  * {@code DeserializationTest}, {@code HazelcastBucketsTest}, {@code FormationTest},
- * {@code MembersLeaveTest}, {@code SpilledQueueMoveTest}, {@code SplitTest} and {@code WallClocksTest} cover these
+ * {@code MembersLeaveTest}, {@code LargeReplicaTest}, {@code SpilledQueueMoveTest}, {@code SplitTest} and {@code WallClocksTest} cover these
  * assumptions. When they pass, update {@link GridMember#TESTED}.
  */
 @NullMarked

@@ -293,6 +293,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.PARTITIONS_UNDER_REPLICATED, underReplicated::getAsInt);
     }
 
+    /** Registers the counter of the replicas that this node has received in one way. */
+    public void addReplicasReceived(String kind, LongSupplier count) {
+        meters.register(Metric.REPLICAS_RECEIVED, count::getAsLong, kind);
+    }
+
     /** Registers a gauge for the node's readiness, one for each readiness condition, and the zone risks. */
     public void addHealth(Health health) {
         meters.register(Metric.READY, () -> health.conditions().stream().allMatch(Health.Condition::met) ? 1 : 0);

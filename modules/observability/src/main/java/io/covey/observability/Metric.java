@@ -505,6 +505,14 @@ public enum Metric {
                     + " within seconds after a migration",
             "Above 0 for long: there are too few members or replication is failing. Publishes to these"
                     + " partitions may not be acknowledged."),
+    REPLICAS_RECEIVED(
+            Kind.COUNTER,
+            "covey_replicas_received_total",
+            "copies of partitions that this node has received: `small`; `snapshot`, which pauses its partition while it"
+                    + " is sent; `prefetch` and `own_disk`, before a planned migration; `tail`, which completes those",
+            "`snapshot` without a node failure: a backup has fallen behind, or a partition changed faster than it"
+                    + " could be copied in advance.",
+            "kind"),
     RESTARTS(
             Kind.COUNTER,
             "covey_node_restarts_total",

@@ -1,7 +1,5 @@
 package io.covey.server;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.covey.routing.RouteTableWriter;
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.WillAcl;
@@ -18,6 +16,7 @@ import io.covey.control.NodeLifecycle;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.management.cluster.Drain;
 import io.covey.observability.BrokerMetrics;
+import io.covey.routing.RouteTableWriter;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClockSkewMonitor;
 import io.covey.server.backend.GracefulLeave;
@@ -62,6 +61,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -561,7 +561,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
             environment.logProgress("stopping; node=" + settings.nodeName());
             gracefulLeave.disconnectClients(incarnation, listeners);
             if (incarnation.state().serving()) {
-                String problem = gracefulLeave.migrateData();
+                String problem = gracefulLeave.migrateDataForRestart();
                 if (!problem.isEmpty()) {
                     LOG.warn("leaving the cluster without migrating all partitions; reason={}", problem);
                 }

@@ -1,6 +1,5 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.command.Command;
 import io.covey.bucket.model.BucketVersion;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -15,35 +14,21 @@ public final class ReorderBuffer {
     /** The capacity. A batch that does not fit is applied when its sender retries it. */
     static final long BYTES_MAX = 1 << 20;
 
-    /** The estimated size of an entry without its commands. */
-    private static final int ENTRY_BYTES = 256;
-
     /** The entries by the batch count of the version that they follow. */
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+    private final TreeMap<Long, AppliedBatch> entries = new TreeMap<>();
 
     private long bytes;
-
-    /** A batch, and how the owner applied it. */
-    public record Entry(Batch batch, ReplicationStep step) {
-        private long sizeBytes() {
-            long size = ENTRY_BYTES;
-            for (Command command : batch.commands()) {
-                size += command.sizeBytes();
-            }
-            return size;
-        }
-    }
 
     public ReorderBuffer() {}
 
     /** Buffers a batch if it is ahead of the replica's version. When full, evicts the batches furthest ahead. */
     public void add(Batch batch, ReplicationStep step, BucketVersion current) {
-        Entry entry = new Entry(batch, step);
+        AppliedBatch entry = new AppliedBatch(batch, step);
         long size = entry.sizeBytes();
         if (step.before().number() <= current.number() || size > BYTES_MAX) {
             return;
         }
-        Entry replaced = entries.put(step.before().number(), entry);
+        AppliedBatch replaced = entries.put(step.before().number(), entry);
         bytes += size - (replaced == null ? 0 : replaced.sizeBytes());
         while (bytes > BYTES_MAX) {
             bytes -= entries.pollLastEntry().getValue().sizeBytes();
@@ -51,9 +36,9 @@ public final class ReorderBuffer {
     }
 
     /** Removes and returns the batch that follows the version, or null. Discards the batches that cannot follow. */
-    public @Nullable Entry poll(BucketVersion current) {
+    public @Nullable AppliedBatch poll(BucketVersion current) {
         while (!entries.isEmpty() && entries.firstKey() <= current.number()) {
-            Entry first = entries.pollFirstEntry().getValue();
+            AppliedBatch first = entries.pollFirstEntry().getValue();
             bytes -= first.sizeBytes();
             if (first.step().before().equals(current)) {
                 return first;

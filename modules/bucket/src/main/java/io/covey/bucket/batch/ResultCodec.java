@@ -1,6 +1,5 @@
 package io.covey.bucket.batch;
 
-import io.covey.routing.RoutePage;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -14,6 +13,7 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.routing.RoutePage;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.List;

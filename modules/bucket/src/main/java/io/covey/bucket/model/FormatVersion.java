@@ -27,6 +27,9 @@ public final class FormatVersion {
     /** Nodes read routes in pages, and close gaps with the missing changes. */
     public static final int PAGED_ROUTES = 10;
 
+    /** A large bucket is sent with its position, and a planned migration sends only the batches after an earlier copy. */
+    public static final int BACKGROUND_COPIES = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

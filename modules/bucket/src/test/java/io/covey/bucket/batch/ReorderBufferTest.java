@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.TestBucket;
-import io.covey.bucket.batch.ReorderBuffer.Entry;
 import io.covey.bucket.command.Command;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -22,14 +21,14 @@ class ReorderBufferTest {
 
     @Test
     void busySendersNeedOneRetryEachAfterALostBatch() {
-        Queue<Entry> unconfirmed = new ArrayDeque<>(List.of(applyAtOwner(0, "lost")));
+        Queue<AppliedBatch> unconfirmed = new ArrayDeque<>(List.of(applyAtOwner(0, "lost")));
         for (int shard = 1; shard < 4; shard++) {
-            Entry afterGap = applyAtOwner(shard, "after the gap");
+            AppliedBatch afterGap = applyAtOwner(shard, "after the gap");
             assertThat(sendToBackup(afterGap)).isFalse();
             unconfirmed.add(afterGap);
         }
 
-        for (Entry retry : unconfirmed) {
+        for (AppliedBatch retry : unconfirmed) {
             assertThat(sendToBackup(retry)).isTrue();
             assertThat(sendToBackup(applyAtOwner(retry.batch().sender().shard(), "next")))
                     .as("the sender's next batch is confirmed before the other senders retry")
@@ -53,7 +52,7 @@ class ReorderBufferTest {
 
     @Test
     void aPromotedBackupForgetsItsBuffer() {
-        Entry lost = applyAtOwner(0, "lost");
+        AppliedBatch lost = applyAtOwner(0, "lost");
         sendToBackup(applyAtOwner(1, "after the gap"));
 
         bucket.backup.apply(lost.batch(), bucket.applyContext());
@@ -65,8 +64,8 @@ class ReorderBufferTest {
     @Test
     void aFullBufferKeepsTheBatchesThatAreNeededFirst() {
         String large = "x".repeat((int) (ReorderBuffer.BYTES_MAX * 2 / 5));
-        Entry lost = applyAtOwner(0, "lost");
-        List<Entry> later = List.of(applyAtOwner(1, large), applyAtOwner(2, large), applyAtOwner(3, large));
+        AppliedBatch lost = applyAtOwner(0, "lost");
+        List<AppliedBatch> later = List.of(applyAtOwner(1, large), applyAtOwner(2, large), applyAtOwner(3, large));
         for (int index : new int[] {2, 0, 0, 1}) {
             sendToBackup(later.get(index));
         }
@@ -78,20 +77,21 @@ class ReorderBufferTest {
         assertThat(bucket.backup.digest()).isEqualTo(bucket.owner.digest());
     }
 
-    private Entry applyAtOwner(int shard, String payload) {
+    private AppliedBatch applyAtOwner(int shard, String payload) {
         ShardAddress sender = new ShardAddress(TestBucket.NODE_A, shard);
         Command append = new Command.Append(bucket.message("a", payload, QoS.AT_LEAST_ONCE), "publisher", null);
         Batch batch = new Batch(sender, sequences.merge(sender, 1L, Long::sum), bucket.nowMillis, List.of(append));
-        return new Entry(batch, ((BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext())).step());
+        return new AppliedBatch(
+                batch, ((BatchOutcome.Applied) bucket.owner.apply(batch, bucket.applyContext())).step());
     }
 
-    private boolean sendToBackup(Entry sent) {
+    private boolean sendToBackup(AppliedBatch sent) {
         Bucket backup = bucket.backup;
         if (!backup.replicate(sent.batch(), sent.step())) {
             backup.buffer(sent.batch(), sent.step());
             return false;
         }
-        for (Entry next = backup.pollBuffered(); next != null; next = backup.pollBuffered()) {
+        for (AppliedBatch next = backup.pollBuffered(); next != null; next = backup.pollBuffered()) {
             backup.replicate(next.batch(), next.step());
         }
         return true;

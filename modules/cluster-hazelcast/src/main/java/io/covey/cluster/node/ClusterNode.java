@@ -26,6 +26,7 @@ import io.covey.cluster.recovery.LostPartitionRecovery;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
 import io.covey.cluster.replication.ReplicaCheck;
+import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.replication.SnapshotQuery;
 import io.covey.cluster.scaling.DataMemberPromotion;
 import io.covey.cluster.scaling.LayoutMonitor;
@@ -177,7 +178,6 @@ public final class ClusterNode {
                 gone -> onThread(() -> membership.earlier(gone)),
                 () -> onThread(this::startIfRecovered),
                 formation);
-        staleFileCleaner = new StaleFileCleaner(buckets, host, recovery::counts);
         replicas = new ReplicaCheck(buckets, host);
         replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, replicas::checkOwned);
         layout = new LayoutMonitor(buckets, host, membership::agreedNodes);
@@ -187,6 +187,7 @@ public final class ClusterNode {
         promotion = new DataMemberPromotion(
                 hazelcast, () -> host.mayOwn(hazelcast) || recovery.hasNewerReplicas(), formation::renew);
         drain = new PartitionDrain(hazelcast, nodeId, replicas, promotion, host);
+        staleFileCleaner = new StaleFileCleaner(buckets, host, () -> recovery.counts() && !drain.keepsFiles());
         hazelcast.getLifecycleService().addLifecycleListener(this::lifecycle);
     }
 
@@ -460,6 +461,7 @@ public final class ClusterNode {
         thread.shutdownNow();
         host.chunkExchange().close();
         host.snapshots().close();
+        host.replicas().close();
         closeVertx();
     }
 
@@ -534,6 +536,11 @@ public final class ClusterNode {
      */
     public int underReplicatedPartitions() {
         return replicas.behindHere() + host.spill().statistics().incompletePartitions();
+    }
+
+    /** Returns how often this member has received a replica in the given way. Thread-safe. */
+    public long replicasReceived(ReplicaTransfers.Kind kind) {
+        return host.replicas().received(kind);
     }
 
     /** Returns the cluster's zones and what the loss of each would cost. Thread-safe. */

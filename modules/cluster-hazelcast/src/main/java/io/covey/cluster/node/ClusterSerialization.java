@@ -12,6 +12,7 @@ import io.covey.cluster.replication.ChunkQuery;
 import io.covey.cluster.replication.EnsureReplicaProcessor;
 import io.covey.cluster.replication.OwnerBatchOperation;
 import io.covey.cluster.replication.PayloadQuery;
+import io.covey.cluster.replication.ReplicaQuery;
 import io.covey.cluster.replication.SnapshotQuery;
 import io.covey.cluster.replication.SyncOperation;
 import io.covey.cluster.replication.SyncReplicaProcessor;
@@ -35,6 +36,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case TypeIds.CHUNK_QUERY -> new ChunkQuery();
             case TypeIds.FRAME -> new FrameOperation();
             case TypeIds.SNAPSHOT_QUERY -> new SnapshotQuery();
+            case TypeIds.REPLICA_QUERY -> new ReplicaQuery();
             default -> throw new IllegalArgumentException("unknown serialization type id " + typeId);
         };
     }

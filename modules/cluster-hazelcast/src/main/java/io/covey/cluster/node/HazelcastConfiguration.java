@@ -222,7 +222,8 @@ public final class HazelcastConfiguration {
                         Boolean.toString(host.storage().spill().enabled()))
                 .setAttribute(
                         ReplicaAffinity.ATTRIBUTE,
-                        ReplicaAffinity.attribute(host.spill().store()))
+                        ReplicaAffinity.attribute(
+                                host.spill().store(), host.storage().copies()))
                 .setAttribute(FrameTunnel.ATTRIBUTE, Boolean.toString(settings.derivesEventBusTls()))
                 .setAttribute(ZonePolicy.ATTRIBUTE, settings.zone())
                 .setAttribute(MemberAttributes.INCARNATION, Long.toString(incarnation))
@@ -241,6 +242,6 @@ public final class HazelcastConfiguration {
                 .addDataSerializableFactory(TypeIds.FACTORY_ID, new ClusterSerialization())
                 .addSerializerConfig(new SerializerConfig()
                         .setTypeClass(BucketHolder.class)
-                        .setImplementation(new BucketSerializer(host.transfer())));
+                        .setImplementation(new BucketSerializer(host.replicas())));
     }
 }

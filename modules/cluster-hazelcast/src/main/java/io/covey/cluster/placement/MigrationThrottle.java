@@ -1,13 +1,18 @@
 package io.covey.cluster.placement;
 
+import com.hazelcast.cluster.Address;
 import io.covey.grid.ReplicaMigrationListener;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses between partition migrations so that clients make progress. A migrating partition is unavailable, and a
  * publish to many sessions needs all partitions, so back-to-back migrations of large buckets would stall it until the
  * last one. The leader therefore pauses after each migration for as long as that took.
+ *
+ * <p>The destination uses that pause to copy the bucket, so that the migration itself is short (ADR 0026).
  *
  * <p>There is no pause while any partition lacks a replica, after a member failure or between the two steps of a
  * migration, because that partition is unavailable until it is repaired. For the same reason, lost replicas are rebuilt
@@ -20,32 +25,45 @@ public final class MigrationThrottle implements ReplicaMigrationListener {
 
     private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** Missing replicas may be rebuilt concurrently for this long after a member leaves. */
-    private static final long REPAIR_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-
     /**
      * A migration is assumed to be over after this long. Hazelcast does not report the end of one that fails
      * unexpectedly.
      */
     private static final long MOVE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
+    private static final long PREPARE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
     private final BooleanSupplier areAllServed;
+    private final Preparation preparation;
 
     // Guarded by this object.
     private long begunNanos;
     private long workNanos;
     private int inFlightCount;
-    private long memberLeftNanos = System.nanoTime() - REPAIR_NANOS_MAX;
+    private int departures;
+
+    /** Whether a member has left since all partitions last had their replicas. */
+    private boolean repairing;
+
+    /** Copies a partition to the destination of its migration in advance. */
+    public interface Preparation {
+        CompletableFuture<?> start(int partition, Address destination, int replicaIndex);
+    }
 
     /** @param areAllServed whether every partition has all its replicas; must be thread-safe */
-    public MigrationThrottle(BooleanSupplier areAllServed) {
+    public MigrationThrottle(BooleanSupplier areAllServed, Preparation preparation) {
         this.areAllServed = areAllServed;
+        this.preparation = preparation;
     }
 
     @Override
-    public void beforeMigration() {
+    public void beforeMigration(int partition, @Nullable Address destination, int replicaIndex) {
         awaitOthers();
-        pause(pauseNanos());
+        long restUntil = System.nanoTime() + pauseNanos();
+        if (destination != null && areAllServed.getAsBoolean()) {
+            awaitPrepared(preparation.start(partition, destination, replicaIndex));
+        }
+        pause(restUntil - System.nanoTime());
         begin(System.nanoTime());
     }
 
@@ -83,7 +101,21 @@ public final class MigrationThrottle implements ReplicaMigrationListener {
     }
 
     private boolean isRepairing() {
-        return System.nanoTime() - memberLeftNanos < REPAIR_NANOS_MAX && !areAllServed.getAsBoolean();
+        repairing = repairing && !areAllServed.getAsBoolean();
+        return repairing;
+    }
+
+    /** Waits unless a member leaves. After a failure or a timeout, the migration carries the whole bucket. */
+    private void awaitPrepared(CompletableFuture<?> prepared) {
+        var unused = prepared.whenCompleteAsync((result, failure) -> wake(), Runnable::run);
+        synchronized (this) {
+            int before = departures;
+            await(PREPARE_NANOS_MAX, () -> !prepared.isDone() && departures == before && areAllServed.getAsBoolean());
+        }
+    }
+
+    private synchronized void wake() {
+        notifyAll();
     }
 
     private synchronized void pause(long nanos) {
@@ -104,7 +136,8 @@ public final class MigrationThrottle implements ReplicaMigrationListener {
 
     /** Interrupts the pause, since the departed member's partitions need a new owner. Thread-safe. */
     public synchronized void memberLeft() {
-        memberLeftNanos = System.nanoTime();
+        repairing = true;
+        departures++;
         notifyAll();
     }
 }

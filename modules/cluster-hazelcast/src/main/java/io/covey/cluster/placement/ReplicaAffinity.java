@@ -1,6 +1,8 @@
 package io.covey.cluster.placement;
 
 import com.hazelcast.cluster.Member;
+import io.covey.cluster.ClusterStorage;
+import io.covey.storage.RecoveredReplica;
 import io.covey.storage.chunk.ChunkStore;
 import java.util.Base64;
 import java.util.BitSet;
@@ -11,12 +13,12 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
- * Gives a restarted node the partitions whose queues it still has on disk, so that it copies only what it missed.
+ * Gives a restarted node the partitions whose queues or large buckets it still has on disk, so that it copies only what it missed.
  * Hazelcast would choose arbitrary partitions. A rebalancing is left unchanged unless a member without replicas has
  * queues on disk.
  */
 public final class ReplicaAffinity {
-    /** Member attribute: the partitions that had chunks on the member's disk when it started. */
+    /** Member attribute: the partitions that had chunks or a large bucket on the member's disk when it started. */
     public static final String ATTRIBUTE = "covey.partitions-on-disk";
 
     /** The cost of a replica that must copy its chunks. It outweighs all other costs of a partition. */
@@ -37,16 +39,17 @@ public final class ReplicaAffinity {
         this.replicas = backupCount + 1;
     }
 
-    /** Returns the value of {@link #ATTRIBUTE} for a member with this store. */
-    public static String attribute(ChunkStore store) {
+    /** Returns the value of {@link #ATTRIBUTE} for a member with this store and these recovered replicas. */
+    public static String attribute(ChunkStore store, List<RecoveredReplica> recovered) {
         BitSet onDisk = new BitSet();
+        recovered.stream().filter(ClusterStorage::isReusable).forEach(copy -> onDisk.set(copy.partition()));
         IntStream.range(0, store.partitionCount())
                 .filter(partition -> !store.of(partition).isEmpty())
                 .forEach(onDisk::set);
         return Base64.getEncoder().encodeToString(onDisk.toByteArray());
     }
 
-    /** Returns the partitions that had chunks on a member's disk when it started. */
+    /** Returns the partitions in a member's {@link #ATTRIBUTE}. */
     static BitSet onDisk(Member member) {
         return BitSet.valueOf(Base64.getDecoder().decode(member.getAttributes().getOrDefault(ATTRIBUTE, "")));
     }

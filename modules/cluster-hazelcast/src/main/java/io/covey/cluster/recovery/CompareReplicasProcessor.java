@@ -3,7 +3,7 @@ package io.covey.cluster.recovery;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaDivergedException;
@@ -60,9 +60,9 @@ public final class CompareReplicasProcessor extends BucketProcessor<Integer> {
     }
 
     private int state(@Nullable BucketHolder holder) {
-        Bucket bucket = holder == null ? null : holder.bucket();
-        if (bucket != null) {
-            return bucket.version().compareTo(copy) < 0 ? BEHIND : THERE;
+        ReplicaVersion replica = holder == null ? null : holder.version();
+        if (replica != null) {
+            return replica.version().compareTo(copy) < 0 ? BEHIND : THERE;
         }
         PartitionHost host = host();
         return host.isRecoverableFromDisk(holder) ? THERE : ABSENT;

@@ -5,6 +5,7 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.TypeIds;
@@ -56,11 +57,11 @@ public final class FormationProcessor extends BucketProcessor<Integer> {
     }
 
     private static int state(@Nullable BucketHolder holder, PartitionHost host) {
-        Bucket bucket = holder == null ? null : holder.bucket();
-        if (bucket == null) {
+        ReplicaVersion replica = holder == null ? null : holder.version();
+        if (replica == null) {
             return host.isRecoverableFromDisk(holder) ? USED : ABSENT;
         }
-        return bucket.version().equals(BucketVersion.ZERO) ? EMPTY : USED;
+        return replica.version().equals(BucketVersion.ZERO) ? EMPTY : USED;
     }
 
     @Override
@@ -77,7 +78,7 @@ public final class FormationProcessor extends BucketProcessor<Integer> {
         @Override
         public @Nullable Integer process(Map.Entry<Integer, BucketHolder> entry) {
             BucketHolder holder = entry.getValue();
-            if (holder == null || holder.bucket() == null) {
+            if (holder == null || holder.version() == null) {
                 PartitionHost host = host();
                 entry.setValue(new BucketHolder(new Bucket(host.limits())));
             }

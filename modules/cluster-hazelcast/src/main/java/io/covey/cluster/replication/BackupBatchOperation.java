@@ -3,10 +3,12 @@ package io.covey.cluster.replication;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
-import io.covey.bucket.batch.ReorderBuffer;
+import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.cluster.BucketHolder;
+import io.covey.cluster.PendingReplica;
 import io.covey.cluster.TypeIds;
 import io.covey.grid.MemberOperation;
 import io.covey.protocol.PayloadReader;
@@ -64,14 +66,18 @@ public final class BackupBatchOperation extends MemberOperation {
         }
         BucketHolder holder = locator.holder(part.partition);
         boolean held = holds(host, part.partition, holder, part.batch, part.step);
-        for (ReorderBuffer.Entry next = pollBuffered(holder); next != null; next = pollBuffered(holder)) {
+        for (AppliedBatch next = pollBuffered(holder); next != null; next = pollBuffered(holder)) {
             // The sender of a buffered batch gets its confirmation when it retries.
             holds(host, part.partition, holder, new EncodedBatch(next.batch()), next.step());
         }
         return held;
     }
 
-    private static ReorderBuffer.@Nullable Entry pollBuffered(@Nullable BucketHolder holder) {
+    private static @Nullable AppliedBatch pollBuffered(@Nullable BucketHolder holder) {
+        PendingReplica pending = holder == null ? null : holder.pending();
+        if (pending != null) {
+            return pending.reorderBuffer().poll(pending.position().version().version());
+        }
         Bucket bucket = holder == null ? null : holder.bucket();
         return bucket == null ? null : bucket.pollBuffered();
     }
@@ -93,6 +99,21 @@ public final class BackupBatchOperation extends MemberOperation {
             @Nullable BucketHolder holder,
             EncodedBatch batch,
             ReplicationStep step) {
+        PendingReplica pending = holder == null ? null : holder.pending();
+        if (holder != null && pending != null) {
+            ReplicaPosition.Relation relation = pending.position().relate(batch.batch(), step);
+            if (relation == ReplicaPosition.Relation.UNRELATED) {
+                pending.reorderBuffer()
+                        .add(batch.batch(), step, pending.position().version().version());
+                return false;
+            }
+            if (mayDefer(host, partition, holder, pending, batch, step)
+                    && (relation == ReplicaPosition.Relation.CONTAINED
+                            || defer(host, partition, pending, batch, step))) {
+                host.replicas().recordInTail(partition, holder, batch.batch(), step);
+                return host.spill().mayConfirm(batch.batch());
+            }
+        }
         Bucket bucket = holder == null ? null : holder.bucket();
         if (holder == null || bucket == null || !host.storage().isWritable(partition, bucket)) {
             return false;
@@ -110,12 +131,41 @@ public final class BackupBatchOperation extends MemberOperation {
             bucket.buffer(decoded, step);
             return false;
         }
-        if (!host.appendToLog(partition, bucket, step, batch)) {
+        if (!host.appendToLog(partition, holder, bucket, step, batch)) {
             return false;
         }
         host.load().replicated(partition, bucket);
         host.spill().applied(partition, bucket, decoded, false);
         return host.spill().mayConfirm(decoded);
+    }
+
+    /**
+     * Returns whether a replica that is not built yet can confirm a batch by logging it. If not, it is built now, which
+     * also slows down the senders.
+     */
+    private static boolean mayDefer(
+            PartitionHost host,
+            int partition,
+            BucketHolder holder,
+            PendingReplica pending,
+            EncodedBatch batch,
+            ReplicationStep step) {
+        host.format().adopt(step.format());
+        return !batch.isLarge()
+                && pending.unappliedBytes() < host.replicas().unappliedBytesMax()
+                && host.storage().acceptsReplicas()
+                && host.storage().isLogged(partition, holder); // [write-ahead logging]
+    }
+
+    /** Logs the next batch, which the replica applies when it is built. Returns false if the log cannot take it. */
+    private static boolean defer(
+            PartitionHost host, int partition, PendingReplica pending, EncodedBatch batch, ReplicationStep step) {
+        EncodedBatch logged = batch.forLog();
+        if (!host.storage().journal().appendUnapplied(partition, step, logged.encoded(), logged.length())) {
+            return false;
+        }
+        pending.add(new AppliedBatch(logged.batch(), step), host.spill().store().of(partition)::add);
+        return true;
     }
 
     @Override

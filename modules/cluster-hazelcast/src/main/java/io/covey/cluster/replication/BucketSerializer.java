@@ -13,7 +13,7 @@ import io.covey.protocol.SplicedBytes;
 import java.io.IOException;
 
 /**
- * Serializes complete buckets for partition migration and replica sync. Runs on the partition thread, or while no batch
+ * Serializes replicas for partition migration and replica sync. Runs on the partition thread, or while no batch
  * can run.
  */
 public final class BucketSerializer implements StreamSerializer<BucketHolder> {
@@ -21,9 +21,9 @@ public final class BucketSerializer implements StreamSerializer<BucketHolder> {
     private static final int STEP_CAPACITY = 64;
     private static final int VERSION_CAPACITY = 32;
 
-    private final BucketTransfer transfer;
+    private final ReplicaTransfers transfer;
 
-    public BucketSerializer(BucketTransfer transfer) {
+    public BucketSerializer(ReplicaTransfers transfer) {
         this.transfer = transfer;
     }
 
@@ -37,13 +37,13 @@ public final class BucketSerializer implements StreamSerializer<BucketHolder> {
         Bucket bucket = holder.bucket();
         out.writeBoolean(bucket != null);
         if (bucket != null) {
-            write(out, transfer.encode(bucket));
+            write(out, transfer.encode(holder, bucket));
         }
     }
 
     @Override
     public BucketHolder read(ObjectDataInput in) throws IOException {
-        return new BucketHolder(in.readBoolean() ? transfer.decode(bytes(in)) : null);
+        return in.readBoolean() ? transfer.decode(bytes(in)) : new BucketHolder(null);
     }
 
     /** Writes the length and the bytes. */

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -121,15 +122,28 @@ public final class ChunkExchange implements SpillHost {
         if (locator == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("this member has not joined yet"));
         }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        runWhenBuilt(locator, partition, task, result);
+        return result;
+    }
+
+    private <T> void runWhenBuilt(
+            PartitionLocator locator, int partition, ReplicaTask<T> task, CompletableFuture<T> result) {
         GridMember member = locator.member();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    BucketHolder holder =
-                            host.isReplica(member.original(), partition) ? locator.holder(partition) : null;
-                    Bucket bucket = holder == null ? null : holder.bucket();
-                    return task.apply(bucket == null ? null : new Replica(bucket, member.isOwner(partition)));
-                },
-                job -> member.onPartitionThread(partition, job));
+        member.onPartitionThread(partition, () -> {
+            try {
+                BucketHolder holder = host.isReplica(member.original(), partition) ? locator.holder(partition) : null;
+                if (holder != null && holder.pending() != null) {
+                    host.replicas().builder().add(partition, holder);
+                    holder.whenBuilt(() -> runWhenBuilt(locator, partition, task, result));
+                    return;
+                }
+                Bucket bucket = holder == null ? null : holder.bucket();
+                result.complete(task.apply(bucket == null ? null : new Replica(bucket, member.isOwner(partition))));
+            } catch (RuntimeException | Error failure) {
+                result.completeExceptionally(new CompletionException(failure));
+            }
+        });
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.ReplicaDivergedException;
@@ -70,26 +71,32 @@ public final class EnsureReplicaProcessor extends BucketProcessor<Boolean> {
 
     private boolean isOnDisk(@Nullable BucketHolder holder, PartitionHost host) {
         ClusterStorage storage = host.storage();
+        if (holder != null && holder.pending() != null && getClassId() != TypeIds.CHUNKS_PROCESSOR) {
+            return storage.acceptsReplicas() && storage.ensureWritten(partition, holder);
+        }
         Bucket bucket = holder == null ? null : holder.bucket();
-        return bucket != null
+        return holder != null
+                && bucket != null
                 && storage.isWritable(partition, bucket)
-                && storage.journal().ensureWritten(partition, bucket)
-                && storage.journal().flush()
+                && storage.ensureWritten(partition, holder)
                 && (getClassId() != TypeIds.CHUNKS_PROCESSOR || host.spill().hasStored(partition, bucket));
     }
 
     private boolean take(Map.Entry<Integer, BucketHolder> entry, byte[] bytes, PartitionHost host) {
         BucketHolder holder = entry.getValue();
-        Bucket present = holder == null ? null : holder.bucket();
-        Bucket restored = host.transfer().decode(bytes);
-        if (present != null && present.version().compareTo(restored.version()) >= 0) {
+        ReplicaVersion present = holder == null ? null : holder.version();
+        BucketHolder restored = host.replicas().decode(bytes);
+        if (present != null
+                && present.version()
+                                .compareTo(requireInjected(restored.version()).version())
+                        >= 0) {
             return true;
         }
         if (!host.storage().keep(partition, restored)) {
             return false;
         }
         if (holder == null) {
-            entry.setValue(new BucketHolder(restored));
+            entry.setValue(restored);
         } else {
             holder.replace(restored);
         }

@@ -112,7 +112,7 @@ public final class HazelcastBuckets {
      * assigned yet or a disk write fails. Blocks.
      */
     public boolean restore(int partition, Bucket bucket) {
-        byte[] bytes = PartitionHost.of(member()).transfer().encode(bucket).toByteArray();
+        byte[] bytes = PartitionHost.of(member()).replicas().encode(bucket).toByteArray();
         return map.executeOnKey(entries.key(partition), EnsureReplicaProcessor.restore(partition, bytes));
     }
 

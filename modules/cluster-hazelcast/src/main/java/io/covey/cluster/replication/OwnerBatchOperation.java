@@ -78,8 +78,14 @@ public final class OwnerBatchOperation extends MemberOperation {
 
     private void apply(int index, Part part, PartitionHost host, PartitionLocator locator, Replication replication) {
         BucketHolder holder = locator.holder(part.partition);
+        if (holder != null && holder.pending() != null) {
+            // Building it here would block the other partitions of this thread.
+            host.replicas().builder().add(part.partition, holder);
+            replication.onResponse(index, new BatchResponse.Unconfirmed());
+            return;
+        }
         Bucket bucket = holder == null ? null : holder.bucket();
-        if (bucket == null) {
+        if (holder == null || bucket == null) {
             host.missing(part.partition, holder);
             replication.onResponse(index, new BatchResponse.Missing());
             return;
@@ -87,7 +93,7 @@ public final class OwnerBatchOperation extends MemberOperation {
         int assignmentVersion = host.assignmentVersion(localMember(), part.partition);
         BatchOutcome outcome = host.apply(localMember(), part.partition, bucket, part.batch);
         if (outcome instanceof BatchOutcome.Applied applied) {
-            boolean logged = host.appendToLog(part.partition, bucket, applied.step(), part.batch);
+            boolean logged = host.appendToLog(part.partition, holder, bucket, applied.step(), part.batch);
             host.spill().applied(part.partition, bucket, part.batch.batch(), true);
             if (!logged) {
                 replication.onResponse(index, new BatchResponse.Unconfirmed());

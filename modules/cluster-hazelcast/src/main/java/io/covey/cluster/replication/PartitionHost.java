@@ -72,6 +72,7 @@ public final class PartitionHost {
     private final SteadyClock clock = new SteadyClock(this::agreedMillis, System::nanoTime);
     private volatile @Nullable GridMember member;
     private final BucketTransfer transfer;
+    private final ReplicaTransfers replicas;
     private final ChunkExchange chunkExchange = new ChunkExchange(this);
     private final QueueSpill spill;
     private final BackupSnapshots snapshots;
@@ -100,6 +101,8 @@ public final class PartitionHost {
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.partitionCount = settings.buckets().partitionCount();
+        this.replicas =
+                new ReplicaTransfers(this, partitionCount, Runtime.getRuntime().maxMemory());
         this.missingLogs = Stream.generate(() -> new LogThrottle(MISSING_REPORT_NANOS))
                 .limit(partitionCount)
                 .toList();
@@ -272,6 +275,10 @@ public final class PartitionHost {
         return transfer;
     }
 
+    public ReplicaTransfers replicas() {
+        return replicas;
+    }
+
     BucketMemoryTracker load() {
         return load;
     }
@@ -345,9 +352,11 @@ public final class PartitionHost {
      * Appends an applied batch to the journal. Returns whether the batch may be confirmed after {@link #flush}. Runs on
      * the partition thread.
      */
-    boolean appendToLog(int partition, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
+    boolean appendToLog(int partition, BucketHolder holder, Bucket bucket, ReplicationStep step, EncodedBatch batch) {
         format.adopt(step.format()); // marks the directory before it has a record that an older release cannot read
         BucketJournal journal = storage.journal();
+        holder.writeReceived(journal, partition);
+        replicas.recordInTail(partition, holder, batch.batch(), step);
         if (!journal.isEnabled()) {
             return true;
         }

@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterMaps;
@@ -50,27 +50,27 @@ public final class SyncReplicaProcessor extends BucketProcessor<Integer> {
     @Override
     public Integer process(Map.Entry<Integer, BucketHolder> entry) {
         BucketHolder holder = entry.getValue();
-        Bucket bucket = holder == null ? null : holder.bucket();
+        ReplicaVersion replica = holder == null ? null : holder.version();
         if (owners != null) {
-            return follow(bucket, owners);
+            return follow(replica, owners);
         }
         HazelcastInstance here = localMember();
-        if (bucket == null) {
+        if (replica == null) {
             return MISSING;
         }
         if (!host().allReplicasPresent(here, partition)) {
             return UNASSIGNED;
         }
-        owners = bucket.version();
+        owners = replica.version();
         return FOLLOWED;
     }
 
-    private int follow(@Nullable Bucket bucket, BucketVersion atLeast) {
-        if (bucket == null || bucket.version().compareTo(atLeast) < 0) {
+    private int follow(@Nullable ReplicaVersion replica, BucketVersion atLeast) {
+        if (replica == null || replica.version().compareTo(atLeast) < 0) {
             LOG.info("backup replica is behind, starting a full resync from the owner; partition={}", partition);
             GridMember.of(localMember()).resyncBackup(ClusterMaps.BUCKETS, partition);
             throw new ReplicaDivergedException("a replica of bucket " + partition + " is at "
-                    + (bucket == null ? "nothing" : bucket.version()) + ", its owner at " + atLeast);
+                    + (replica == null ? "nothing" : replica.version()) + ", its owner at " + atLeast);
         }
         return FOLLOWED;
     }

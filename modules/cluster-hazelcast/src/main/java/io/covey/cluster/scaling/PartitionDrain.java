@@ -65,6 +65,7 @@ public final class PartitionDrain {
     private final ChunkStore chunks;
     private final ChunkExchange exchange;
     private @Nullable Thread running;
+    private volatile boolean keepsFiles;
     private volatile String failure = "";
     private final AtomicInteger refusals = new AtomicInteger();
 
@@ -90,6 +91,15 @@ public final class PartitionDrain {
      */
     public void announce() {
         answer(registry.setAsync(LEAVING_PREFIX + nodeId, true, ANNOUNCED_HOURS, TimeUnit.HOURS));
+    }
+
+    /** Makes this member keep its files while its partitions migrate, so that it catches up from them after its restart. */
+    public void keepFiles() {
+        keepsFiles = true;
+    }
+
+    public boolean keepsFiles() {
+        return keepsFiles;
     }
 
     /**

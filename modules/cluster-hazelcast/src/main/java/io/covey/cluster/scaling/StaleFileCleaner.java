@@ -37,7 +37,8 @@ public final class StaleFileCleaner {
     private boolean hadReplicas;
     private int runsWithoutReplicas;
 
-    /** @param recovered whether the owners have adopted this member's newer replicas. No files are deleted before that */
+    /** @param recovered whether files may be deleted: the owners have adopted this member's newer replicas, and it does not
+     *     keep its files for a restart */
     public StaleFileCleaner(HazelcastBuckets buckets, PartitionHost host, BooleanSupplier recovered) {
         this.recovered = recovered;
         this.hazelcast = buckets.member();
@@ -55,6 +56,7 @@ public final class StaleFileCleaner {
 
     /** Checks every partition once. */
     public void runOnce() {
+        host.storage().spares().expire();
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
             if (isStale(partition) && host.storage().mayHold(partition)) {
                 dropBucket(partition);

@@ -2,12 +2,14 @@ package io.covey.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestMember;
 import io.covey.grid.GridMember;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,7 +17,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MovePaceTest {
     private volatile boolean allServed = true;
-    private final MigrationThrottle pace = new MigrationThrottle(() -> allServed);
+    private final CompletableFuture<Object> prepared = new CompletableFuture<>();
+    private final MigrationThrottle pace = new MigrationThrottle(() -> allServed, (partition, to, index) -> prepared);
     private long now = Long.MAX_VALUE - 1_000; // it overflows, as the clock may
 
     private void moved(long millis) {
@@ -59,8 +62,8 @@ class MovePaceTest {
 
     /** A second move, which waits while the first one is under way. */
     private Thread waitingForTheFirst() throws InterruptedException {
-        pace.beforeMigration();
-        Thread next = new Thread(pace::beforeMigration);
+        pace.beforeMigration(0, null, 0);
+        Thread next = new Thread(() -> pace.beforeMigration(0, null, 0));
         next.start();
         next.join(100);
         assertThat(next.isAlive()).isTrue();
@@ -84,7 +87,38 @@ class MovePaceTest {
         pace.memberLeft();
 
         next.join();
-        pace.beforeMigration();
+        pace.beforeMigration(0, null, 0);
+    }
+
+    private Thread waitingForTheCopy() throws InterruptedException {
+        Thread move = new Thread(() -> pace.beforeMigration(0, new Address(), 1));
+        move.start();
+        move.join(100);
+        assertThat(move.isAlive()).isTrue();
+        return move;
+    }
+
+    @Test
+    void aMigrationStartsWhenItsPreparationEndsEvenInFailure() throws Exception {
+        Thread move = waitingForTheCopy();
+
+        prepared.completeExceptionally(new IllegalStateException("the destination has stopped"));
+
+        assertThat(ends(move)).isTrue();
+    }
+
+    @Test
+    void aPreparationDoesNotDelayAFailover() throws Exception {
+        Thread move = waitingForTheCopy();
+
+        pace.memberLeft();
+
+        assertThat(ends(move)).isTrue();
+    }
+
+    private static boolean ends(Thread move) throws InterruptedException {
+        move.join(15_000); // half of the timeout of a preparation
+        return !move.isAlive();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.covey.server.backend;
 
 import io.covey.broker.Node;
 import io.covey.broker.spi.BucketGateway;
+import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.scaling.PartitionDrain;
 import io.covey.config.Configuration;
 import io.covey.config.StorageKeys;
@@ -63,6 +64,11 @@ public interface Backend {
 
     /** Returns the number of owned partitions with a missing or lagging backup. Thread-safe. */
     int underReplicatedPartitions();
+
+    /** Returns how often this node has received a replica in the given way. Thread-safe. */
+    default long replicasReceived(ReplicaTransfers.Kind kind) {
+        return 0;
+    }
 
     /** Returns the cluster's zones and what the loss of each would cost. Thread-safe. */
     default ZoneStatus zones() {

@@ -6,6 +6,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.ClusterListener;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.node.ClusterNode;
+import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.cluster.scaling.NodeRemoval;
 import io.covey.cluster.scaling.PartitionDrain;
 import io.covey.cluster.scaling.StopSafety;
@@ -189,6 +190,12 @@ public final class ClusterBackend implements Backend {
     public int underReplicatedPartitions() {
         ClusterNode running = member;
         return running == null ? 0 : running.underReplicatedPartitions();
+    }
+
+    @Override
+    public long replicasReceived(ReplicaTransfers.Kind kind) {
+        ClusterNode running = member;
+        return running == null ? 0 : running.replicasReceived(kind);
     }
 
     @Override

@@ -226,6 +226,15 @@ public final class GracefulLeave {
         return waitUntil(() -> partitionDrain.behind().isEmpty()) ? "" : partitionDrain.behind();
     }
 
+    /** Like {@link #migrateData}, but keeps this node's files, from which it catches up when it returns. */
+    public String migrateDataForRestart() throws InterruptedException {
+        PartitionDrain partitionDrain = backend.partitionDrain();
+        if (partitionDrain != null) {
+            partitionDrain.keepFiles();
+        }
+        return migrateData();
+    }
+
     /** A node that only stops skips this step, because it returns with its disk. */
     private String awaitQueuesCopied() throws InterruptedException {
         PartitionDrain partitionDrain = backend.partitionDrain();

@@ -1,6 +1,7 @@
 package io.covey.server.health;
 
 import io.covey.broker.Node;
+import io.covey.cluster.replication.ReplicaTransfers;
 import io.covey.config.MqttKeys;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketMemoryTracker;
@@ -66,6 +67,9 @@ public final class NodeStatistics {
             metrics.addRefusedNodes(reason.name().toLowerCase(Locale.ROOT), () -> backend.refusedNodes(reason));
         }
         metrics.addPartitions(settings.partitions(), backend::ownedPartitions, backend::underReplicatedPartitions);
+        for (ReplicaTransfers.Kind kind : ReplicaTransfers.Kind.values()) {
+            metrics.addReplicasReceived(kind.name().toLowerCase(Locale.ROOT), () -> backend.replicasReceived(kind));
+        }
         metrics.addCluster(running::members, running::membersNeeded, running::routes);
         metrics.addHealth(health);
         metrics.addSelfTestDelay(readinessProbe::silentSeconds);

@@ -60,6 +60,16 @@ public record SnapshotFile(int partition, long position, boolean synced) {
         write(disk, version, length, LogFormat.crc(bucket, 0, length), out -> out.write(bucket, 0, length));
     }
 
+    /** Writes the file atomically from a received snapshot, and syncs it if {@link #synced} is true. */
+    public void write(Disk disk, EncodedSnapshot bucket) throws IOException {
+        write(
+                disk,
+                bucket.version().version(),
+                bucket.length(),
+                LogFormat.crc(bucket.array(), bucket.offset(), bucket.length()),
+                out -> out.write(bucket.array(), bucket.offset(), bucket.length()));
+    }
+
     /** Writes the file atomically without copying large payloads, and syncs it if {@link #synced} is true. */
     public void write(Disk disk, BucketVersion version, SplicedBytes bucket) throws IOException {
         write(disk, version, bucket.length(), LogFormat.crc(bucket), out -> bucket.writeTo(out::write));

@@ -1,9 +1,11 @@
 package io.covey.storage.log;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.chunk.ChunkStore;
+import io.covey.storage.format.EncodedSnapshot;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -93,6 +95,24 @@ public interface BucketJournal {
      * which case the replica must not confirm it.
      */
     boolean writeSnapshot(int partition, Bucket bucket);
+
+    /** Writes a received snapshot without decoding it. Returns false if the caller must use {@link #writeSnapshot}. */
+    default boolean writeEncoded(int partition, EncodedSnapshot snapshot) {
+        return !isEnabled();
+    }
+
+    /** Returns whether the partition's files have exactly this state, and {@link #appendUnapplied} can continue them. */
+    default boolean endsAt(int partition, ReplicaVersion version) {
+        return !isEnabled();
+    }
+
+    /**
+     * Appends a batch that the replica applies later, to be written by the next {@link #flush}. Returns false, and
+     * appends nothing, unless the files {@linkplain #endsAt end at} the state before it.
+     */
+    default boolean appendUnapplied(int partition, ReplicationStep step, byte[] batch, int length) {
+        return !isEnabled();
+    }
 
     /** Writes a full snapshot unless the bucket's current version is already stored. Returns false on failure. */
     boolean ensureWritten(int partition, Bucket bucket);

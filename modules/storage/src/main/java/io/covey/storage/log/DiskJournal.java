@@ -1,6 +1,7 @@
 package io.covey.storage.log;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketVersion;
@@ -16,6 +17,7 @@ import io.covey.storage.disk.Disk;
 import io.covey.storage.disk.DiskReserve;
 import io.covey.storage.disk.NioDisk;
 import io.covey.storage.disk.PageCacheState;
+import io.covey.storage.format.EncodedSnapshot;
 import io.covey.storage.format.FileManifest;
 import io.covey.storage.format.SnapshotFile;
 import java.io.IOException;
@@ -207,6 +209,54 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean writeSnapshot(int partition, Bucket bucket) {
+        if (!beginSnapshot(partition)) {
+            return false;
+        }
+        Snapshot snapshot = snapshot(bucket);
+        SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
+        return finishSnapshot(
+                file,
+                file.bytes(snapshot.bytes().length()),
+                () -> file.write(disk, snapshot.version(), snapshot.bytes()),
+                bucket.replicaVersion(),
+                bucket.distinctBytes());
+    }
+
+    @Override
+    public boolean writeEncoded(int partition, EncodedSnapshot snapshot) {
+        if (!isHealthy() || !beginSnapshot(partition)) {
+            return false;
+        }
+        SnapshotFile file = new SnapshotFile(partition, log.end(), false);
+        return finishSnapshot(
+                file,
+                file.bytes(snapshot.length()),
+                () -> file.write(disk, snapshot),
+                snapshot.version(),
+                snapshot.bucketBytes());
+    }
+
+    @Override
+    public boolean endsAt(int partition, ReplicaVersion version) {
+        return isHealthy() && filesOf[partition].endAt(version.version(), version.owner());
+    }
+
+    @Override
+    public boolean appendUnapplied(int partition, ReplicationStep step, byte[] batch, int length) {
+        if (!endsAt(partition, ReplicaVersion.before(step))) {
+            return false;
+        }
+        log.append(LogFormat.BATCH, partition, head(partition, step), batch, length);
+        filesOf[partition].advanceTo(step.after(), step.owner());
+        return true;
+    }
+
+    /** Returns whether nothing has failed that only a snapshot of the decoded bucket can repair. */
+    private boolean isHealthy() {
+        return !syncRecovery.isActive() && !log.isBroken();
+    }
+
+    private boolean beginSnapshot(int partition) {
         if (!chunks.of(partition).isSpillWritten()) {
             return false; // recovery would skip the earlier records, from which it rebuilds unwritten chunks
         }
@@ -217,19 +267,21 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             // effect.
             var unused = log.appendSynced(0);
         }
-        Snapshot snapshot = snapshot(bucket);
-        SnapshotFile file = new SnapshotFile(partition, snapshot.position(), false);
+        return true;
+    }
+
+    private boolean finishSnapshot(
+            SnapshotFile file, long bytes, DiskReserve.RetryableWrite write, ReplicaVersion version, long bucketBytes) {
+        PartitionFiles files = filesOf[file.partition()];
         try {
-            long bytes = file.bytes(snapshot.bytes().length());
-            DiskReserve.RetryableWrite write = () -> file.write(disk, snapshot.version(), snapshot.bytes());
             if (files.snapshotBytes() > 0) { // it replaces a snapshot and records, as in a compaction
                 reserve.writeWithFullReserve(bytes, write);
             } else {
                 reserve.writeLog(bytes, write);
             }
-            files.recordSize(bucket);
-            files.markTaken(snapshot.position());
-            files.advanceTo(bucket.version(), bucket.owner());
+            files.recordSize(bucketBytes);
+            files.markTaken(file.position());
+            files.advanceTo(version.version(), version.owner());
             synchronizer.addFile(file.name(), () -> compactor.snapshotSynced(file, bytes));
             return true;
         } catch (IOException failure) {

@@ -82,7 +82,11 @@ public final class PartitionFiles {
     }
 
     public void recordSize(Bucket bucket) {
-        bucketBytes = bucket.distinctBytes();
+        recordSize(bucket.distinctBytes());
+    }
+
+    void recordSize(long bytes) {
+        bucketBytes = bytes;
     }
 
     /** Estimates by how much the next snapshot is larger than the current one. Negative if it is smaller. */

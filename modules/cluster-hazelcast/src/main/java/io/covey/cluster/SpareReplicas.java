@@ -1,0 +1,34 @@
+package io.covey.cluster;
+
+import io.covey.bucket.Bucket;
+import java.lang.ref.SoftReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The large buckets that this member has recovered from its disk and that the cluster no longer needs. If the member gets
+ * such a partition, it only has to apply the batches that it has missed. The references are soft, so a full heap drops
+ * them. Thread-safe.
+ */
+public final class SpareReplicas {
+    private final Map<Integer, Spare> spares = new ConcurrentHashMap<>();
+
+    private record Spare(SoftReference<Bucket> bucket, long sinceNanos) {}
+
+    /** Adds a bucket that no other code uses any more. */
+    void add(int partition, Bucket bucket) {
+        spares.put(partition, new Spare(new SoftReference<>(bucket), System.nanoTime()));
+    }
+
+    /** Removes and returns a partition's bucket, or null. */
+    public @Nullable Bucket take(int partition) {
+        Spare spare = spares.remove(partition);
+        return spare == null ? null : spare.bucket.get();
+    }
+
+    /** Drops the buckets for which no owner keeps a tail any more. Call it periodically. */
+    public void expire() {
+        spares.values().removeIf(spare -> System.nanoTime() - spare.sinceNanos >= ReplicaTail.KEPT_NANOS);
+    }
+}

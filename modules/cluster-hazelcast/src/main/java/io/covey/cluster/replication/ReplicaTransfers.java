@@ -1,0 +1,211 @@
+package io.covey.cluster.replication;
+
+import com.hazelcast.cluster.Address;
+import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
+import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.cluster.BucketHolder;
+import io.covey.cluster.ReplicaTail;
+import io.covey.grid.GridMember;
+import io.covey.protocol.SplicedBytes;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the form in which a replica travels to another member, and turns what arrives into a replica (ADR 0026).
+ *
+ * <table><caption>Forms</caption>
+ * <tr><td>tail</td><td>in a planned migration, if the destination has {@linkplain ReplicaPrefetcher prefetched} a
+ * copy</td></tr>
+ * <tr><td>snapshot with position</td><td>for any other large bucket; {@linkplain ReplicaBuilder built} in the
+ * background</td></tr>
+ * <tr><td>{@link BucketTransfer}</td><td>for a small bucket, or one with many large payloads; decoded on arrival</td></tr>
+ * </table>
+ */
+public final class ReplicaTransfers {
+    /** All tails together may use this fraction of the heap, and so may the unapplied batches of all pending replicas. */
+    private static final int HEAP_PER_TAIL_BYTE = 32;
+
+    /** The tail of the one partition that is migrating may use this fraction of the heap. */
+    private static final int HEAP_PER_MIGRATING_TAIL_BYTE = 64;
+
+    /** Until a snapshot is decoded, it shares no payloads with other buckets. They may take this fraction of the heap. */
+    private static final int HEAP_PER_UNSHARED_PAYLOAD_BYTE = 1_024;
+
+    private static final byte[] NOTHING = {};
+
+    private final PartitionHost host;
+    private final ReplicaBuilder builder;
+    private final ReplicaPrefetcher prefetcher;
+    private final ReplicaTail.Budget budget;
+    private final long payloadBytesMax;
+    private final AtomicLongArray counts = new AtomicLongArray(Kind.values().length);
+
+    /** How this member has received a replica, or the copy for one. */
+    public enum Kind {
+        /** A snapshot that was decoded on the partition thread. */
+        SMALL,
+        /** A snapshot that paused its partition while it was sent, and is decoded in the background. */
+        SNAPSHOT,
+        /** A snapshot that was fetched before a migration. */
+        PREFETCH,
+        /** The bucket on this member's disk, brought up to date before a migration. */
+        OWN_DISK,
+        /** The last batches, which completed a copy. */
+        TAIL
+    }
+
+    ReplicaTransfers(PartitionHost host, int partitions, long heapBytes) {
+        this.host = host;
+        this.builder = new ReplicaBuilder(host, partitions);
+        this.prefetcher = new ReplicaPrefetcher(host, this);
+        long bytesMax = heapBytes / HEAP_PER_TAIL_BYTE / partitions;
+        this.budget = new ReplicaTail.Budget(bytesMax, Math.max(bytesMax, heapBytes / HEAP_PER_MIGRATING_TAIL_BYTE));
+        this.payloadBytesMax = heapBytes / HEAP_PER_UNSHARED_PAYLOAD_BYTE;
+    }
+
+    ReplicaBuilder builder() {
+        return builder;
+    }
+
+    ReplicaPrefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    /** Returns the size of the batches that a pending replica may confirm before it must be built. */
+    long unappliedBytesMax() {
+        return budget.bytesMax();
+    }
+
+    void count(Kind kind) {
+        counts.incrementAndGet(kind.ordinal());
+    }
+
+    /** Returns how often this member has received a replica in this way. */
+    public long received(Kind kind) {
+        return counts.get(kind.ordinal());
+    }
+
+    private boolean isEnabled() {
+        return host.format().version() >= FormatVersion.BACKGROUND_COPIES;
+    }
+
+    private boolean hasPosition(Bucket bucket) {
+        return isEnabled()
+                && bucket.distinctBytes() >= BucketHolder.LARGE_BYTES
+                && bucket.largePayloadBytes() - bucket.duplicateBytes() <= payloadBytesMax;
+    }
+
+    /** Adds a batch that the replica has to its tail. Runs on the partition thread. */
+    void recordInTail(int partition, BucketHolder holder, Batch batch, ReplicationStep step) {
+        PartitionLocator locator = host.locator();
+        if (locator != null && holder.isLarge() && isEnabled()) {
+            holder.tail().add(batch, step, locator.member().assignmentVersion(partition), budget);
+        } else {
+            holder.tail().clear();
+        }
+    }
+
+    /** Encodes a whole bucket. Call it on the partition thread, or while no batch can run. */
+    SplicedBytes encode(Bucket bucket) {
+        return hasPosition(bucket)
+                ? ReplicaCodec.positioned(bucket)
+                : host.transfer().encode(bucket);
+    }
+
+    /** Encodes a replica that Hazelcast sends. */
+    SplicedBytes encode(BucketHolder holder, Bucket bucket) {
+        ReplicaTail.Offer offer = holder.tail().takeOffer();
+        PartitionLocator locator = host.locator();
+        SplicedBytes tail = offer != null
+                        && locator != null
+                        && offer.destination().equals(locator.member().migrationDestination(offer.partition()))
+                ? tail(offer.partition(), holder, bucket, offer.copy())
+                : null;
+        return tail == null ? encode(bucket) : tail;
+    }
+
+    private static @Nullable SplicedBytes tail(int partition, BucketHolder holder, Bucket bucket, ReplicaVersion from) {
+        List<AppliedBatch> batches = holder.tail().between(from, bucket.replicaVersion());
+        return batches == null
+                ? null
+                : ReplicaCodec.tail(new ReplicaCodec.Tail(partition, bucket.replicaVersion(), batches));
+    }
+
+    /** Returns the replica that a result of {@link #encode} describes. */
+    BucketHolder decode(byte[] bytes) {
+        if (ReplicaCodec.isTail(bytes)) {
+            BucketHolder replica = prefetcher.complete(ReplicaCodec.readTail(bytes));
+            count(Kind.TAIL);
+            return replica;
+        }
+        if (!ReplicaCodec.isPositioned(bytes)) {
+            count(Kind.SMALL);
+            return new BucketHolder(host.transfer().decode(bytes));
+        }
+        count(Kind.SNAPSHOT);
+        builder.replicaArrived();
+        return ReplicaCodec.readPositioned(bytes).toPending(host.limits());
+    }
+
+    /** Makes the destination of a planned migration prefetch the partition. The result completes when it is ready. */
+    public CompletableFuture<?> prepare(GridMember here, int partition, Address destination, int replicaIndex) {
+        // Hazelcast also migrates replica indexes beyond the backup count, which hold no bucket.
+        return isEnabled() && replicaIndex >= 0 && replicaIndex <= host.backupCount()
+                ? here.invokeOnce(destination, new ReplicaQuery(ReplicaQuery.Kind.PREPARE, partition, null))
+                : CompletableFuture.completedFuture(NOTHING);
+    }
+
+    /** Responds with the batches after a copy, or with a snapshot if they are not all here or there is no copy. */
+    void serveFetch(int partition, @Nullable ReplicaVersion copy, Consumer<Object> respond) {
+        onOwned(partition, respond, holder -> {
+            Bucket bucket = holder.bucket();
+            if (bucket == null || !hasPosition(bucket)) {
+                return NOTHING;
+            }
+            holder.tail().expectMigration();
+            SplicedBytes tail = copy == null ? null : tail(partition, holder, bucket, copy);
+            return (tail == null ? ReplicaCodec.positioned(bucket) : tail).toByteArray();
+        });
+    }
+
+    /** Records the tail from now on, and which copy the destination has. */
+    void serveOffer(int partition, UUID destination, @Nullable ReplicaVersion copy, Consumer<Object> respond) {
+        onOwned(partition, respond, holder -> {
+            holder.tail().expectMigration();
+            if (copy != null) {
+                holder.tail().offer(new ReplicaTail.Offer(partition, destination, copy));
+            }
+            return NOTHING;
+        });
+    }
+
+    private void onOwned(int partition, Consumer<Object> respond, Function<BucketHolder, byte[]> task) {
+        PartitionLocator locator = host.locator();
+        if (locator == null) {
+            respond.accept(NOTHING);
+            return;
+        }
+        var unused = CompletableFuture.supplyAsync(
+                        () -> {
+                            BucketHolder holder =
+                                    locator.member().isOwner(partition) ? locator.holder(partition) : null;
+                            return holder == null ? NOTHING : task.apply(holder);
+                        },
+                        job -> locator.member().onPartitionThread(partition, job))
+                .whenComplete((bytes, failure) -> respond.accept(failure == null ? bytes : failure));
+    }
+
+    public void close() {
+        builder.close();
+        prefetcher.close();
+    }
+}

@@ -1,0 +1,337 @@
+package io.covey.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.BucketVersion;
+import io.covey.cluster.ClusterSettings;
+import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.Replicas;
+import io.covey.cluster.TestCluster;
+import io.covey.cluster.TestMember;
+import io.covey.cluster.replication.ReplicaTransfers.Kind;
+import io.covey.storage.Durability;
+import io.covey.storage.RecoveredReplica;
+import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageSettings;
+import io.covey.storage.log.DiskJournal;
+import io.covey.storage.recovery.StorageDirectory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves buckets that are large enough to be copied in the background (ADR 0026). */
+@Timeout(180)
+@Tag("slow")
+class LargeReplicaTest {
+    private static final int SESSIONS = 2_500;
+
+    @TempDir
+    Path disks;
+
+    private final List<ClusterSettings> settings = TestMember.settings(4, 3, 1);
+    private final List<TestMember> members = new CopyOnWriteArrayList<>();
+    private final int[] appended = new int[TestMember.PARTITIONS];
+    private TestMember sender;
+
+    @AfterEach
+    void close() {
+        members.forEach(TestMember::close);
+    }
+
+    private StorageDirectory directory(ClusterSettings of) {
+        String name = "n" + of.address().port();
+        return StorageDirectory.open(disks.resolve(name), name, of.clusterName(), TestMember.PARTITIONS);
+    }
+
+    private TestMember start(ClusterSettings each) {
+        StorageDirectory directory = directory(each);
+        var copies = directory.recover(BucketLimits.DEFAULT);
+        assertThat(copies).allMatch(copy -> copy.damage() == null);
+        DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
+        return new TestMember(
+                each, new ClusterStorage(directory, journal, copies, Durability.OS, 0, false), journal::close);
+    }
+
+    private void startThree() {
+        members.addAll(TestMember.startAll(settings.subList(0, 3), this::start));
+        sender = TestMember.byAge(members).get(0);
+    }
+
+    private void startWithFleet() {
+        startThree();
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            TestCluster.session(sender, partition, "reader", "t");
+            sender.confirm(
+                    partition,
+                    IntStream.range(0, SESSIONS)
+                            .mapToObj(i -> TestCluster.open(sender, "device-" + i))
+                            .toArray(Command[]::new));
+        }
+    }
+
+    private void append(int partition) {
+        sender.confirm(partition, TestCluster.append("t/a", appended[partition]++));
+    }
+
+    private void appendToAll() {
+        IntStream.range(0, TestMember.PARTITIONS).forEach(this::append);
+    }
+
+    private void underLoad(Runnable operation) {
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> load = CompletableFuture.runAsync(
+                () -> {
+                    while (!done.get()) {
+                        appendToAll();
+                        LockSupport.parkNanos(20_000_000);
+                    }
+                },
+                task -> new Thread(task, "test-load").start());
+        try {
+            operation.run();
+        } finally {
+            done.set(true);
+        }
+        load.join();
+    }
+
+    private TestMember join(ClusterSettings each) {
+        TestMember member = start(each);
+        members.add(member);
+        member.awaitFormed();
+        member.await(() -> member.owned.length > 0);
+        TestMember.atRest(members);
+        return member;
+    }
+
+    private void crash(TestMember member) {
+        members.remove(member);
+        member.crash();
+    }
+
+    private void assertComplete() {
+        TestMember.atRest(members);
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            assertThat(Replicas.<Long>of(members, partition, 0, bucket -> bucket.statistics()
+                            .queues()
+                            .messages()))
+                    .isEqualTo(appended[partition]);
+            assertThat(Replicas.of(members, partition, 1, Bucket::digest))
+                    .isEqualTo(Replicas.of(members, partition, 0, Bucket::digest));
+        }
+        assertThat(members).allMatch(member -> member.halts.isEmpty());
+    }
+
+    /** Checks the replicas in memory, and that each disk has the replicas of its member. */
+    private void assertCompleteOnDisk() {
+        appendToAll();
+        assertComplete();
+        List<TestMember> all = List.copyOf(members);
+        long[][] digests = new long[all.size()][TestMember.PARTITIONS];
+        for (int i = 0; i < all.size(); i++) {
+            for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+                TestMember member = all.get(i);
+                boolean held = Replicas.isReplica(member, partition, 0) || Replicas.isReplica(member, partition, 1);
+                digests[i][partition] = held ? TestCluster.digest(member, partition) : 0;
+            }
+        }
+        TestMember.crashTogether(all);
+        members.clear();
+        for (int i = 0; i < all.size(); i++) {
+            for (RecoveredReplica copy : readDisk(all.get(i))) {
+                if (digests[i][copy.partition()] != 0) {
+                    assertThat(copy.damage()).isNull();
+                    assertThat(copy.bucket().digest()).isEqualTo(digests[i][copy.partition()]);
+                }
+            }
+        }
+    }
+
+    private List<RecoveredReplica> readDisk(TestMember crashed) {
+        StorageDirectory directory = directory(crashed.settings);
+        List<RecoveredReplica> copies = directory.recover(BucketLimits.DEFAULT);
+        directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE).close();
+        return copies;
+    }
+
+    private TestMember replica(int partition, int index) {
+        return members.stream()
+                .filter(member -> Replicas.isReplica(member, partition, index))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private int partitionNotOwnedBySender() {
+        return IntStream.range(0, TestMember.PARTITIONS)
+                .filter(partition -> !sender.owns(partition))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Turns a backup into one that has just arrived. Its builder does not know of it, so it stays pending. */
+    private TestMember pendingBackup(int partition) {
+        TestMember backup = replica(partition, 1);
+        Replicas.at(backup, partition, holder -> {
+            byte[] bytes = ReplicaCodec.positioned(holder.bucket()).toByteArray();
+            backup.storage.journal().forget(partition);
+            holder.replace(ReplicaCodec.readPositioned(bytes).toPending(BucketLimits.DEFAULT));
+            return true;
+        });
+        return backup;
+    }
+
+    private static boolean isPending(TestMember member, int partition) {
+        return Replicas.at(member, partition, holder -> holder.pending() != null);
+    }
+
+    @Test
+    void aBackupConfirmsBatchesByLoggingThemBeforeItIsBuilt() { // [durable before ack]
+        startWithFleet();
+        Batch beforeTheCopy = sender.batch(0, TestCluster.append("t/a", appended[0]++));
+        sender.confirm(0, beforeTheCopy);
+        TestMember backup = pendingBackup(0);
+
+        sender.confirm(0, beforeTheCopy);
+        for (int i = 0; i < 20; i++) {
+            append(0);
+        }
+
+        assertThat(isPending(backup, 0)).isTrue();
+        long digest = TestCluster.digest(replica(0, 0), 0);
+        crash(backup);
+        assertThat(readDisk(backup).get(0).bucket().digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void aPendingBackupThatIsPromotedHasEveryConfirmedBatch() {
+        startWithFleet();
+        int partition = partitionNotOwnedBySender();
+        TestMember backup = pendingBackup(partition);
+        appendToAll();
+        assertThat(isPending(backup, partition)).isTrue();
+
+        underLoad(() -> {
+            crash(replica(partition, 0));
+            TestMember.atRest(members);
+        });
+
+        assertThat(members).anyMatch(member -> member.node.replicasReceived(Kind.SNAPSHOT) > 0);
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aPendingBackupIsBuiltWhenItsBatchesExceedTheirLimit() {
+        startWithFleet();
+        TestMember backup = pendingBackup(0);
+        long limit = PartitionHost.of(Replicas.hazelcast(backup)).replicas().unappliedBytesMax();
+        Command[] unrouted = IntStream.range(0, 20)
+                .mapToObj(i -> TestCluster.append("other", "x".repeat(50_000)))
+                .toArray(Command[]::new);
+
+        for (long sent = 0; sent < limit + 2_000_000; sent += 1_000_000) {
+            sender.confirm(0, unrouted);
+        }
+
+        assertThat(isPending(backup, 0)).isFalse();
+        assertComplete();
+    }
+
+    @Test
+    void aJoinAndADrainCopyFirstAndSwitchWithTheTail() {
+        startWithFleet();
+
+        underLoad(() -> {
+            TestMember added = join(settings.get(3));
+            assertThat(added.node.replicasReceived(Kind.PREFETCH)).isPositive();
+            assertThat(added.node.replicasReceived(Kind.TAIL)).isPositive();
+            TestMember drained = TestMember.byAge(members).get(1);
+            drained.node.drain().begin();
+            drained.await(() -> drained.node.drain().isWithoutData());
+            crash(drained);
+        });
+
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aRestartedMemberCatchesUpFromItsOwnDisk() {
+        startWithFleet();
+        TestMember killed = TestMember.byAge(members).get(2);
+        crash(killed);
+        TestMember.atRest(members);
+
+        underLoad(() -> {
+            TestMember restarted = join(killed.settings);
+            assertThat(restarted.node.replicasReceived(Kind.OWN_DISK)).isPositive();
+        });
+
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aTailThatFindsNoCopyFailsItsMigration() {
+        members.add(new TestMember(TestMember.settings(1, 1, 0).get(0)));
+        ReplicaTransfers transfers =
+                PartitionHost.of(Replicas.hazelcast(members.get(0))).replicas();
+        byte[] tail = ReplicaCodec.tail(new ReplicaCodec.Tail(0, new ReplicaVersion(BucketVersion.ZERO, 0), List.of()))
+                .toByteArray();
+
+        assertThatThrownBy(() -> transfers.decode(tail)).hasMessageContaining("copy does not match");
+    }
+
+    @Test
+    void aDestinationThatFailsDuringItsCopyLosesNothing() {
+        startWithFleet();
+
+        underLoad(() -> {
+            TestMember added = start(settings.get(3));
+            members.add(added);
+            added.await(() -> added.node.replicasReceived(Kind.PREFETCH) > 0);
+            crash(added);
+            TestMember.atRest(members);
+        });
+
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void anOwnerThatFailsDuringACopyLosesNothing() {
+        startWithFleet();
+
+        underLoad(() -> {
+            TestMember owner = TestMember.byAge(members).get(1);
+            TestMember added = start(settings.get(3));
+            members.add(added);
+            added.await(() -> added.node.replicasReceived(Kind.PREFETCH) > 0);
+            crash(owner);
+            TestMember.atRest(members);
+        });
+
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void allMembersRestartFromTheirDisks() {
+        startWithFleet();
+        assertCompleteOnDisk();
+
+        startThree();
+
+        assertCompleteOnDisk();
+    }
+}
