@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GridBuckets {
     private static final long OFFER_AGAIN_MICROS = 500_000;
+    private static final long PREFETCH_MICROS_MAX = 100_000;
     private static final long MIGRATION_MICROS_MAX = 2_000_000;
 
     private final EventQueue events;
@@ -69,7 +71,7 @@ final class GridBuckets {
         byte[] snapshot = grid.snapshot(bucket);
         network.stream(owner.process.host(), target.process.host(), target.process, () -> {
             if (target.isBackupOf(owner, partition)) {
-                target.replicas.put(partition, grid.restore(snapshot));
+                target.replicas.put(partition, target.copies.received(partition, () -> grid.restore(snapshot)));
             }
         });
     }
@@ -187,7 +189,7 @@ final class GridBuckets {
         });
     }
 
-    /** Pauses a partition, copies its bucket to the targets, and then assigns it to the new holders. */
+    /** Copies a bucket while its partition serves, pauses it for the tail, and then assigns it to the new holders. */
     private void migrate(
             GridMember master, int partition, long from, List<Long> targets, Supplier<List<Long>> holders) {
         GridMember source = grid.known(from);
@@ -200,7 +202,7 @@ final class GridBuckets {
                 rebalanceLater(master);
             }
         });
-        network.stream(master.process.host(), source.process.host(), source.process, () -> {
+        afterPrefetch(master, source, partition, copy -> {
             Bucket bucket = source.replicas.get(partition);
             if (bucket == null
                     || !follows(source, master, version)
@@ -208,11 +210,11 @@ final class GridBuckets {
                 return;
             }
             source.migrating.add(partition);
-            byte[] snapshot = grid.snapshot(bucket);
+            Supplier<Bucket> migrated = source.copies.migrate(partition, bucket, copy, grid::restore);
             Predicate<GridMember> receive = target -> {
                 boolean accepted = follows(target, master, version);
                 if (accepted && target != source) {
-                    target.replicas.put(partition, grid.restore(snapshot));
+                    target.replicas.put(partition, migrated.get());
                     grid.ownerChanges(source);
                 }
                 return accepted;
@@ -226,6 +228,19 @@ final class GridBuckets {
                     rebalanceLater(master);
                 }
             });
+        });
+    }
+
+    /** Takes a copy at the source, and continues there after the time that the destination needs to build it. */
+    private void afterPrefetch(
+            GridMember master, GridMember source, int partition, Consumer<BackgroundCopies.Prefetched> then) {
+        network.stream(master.process.host(), source.process.host(), source.process, () -> {
+            Bucket bucket = source.replicas.get(partition);
+            if (bucket != null) {
+                BackgroundCopies.Prefetched copy = source.copies.prefetch(partition, bucket, grid::restore);
+                long micros = events.between(0, Math.min(PREFETCH_MICROS_MAX, grid.rebalanceMicrosMax / 4));
+                events.after(micros, source.process, () -> then.accept(copy));
+            }
         });
     }
 

@@ -1,10 +1,10 @@
 package io.covey.testkit.cluster;
 
-import io.covey.routing.RouteTableWriter;
 import io.covey.broker.Node;
 import io.covey.bucket.Bucket;
 import io.covey.control.MembershipView;
 import io.covey.control.RejoinRule;
+import io.covey.routing.RouteTableWriter;
 import io.covey.testkit.time.SimulatedProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +41,8 @@ final class GridMember {
 
     /** The time until which this member is a slow backup. */
     long slowUntilMicros;
+
+    final BackgroundCopies copies = new BackgroundCopies();
 
     /** The routes that the last incarnation has left for the next. */
     RouteTableWriter keptRoutes = new RouteTableWriter();

@@ -3,12 +3,12 @@ package io.covey.testkit.cluster;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchCodec;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
-import io.covey.bucket.batch.ReorderBuffer;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.control.NodeState;
@@ -205,6 +205,7 @@ final class SimulatedGateway implements BucketGateway {
             reply(owner, () -> call.refuse(refused.rejection()));
         } else if (outcome instanceof BatchOutcome.Applied applied) {
             ReplicationStep step = applied.step();
+            owner.copies.applied(partition, batch, step);
             if (!bucket.version().equals(before)) {
                 grid.lineage().applied(partition, batch, step);
                 spill.applied(owner, partition, bucket);
@@ -280,10 +281,10 @@ final class SimulatedGateway implements BucketGateway {
     private boolean replicate(
             GridMember target, int partition, Batch batch, ReplicationStep step, byte @Nullable [] snapshot) {
         Bucket replica = target.replicas.get(partition);
-        if (replica != null && replica.replicate(batch, step)) {
+        if (replica != null && target.copies.replicate(partition, replica, batch, step)) {
             spill.applied(target, partition, replica);
-            for (ReorderBuffer.Entry next = replica.pollBuffered(); next != null; next = replica.pollBuffered()) {
-                if (replica.replicate(next.batch(), next.step())) {
+            for (AppliedBatch next = replica.pollBuffered(); next != null; next = replica.pollBuffered()) {
+                if (target.copies.replicate(partition, replica, next.batch(), next.step())) {
                     spill.applied(target, partition, replica);
                 }
             }

@@ -1,6 +1,5 @@
 package io.covey.testkit.cluster;
 
-import io.covey.routing.RouteTableWriter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.broker.Node;
@@ -20,6 +19,7 @@ import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.Publish;
+import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.testkit.check.History;
 import io.covey.testkit.check.SimulatedSocket;
