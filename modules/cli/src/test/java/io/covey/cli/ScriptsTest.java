@@ -329,6 +329,23 @@ class ScriptsTest {
                         "cluster: COVEY_CLUSTER_BASE: '65000' is not allowed; expected a port from 1 to 41000\n"));
     }
 
+    @Test
+    void anAddedNodeListsItselfAndKeepsItsEarlierLog() throws Exception {
+        Path script = checkout.resolve("scripts/cluster");
+        script(checkout.resolve("scripts/covey"), "echo \"$@\"; echo covey ready; exec sleep 5");
+        assertThat(run(script, "create", "3", "--set", "a=b")).isEqualTo(new Ended(0, ""));
+        assertThat(run(script, "status").told()).isEmpty();
+        Path node = Files.createDirectory(checkout.resolve(".cluster/4"));
+        Files.writeString(node.resolve("log"), "before\n");
+
+        assertThat(run(script, "start", "4").status()).isZero();
+
+        ProcessHandle.of(Long.parseLong(Files.readString(node.resolve("pid")).strip()))
+                .ifPresent(ProcessHandle::destroy);
+        assertThat(node.resolve("log")).content().contains(":15703,127.0.0.1:15704 ", "--set a=b");
+        assertThat(node.resolve("log.earlier")).hasContent("before");
+    }
+
     /** After a restart of the machine, another program may have the process id. */
     @Test
     void aProcessThatIsNoNodeIsNotSignalled() throws Exception {
