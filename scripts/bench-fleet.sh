@@ -7,6 +7,8 @@ fi
 # The driver's own JIT compilation would compete with that of the cold brokers.
 driver_jvm=(-XX:TieredStopAtLevel=1)
 : >"$scratch/results"
+# Covey and Mosquitto both have Shared Subscriptions. The driver option --no-group overrides this.
+[ "$scenario" != fleet ] || driver_options=(--group "${driver_options[@]}")
 
 # fleet_run [driver option]...: runs the driver once. The user's options override these.
 fleet_run() {

@@ -9,8 +9,10 @@ import io.covey.benchmarks.workload.ConnectCommand;
 import io.covey.benchmarks.workload.DenseCommand;
 import io.covey.benchmarks.workload.FleetCommand;
 import io.covey.benchmarks.workload.IdleCommand;
+import io.covey.benchmarks.workload.MillionCommand;
 import io.covey.benchmarks.workload.OfflineCommand;
 import io.covey.benchmarks.workload.ReconnectStormCommand;
+import io.covey.benchmarks.workload.RegisterCommand;
 import io.covey.benchmarks.workload.RetainedCommand;
 import io.covey.benchmarks.workload.SharedGroupCommand;
 import io.covey.benchmarks.workload.SparseCommand;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Command;
         description = "Load-tests an MQTT broker, verifies delivery, and reports throughput, latency and CPU time.",
         subcommands = {
             FleetCommand.class,
+            RegisterCommand.class,
+            MillionCommand.class,
             DenseCommand.class,
             TransientCommand.class,
             BridgeCommand.class,

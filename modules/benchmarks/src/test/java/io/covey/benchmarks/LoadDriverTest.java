@@ -26,6 +26,8 @@ class LoadDriverTest {
         assertRefused("--publishers must be from 1 to 10", "offline", "--sessions", "10", "--publishers", "11");
         assertRefused("transient does not support --persistent; use dense", "transient", "--persistent");
         assertRefused("sinks needs --covey, --mosquitto or both", "sinks", "--target", "HTTP", "--address", "x");
+        assertRefused("--steps: drain needs add before it", "million", "--steps", "drain");
+        assertRefused("register needs --qos 1 and --mqtt-version 4", "register", "--mqtt-version", "5");
         assertRefused("'localhost' is not host:port", "dense", "--nodes", "localhost");
     }
 

@@ -85,7 +85,7 @@ public final class WireFormat {
         return subscribe(packetId, List.of(filter), qos, version);
     }
 
-    static byte[] subscribe(int packetId, List<String> filters, int qos, int version) {
+    public static byte[] subscribe(int packetId, List<String> filters, int qos, int version) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         writeShort(body, packetId);
         if (version == 5) {

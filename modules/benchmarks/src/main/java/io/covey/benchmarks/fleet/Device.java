@@ -21,6 +21,10 @@ final class Device extends FleetClient {
     private final long[] sentNanos = new long[WINDOW];
     private int sent;
     private int acknowledged;
+
+    /** The sequence number of the first new message of the current connection. */
+    private int firstOfConnection;
+
     private long dueNanos;
     private long periodNanos;
 
@@ -46,6 +50,11 @@ final class Device extends FleetClient {
         return sent - acknowledged;
     }
 
+    /** Returns whether a message that was first sent before the given time is still unacknowledged. */
+    boolean awaitsAckFromBefore(long nanos) {
+        return unacknowledged() > 0 && sentNanos[acknowledged % WINDOW] - nanos < 0;
+    }
+
     @Override
     public @Nullable String willTopic() {
         return statusTopic;
@@ -61,6 +70,7 @@ final class Device extends FleetClient {
         for (int sequence = acknowledged; sequence < sent; sequence++) {
             publish(sequence, statusTopic != null);
         }
+        firstOfConnection = sent;
         return startSchedule(nowNanos);
     }
 
@@ -100,8 +110,8 @@ final class Device extends FleetClient {
     @Override
     public void onAck(int type, int packetId, int reason) {
         if (type == WireFormat.PUBACK && packetId != STATUS_ID) {
-            population.current.ackLatency.record(System.nanoTime() - sentNanos[acknowledged++ % WINDOW]);
-            population.current.acknowledged++;
+            population.recordAck(sentNanos[acknowledged % WINDOW], System.nanoTime(), acknowledged < firstOfConnection);
+            acknowledged++;
         }
     }
 

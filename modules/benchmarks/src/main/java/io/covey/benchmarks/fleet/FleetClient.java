@@ -20,6 +20,7 @@ abstract class FleetClient implements ClientBehavior {
     private @Nullable Connection connection;
     private boolean ready;
     private boolean timedOut;
+    private boolean hasSession;
 
     FleetClient(Population population, int index, ClientSpec spec) {
         this.population = population;
@@ -62,6 +63,8 @@ abstract class FleetClient implements ClientBehavior {
     @Override
     public final void onReady(Connection opened, boolean sessionPresent, int receiveMaximum) {
         ready = true;
+        population.current.lostSessions += hasSession && !sessionPresent ? 1 : 0;
+        hasSession = spec.kept();
         population.addConnected(1);
         population.wakeAt(index, begin(System.nanoTime()));
     }

@@ -21,7 +21,7 @@ public final class FleetOptions {
             description = "time between the messages of a device (default: ${DEFAULT-VALUE})")
     int periodMillis = 2_000;
 
-    @Option(names = "--group", description = "the consumers form one Shared Subscription group")
+    @Option(names = "--group", negatable = true, description = "the consumers form one Shared Subscription group")
     boolean group;
 
     @Option(names = "--publish-only", description = "devices have clean sessions, and no will, status or subscription")

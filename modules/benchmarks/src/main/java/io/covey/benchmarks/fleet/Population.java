@@ -32,6 +32,7 @@ final class Population implements EventLoop.Ticker {
 
     private long tickedNanos = System.nanoTime();
 
+    private long lastAckNanos;
     private int connected;
     private volatile long allConnectedNanos;
 
@@ -45,6 +46,7 @@ final class Population implements EventLoop.Ticker {
     /** Starts connecting the clients, which must be in the order of their indexes. Thread-safe. */
     void start(List<? extends FleetClient> all) {
         loop.submit(() -> {
+            lastAckNanos = System.nanoTime();
             clients.addAll(all);
             loop.add(this);
         });
@@ -75,14 +77,32 @@ final class Population implements EventLoop.Ticker {
         }
     }
 
+    boolean isFullyConnected() {
+        return connected == dueNanos.length;
+    }
+
+    /** Records a PUBACK. {@code resent} is whether the device had to reconnect since it first sent the message. */
+    void recordAck(long sentNanos, long nowNanos, boolean resent) {
+        current.acknowledged++;
+        current.ackLatency.record(nowNanos - sentNanos);
+        if (!resent) {
+            current.connectedAckLatency.record(nowNanos - sentNanos);
+        }
+        current.ackGapNanos = Math.max(current.ackGapNanos, nowNanos - lastAckNanos);
+        lastAckNanos = nowNanos;
+    }
+
     /** Returns when all clients were first connected, or 0 if they have not been. Thread-safe. */
     long allConnectedNanos() {
         return allConnectedNanos;
     }
 
     /** Returns the current interval, and begins the next. */
-    Interval takeInterval() {
+    Interval takeInterval(long nowNanos) {
         Interval finished = current;
+        if (periodNanos > 0) {
+            finished.ackGapNanos = Math.max(finished.ackGapNanos, nowNanos - lastAckNanos);
+        }
         finished.connected = connected;
         current = new Interval();
         return finished;

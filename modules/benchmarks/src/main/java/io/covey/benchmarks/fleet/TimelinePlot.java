@@ -27,27 +27,40 @@ final class TimelinePlot {
     }
 
     static void write(Path file, List<Interval> timeline, Map<Integer, String> marks) {
+        write(file, timeline, marks, "PUBACK latency, p99 in ms", Interval::ackP99Millis);
+    }
+
+    /** Writes a plot whose last panel shows the given latency. */
+    static void write(
+            Path file,
+            List<Interval> timeline,
+            Map<Integer, String> marks,
+            String latencyTitle,
+            ToDoubleFunction<Interval> latency) {
         try {
-            Files.writeString(file, new TimelinePlot(timeline).draw(marks));
+            Files.writeString(file, new TimelinePlot(timeline).draw(marks, latencyTitle, latency));
         } catch (IOException failure) {
             throw new DriverFailure("cannot write the plot to " + file + ": " + failure);
         }
     }
 
-    private String draw(Map<Integer, String> marks) {
+    private String draw(Map<Integer, String> marks, String latencyTitle, ToDoubleFunction<Interval> latency) {
         svg.append("<svg xmlns='http://www.w3.org/2000/svg' width='800' height='430' font-family='sans-serif'"
                 + " font-size='12'>\n<rect width='800' height='430' fill='white'/>\n");
         panel(TOP, "Connected devices", second -> (double) second.connected);
         panel(TOP + PANEL_SPACING, "Deliveries per second", second -> (double) second.delivered);
-        panel(TOP + 2 * PANEL_SPACING, "PUBACK latency, p99 in ms", Interval::ackP99Millis);
+        panel(TOP + 2 * PANEL_SPACING, latencyTitle, latency);
         int step = TICK_SECONDS * (1 + timeline.size() / (15 * TICK_SECONDS));
         for (int second = 0; second <= timeline.size(); second += step) {
             text(x(second), BOTTOM + 18, "middle", second + " s");
         }
-        marks.forEach((second, label) -> {
-            svg.append("<path d='M" + x(second) + " 22V" + BOTTOM + "' stroke='#b42318' stroke-dasharray='4'/>\n");
-            text(x(second), 16, "middle", label);
-        });
+        int row = 0;
+        for (Map.Entry<Integer, String> mark : marks.entrySet()) {
+            int x = x(mark.getKey());
+            int y = 12 + 14 * (row++ % 2); // two rows, so that the labels of short steps do not overlap
+            svg.append("<path d='M" + x + " " + (y + 4) + "V" + BOTTOM + "' stroke='#b42318' stroke-dasharray='4'/>\n");
+            text(x, y, "middle", mark.getValue());
+        }
         return svg.append("</svg>\n").toString();
     }
 

@@ -43,7 +43,7 @@ public final class LatencyHistogram {
         return count;
     }
 
-    long maximumNanos() {
+    public long maximumNanos() {
         return maximumNanos;
     }
 

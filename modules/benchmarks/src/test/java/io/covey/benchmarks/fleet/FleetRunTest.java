@@ -15,9 +15,9 @@ class FleetRunTest {
     void onlyAcknowledgedMessagesCanBeMissing() {
         BitSet withGap = BitSet.valueOf(new long[] {0b11011});
 
-        assertThat(FleetRun.undelivered(new int[] {2, 0}, List.of(withGap, new BitSet())))
+        assertThat(FleetLoad.undelivered(new int[] {2, 0}, List.of(withGap, new BitSet())))
                 .isZero();
-        assertThat(FleetRun.undelivered(new int[] {4, 3}, List.of(withGap, new BitSet())))
+        assertThat(FleetLoad.undelivered(new int[] {4, 3}, List.of(withGap, new BitSet())))
                 .isEqualTo(4);
     }
 

@@ -1,0 +1,76 @@
+package io.covey.benchmarks.fleet;
+
+import io.covey.benchmarks.report.Options;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The fleet, the load and the steps of the {@code million} scenario. */
+public final class MillionOptions {
+    @Option(names = "--registered", paramLabel = "N", description = "offline devices (default: ${DEFAULT-VALUE})")
+    int registered = 1_000_000;
+
+    @Option(names = "--connected", paramLabel = "N", description = "devices that publish (default: ${DEFAULT-VALUE})")
+    int connected = 2_000;
+
+    @Option(names = "--consumers", paramLabel = "N", description = "backend consumers (default: ${DEFAULT-VALUE})")
+    int consumers = 20;
+
+    @Option(
+            names = "--period",
+            paramLabel = "MILLIS",
+            description = "time between the messages of a connected device (default: ${DEFAULT-VALUE})")
+    int periodMillis = 3_333;
+
+    @Option(names = "--steps", paramLabel = "LIST", description = "the operations (default: ${DEFAULT-VALUE})")
+    String steps = "steady,kill,rejoin,rolling,add,drain,backup,restart";
+
+    @Option(
+            names = "--step-timeout",
+            paramLabel = "SECONDS",
+            description = "time limit of a step, and of each node in a rolling restart (default: ${DEFAULT-VALUE})")
+    int stepTimeoutSeconds = 600;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            description = "how long a step is measured after the recovery (default: ${DEFAULT-VALUE})")
+    int settleSeconds = 10;
+
+    @Option(
+            names = "--check-every",
+            paramLabel = "N",
+            description = "check every Nth offline device (default: ${DEFAULT-VALUE})")
+    int checkEvery = 1;
+
+    @Option(names = "--plot", paramLabel = "FILE", description = "write the timeline as an SVG image")
+    @Nullable
+    Path plot;
+
+    @Option(names = "--scripts", paramLabel = "DIR", description = "Covey's scripts (default: ${DEFAULT-VALUE})")
+    Path scripts = Path.of("scripts");
+
+    @Option(
+            names = "--cluster-dir",
+            paramLabel = "DIR",
+            description = "COVEY_CLUSTER_DIR of three stopped nodes (default: ${DEFAULT-VALUE})")
+    Path clusterDirectory = Path.of(".cluster");
+
+    public void check() {
+        Options.requireRange("--registered", registered, 1, RegisteredFleet.DEVICES_MAX);
+        Options.requireRange("--connected", connected, 1, 1_000_000);
+        Options.requireRange("--step-timeout", stepTimeoutSeconds, 1, 3_600);
+        Options.requireRange("--settle", settleSeconds, 1, 600);
+        Options.requireRange("--check-every", checkEvery, 1, RegisteredFleet.DEVICES_MAX);
+        Step.parse(steps);
+        connectedFleet().check();
+    }
+
+    FleetOptions connectedFleet() {
+        FleetOptions fleet = new FleetOptions();
+        fleet.devices = connected;
+        fleet.consumers = consumers;
+        fleet.periodMillis = periodMillis;
+        return fleet;
+    }
+}

@@ -1,0 +1,54 @@
+package io.covey.benchmarks.fleet;
+
+import io.covey.benchmarks.report.Options;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** An operation that the {@code million} scenario performs on its cluster under load. */
+enum Step {
+    /** No operation: the baseline for the other steps. */
+    STEADY,
+    KILL,
+    REJOIN,
+    ROLLING,
+    ADD,
+    DRAIN,
+    BACKUP,
+    RESTART;
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Parses a comma-separated list of steps. All except add and drain may repeat.
+     *
+     * @throws IllegalArgumentException if a step is unknown, or impossible after those before it
+     */
+    static List<Step> parse(String list) {
+        List<Step> steps = Arrays.stream(list.split(",", -1)).map(Step::named).toList();
+        Options.require(steps.indexOf(ADD) == steps.lastIndexOf(ADD), "--steps: add can run only once");
+        boolean killed = false;
+        boolean added = false;
+        for (Step step : steps) {
+            Options.require(
+                    !killed || step == REJOIN || step == STEADY || step == BACKUP,
+                    "--steps: " + step.label() + " needs rejoin after kill");
+            Options.require(killed || step != REJOIN, "--steps: rejoin needs kill before it");
+            Options.require(added || step != DRAIN, "--steps: drain needs add before it");
+            killed = step == KILL || (killed && step != REJOIN);
+            added = step == ADD || (added && step != DRAIN);
+        }
+        return steps;
+    }
+
+    private static Step named(String label) {
+        return Arrays.stream(values())
+                .filter(step -> step.label().equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("--steps: '" + label + "' is not one of "
+                        + Arrays.stream(values()).map(Step::label).collect(Collectors.joining(", "))));
+    }
+}
