@@ -257,9 +257,27 @@ public final class SimulatedGrid {
             if (master != null) {
                 network.stream(
                         newcomer.process.host(), master.process.host(), master.process, () -> admit(master, newcomer));
+            } else if (alive().stream().noneMatch(GridMember::isJoined)) {
+                claimMastership(newcomer);
             }
             seek(newcomer);
         });
+    }
+
+    /**
+     * Starts a member list without buckets, as Hazelcast's joiner does when it finds no master. This happens when
+     * members merge into a side that is itself merging. A real merge keeps the process, with its clock and format.
+     */
+    private void claimMastership(GridMember first) {
+        members.values().stream()
+                .filter(earlier -> earlier.process.host() == first.process.host() && earlier.isJoined())
+                .forEach(earlier -> {
+                    first.time.synchronize(earlier.time.millis());
+                    first.adoptFormat(earlier.format());
+                });
+        publish(first, List.of(first.id()), new PartitionTable(1, Collections.nCopies(partitions, List.of())));
+        buckets.rebalanceLater(first);
+        buckets.offer(first);
     }
 
     private @Nullable GridMember largestInReach(GridMember newcomer) {
