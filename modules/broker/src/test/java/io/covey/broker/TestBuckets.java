@@ -43,6 +43,8 @@ public final class TestBuckets {
 
     /** Nodes that are members. */
     public final Set<Long> members = new HashSet<>();
+    /** The time that a request takes to its bucket, and a response back. */
+    public long latencyMicros = LATENCY_MICROS;
     /** Every submission, in order. */
     public final List<Submission> submissions = new ArrayList<>();
     /** Decides about each submission; null lets it pass. */
@@ -110,7 +112,7 @@ public final class TestBuckets {
             public void submit(int partition, Batch batch, BatchCallback answer) {
                 Submission submission = new Submission(partition, batch);
                 submissions.add(submission);
-                time.after(LATENCY_MICROS, () -> arrive(submission, script.fault(submission), answer));
+                time.after(latencyMicros, () -> arrive(submission, script.fault(submission), answer));
             }
         };
     }
@@ -136,7 +138,7 @@ public final class TestBuckets {
     }
 
     private void answer(Runnable action) {
-        time.after(LATENCY_MICROS, action);
+        time.after(latencyMicros, action);
     }
 
     private void give(BatchOutcome outcome, BucketGateway.BatchCallback answer) {

@@ -527,7 +527,7 @@ public enum Metric {
             Kind.HISTOGRAM,
             "covey_batch_commands",
             "changes per confirmed batch",
-            "Always near 64: the partitions are saturated, and more partitions may help."),
+            "Always 64 or more: the partitions are saturated or the nodes are far apart, and more partitions may help."),
     BATCH_REPEATS(
             Kind.COUNTER,
             "covey_batch_repeats_total",

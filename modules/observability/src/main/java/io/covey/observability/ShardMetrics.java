@@ -38,7 +38,7 @@ final class ShardMetrics implements BrokerEvents {
         60_000_000
     };
 
-    static final long[] BATCH_COMMANDS = {1, 2, 4, 8, 16, 32, 64};
+    static final long[] BATCH_COMMANDS = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024};
 
     private static final long MICROS_PER_MILLI = 1_000;
 

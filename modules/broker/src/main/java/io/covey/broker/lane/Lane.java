@@ -61,6 +61,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     private final LaneBudget budget;
     private final BatchEffects effects;
     private final int partition;
+    private final BatchLimit limit;
 
     private final ArrayDeque<Command> commands = new ArrayDeque<>();
     private final ArrayDeque<Consumer<? super Result>> handlers = new ArrayDeque<>();
@@ -109,6 +110,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         this.budget = budget;
         this.effects = effects;
         this.partition = partition;
+        this.limit = new BatchLimit(settings.batching().commandsMax());
     }
 
     /**
@@ -237,7 +239,7 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
 
     private void send() {
         disarm();
-        int max = settings.batching().commandsMax();
+        int max = limit.commands();
         List<Command> taken = new ArrayList<>(Math.min(max, commands.size() + acknowledgements.size()));
         // If both kinds are queued, each gets half of the batch, so that neither starves the other.
         int acknowledgementsMax = max - Math.min(commands.size(), max / 2);
@@ -288,10 +290,11 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         inFlight = null;
         long micros = loop.monotonicMicros() - sentAtMicros;
         events.batchConfirmed(batch.commands().size(), micros);
-        int fullBatches = commands.size() / settings.batching().commandsMax();
+        int fullBatches = commands.size() / limit.commands();
         if (fullBatches > 0 && attempts == 1) { // a failover is no overload
             loop.reportBacklog(fullBatches * micros);
         }
+        limit.confirmed(batch.commands().size(), commands.size() + acknowledgements.size(), micros);
         answering = true;
         effects.beforeResults(partition, result);
         effects.afterResults(partition, result, answer(result.results()));

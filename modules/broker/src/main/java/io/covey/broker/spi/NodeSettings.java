@@ -29,7 +29,7 @@ public record NodeSettings(
      * @param lingerMicros the longest that an urgent command waits for others while the event loop is under load. At 0,
      *     or without load, it is sent at the end of the loop iteration
      * @param lazyLingerMicros how long a non-urgent command waits
-     * @param commandsMax the maximum number of commands in a batch
+     * @param commandsMax the number of commands that fill a batch. Under backlog, a batch takes up to 16 times as many
      * @param bytesMax the maximum bytes in a batch, although one command always fits
      */
     public record Batching(int lingerMicros, int lazyLingerMicros, int commandsMax, int bytesMax) {}

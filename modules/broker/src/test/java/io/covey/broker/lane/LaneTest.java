@@ -125,9 +125,50 @@ class LaneTest {
 
         time.pass(10);
 
-        assertThat(batchSizes()).containsExactly(64, 64, 64, 22);
+        assertThat(batchSizes()).containsExactly(64, 128, 22);
         assertThat(buckets.submissions.stream().map(each -> each.batch().sequence()))
-                .containsExactly(1L, 2L, 3L, 4L);
+                .containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void batchesGrowUnderBacklogAndShrinkAfterIt() {
+        submit(lane, 4_032, true);
+        time.pass(50);
+        assertThat(batchSizes()).containsExactly(64, 128, 256, 512, 1_024, 1_024, 1_024);
+
+        for (int i = 0; i < 4; i++) {
+            submit(lane, 1, true);
+            time.pass(5);
+        }
+        buckets.submissions.clear();
+        time.turn(() -> IntStream.range(0, 100).forEach(i -> lane.submit(tick(), true, result -> {})));
+        time.pass(5);
+        assertThat(batchSizes()).containsExactly(64, 36);
+    }
+
+    @Test
+    void slowBatchesShrinkTheLimit() {
+        submit(lane, 1_088, true);
+        time.pass(1);
+        buckets.latencyMicros = BatchLimit.SLOW_MICROS / 2;
+        time.pass(2_000);
+
+        assertThat(batchSizes()).startsWith(64, 128, 256, 128, 64, 64, 64);
+    }
+
+    /** One round trip to the owner and one to its backup take 10 ms, in which 64 commands would be 6,400 a second. */
+    @Test
+    void aDistantBucketTakesTheWindowsOfAllPublishersInTwoRoundTrips() {
+        buckets.latencyMicros = 5_000;
+        time.turn(() -> IntStream.range(0, 400).forEach(i -> publishForever()));
+        time.pass(1_000);
+
+        assertThat(buckets.submissions).hasSizeLessThanOrEqualTo(101);
+        assertThat(buckets.commands(Command.Tick.class)).hasSizeGreaterThan(19_000);
+    }
+
+    private void publishForever() {
+        lane.submit(tick(), true, result -> time.after(100, this::publishForever));
     }
 
     @Test
