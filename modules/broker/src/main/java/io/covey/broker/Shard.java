@@ -236,7 +236,7 @@ final class Shard implements ShardLifecycle {
         IncomingPublishes incoming = new IncomingPublishes(clock, channels, local, shared, loans);
         this.inbox = new ShardInbox(
                 status, hints, consumers, incoming, channels, ownership, sessionLookup, scatterGather, statistics);
-        this.buckets = new ControlCommands(lanes, ports.gateway, outbox);
+        this.buckets = new ControlCommands(lanes, ports.gateway, outbox, status);
         this.shutdown = new ShardShutdown(loop, status, registry, lanes, channels, outbox, this::release);
         this.parts = new WiredParts(ports);
     }

@@ -22,6 +22,7 @@ import io.covey.bucket.spill.ChunkRouter;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.PayloadReader;
+import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -182,6 +183,13 @@ public final class TestBuckets {
             throw new AssertionError("the backup differs");
         }
         return outcome;
+    }
+
+    /** Applies a node's departure as a batch of that node, so that no shard gets the result. */
+    void declareDeparted(int partition, long node) {
+        List<Command> commands = List.of(new Command.NodeDeparted(node));
+        apply(new Submission(
+                partition, new Batch(new ShardAddress(node, 9), 1, time.loop().clusterMillis(), commands)));
     }
 
     /** Gives the answers that were held. */

@@ -331,8 +331,8 @@ public final class TestCluster {
         return node;
     }
 
-    /** The node's process is killed; its members notice. */
-    public void kill(TestNode node) {
+    /** Kills a node, and leaves it to the controls to report that to the buckets. */
+    void remove(TestNode node) {
         node.abandon.run();
         nodes.remove(node.incarnation);
         buckets.members.remove(node.incarnation);
@@ -340,6 +340,11 @@ public final class TestCluster {
         routes.sweep(Integer.MAX_VALUE);
         departed.add(node.incarnation);
         changed();
+    }
+
+    /** The node's process is killed; its members notice. */
+    public void kill(TestNode node) {
+        remove(node);
         TestNode other = nodes.values().iterator().next();
         time.turn(() -> {
             for (int partition = 0; partition < buckets.count(); partition++) {

@@ -176,6 +176,7 @@ public final class BucketState {
             case RECONCILE -> connections.reconcile((Command.Reconcile) command);
             case TICK -> tick(nowMillis);
             case NODE_DEPARTED -> removeNode((Command.NodeDeparted) command, nowMillis);
+            case READ_WILLS -> outbox.readWills((MaintenanceCommand.ReadWills) command);
             case FINISH_OUTBOX -> finishOutbox((Command.FinishOutbox) command, nowMillis);
             case DESCRIBE_SESSION -> connections.describe((Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);

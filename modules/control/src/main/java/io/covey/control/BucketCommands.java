@@ -30,4 +30,10 @@ public interface BucketCommands {
      * removed the entry.
      */
     void publish(int partition, OutboxEntry entry, Runnable done);
+
+    /**
+     * Publishes the wills in the bucket's outbox that did not fit in a batch's result, or were created before the given
+     * cluster time, as fast as their receivers take them.
+     */
+    void publishWills(int partition, long createdBeforeMillis);
 }

@@ -1,8 +1,10 @@
 package io.covey.control;
 
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,6 +57,9 @@ final class BucketMaintenance {
      */
     static final int SETTLED_MILLIS = 30_000;
 
+    /** A cluster time before which no outbox entry was created. */
+    private static final long NO_TIME = 0;
+
     private final int tickMillis;
     private final BucketCommands buckets;
     private final PartitionState[] partitions;
@@ -79,6 +84,8 @@ final class BucketMaintenance {
         private final Set<Long> notified = new HashSet<>();
         /** The number of Tick results that have listed each unfinished outbox entry. */
         private final Map<Long, Integer> seen = new HashMap<>();
+        /** The cluster times at which the Ticks of the grace period were submitted, oldest first. */
+        private final ArrayDeque<Long> recentTicksMillis = new ArrayDeque<>();
         /** The outbox entries whose delivery or removal is in progress. */
         private final Set<Long> inFlight = new HashSet<>();
     }
@@ -103,6 +110,7 @@ final class BucketMaintenance {
             if (isOwned[i] && !partition.owned) {
                 partition.notified.clear();
                 partition.seen.clear();
+                partition.recentTicksMillis.clear();
                 changedMillis = nowMillis;
                 // Stagger the buckets' deadlines over the period to avoid a burst of batches.
                 partition.dueMillis = nowMillis + (long) tickMillis * i / partitions.length;
@@ -204,7 +212,8 @@ final class BucketMaintenance {
         }
         for (long node : departed) {
             if (partition.notified.add(node)) {
-                buckets.submit(index, new Command.NodeDeparted(node), true, result -> {});
+                buckets.submit(
+                        index, new Command.NodeDeparted(node), true, result -> buckets.publishWills(index, NO_TIME));
             }
         }
     }
@@ -225,8 +234,21 @@ final class BucketMaintenance {
             partition.ticking = false;
             if (result instanceof Result.TickResult ticked) {
                 ticked(index, ticked.outbox());
+                publishWills(index, ticked.outbox(), clusterMillis);
             }
         });
+    }
+
+    /** Publishes the wills behind the few that a Tick lists. Their grace period is counted from their creation. */
+    private void publishWills(int index, List<OutboxEntry> listed, long submittedMillis) {
+        PartitionState partition = partitions[index];
+        ArrayDeque<Long> recent = partition.recentTicksMillis;
+        recent.add(submittedMillis);
+        long createdBeforeMillis = recent.size() > OUTBOX_GRACE_MILLIS / tickMillis ? recent.remove() : NO_TIME;
+        if (!partition.inFlight.isEmpty()
+                || listed.stream().anyMatch(entry -> entry.effect() instanceof OutboxEffect.PublishWill)) {
+            buckets.publishWills(index, createdBeforeMillis);
+        }
     }
 
     private void ticked(int index, List<OutboxEntry> outbox) {

@@ -47,6 +47,9 @@ class RoomKeeperTest {
                 }
 
                 @Override
+                public void publishWills(int partition, long createdBeforeMillis) {}
+
+                @Override
                 public void publish(int partition, OutboxEntry entry, Runnable done) {
                     throw new AssertionError("nothing is published");
                 }

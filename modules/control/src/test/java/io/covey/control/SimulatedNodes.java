@@ -597,6 +597,9 @@ final class SimulatedNodes {
         }
 
         @Override
+        public void publishWills(int partition, long createdBeforeMillis) {}
+
+        @Override
         public void publish(int partition, OutboxEntry entry, Runnable done) {
             throw new UnsupportedOperationException("no outbox here");
         }

@@ -24,6 +24,7 @@ class TickerTest {
     private record Published(int partition, long number, Runnable done) {}
 
     private final List<Submitted> submitted = new ArrayList<>();
+    private final List<Long> willsBefore = new ArrayList<>();
     private final List<Published> published = new ArrayList<>();
     private final BucketMaintenance ticker = new BucketMaintenance(TICK, new BucketCommands() {
         @Override
@@ -49,6 +50,11 @@ class TickerTest {
         @Override
         public void submit(int partition, Command command, boolean urgent, Consumer<Result> confirmed) {
             submitted.add(new Submitted(partition, command, confirmed));
+        }
+
+        @Override
+        public void publishWills(int partition, long createdBeforeMillis) {
+            willsBefore.add(createdBeforeMillis);
         }
 
         @Override
@@ -84,6 +90,18 @@ class TickerTest {
             entries.add(new OutboxEntry(number, 1, new OutboxEffect.PublishWill("c", will)));
         }
         take(Command.Tick.class).forEach(tick -> tick.confirmed.accept(new Result.TickResult(entries)));
+    }
+
+    @Test
+    void theGracePeriodOfAWillBacklogIsCountedInTickResults() {
+        ticker.owned(new int[] {0}, now);
+        long firstTick = CLOCKS_APART + now + 20;
+        for (int i = 0; i < 5; i++) {
+            later(10 * TICK); // the bucket is stalled
+            answerTicks(1);
+        }
+
+        assertThat(willsBefore).containsExactly(0L, 0L, 0L, 0L, firstTick);
     }
 
     @Test

@@ -63,6 +63,7 @@ public final class CommandCodec {
             case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.CompleteTakeover) command);
             case READ_NODES -> out;
+            case READ_WILLS -> MaintenanceCommandCodec.writeReadWills(out, (MaintenanceCommand.ReadWills) command);
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
             case LIST_SINK_QUEUES -> out;
             case READ_ADMIN_CHANGES -> out.varLong(((MaintenanceCommand.ReadAdminChanges) command).afterVersion());
@@ -137,6 +138,7 @@ public final class CommandCodec {
             case FINISH_OUTBOX -> new Command.FinishOutbox(ListCodec.readLongs(in));
             case DESCRIBE_SESSION -> new Command.DescribeSession(in.string());
             case COMPLETE_TAKEOVER -> new Command.CompleteTakeover(in.string(), in.varLong());
+            case READ_WILLS -> new MaintenanceCommand.ReadWills(in.varLong(), in.i64());
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();

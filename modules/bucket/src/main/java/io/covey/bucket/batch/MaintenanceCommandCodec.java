@@ -84,6 +84,10 @@ final class MaintenanceCommandCodec {
         return new MaintenanceCommand.PurgeQueue(in.string(), ListCodec.read(in, ByteReader::i64));
     }
 
+    static ByteWriter writeReadWills(ByteWriter out, MaintenanceCommand.ReadWills read) {
+        return out.varLong(read.after()).i64(read.createdBeforeMillis());
+    }
+
     static ByteWriter writeFindRetained(ByteWriter out, MaintenanceCommand.FindRetained find) {
         ListCodec.write(find.reads(), (to, read) -> to.string(read.filter()).string(read.after()), out);
         return out;

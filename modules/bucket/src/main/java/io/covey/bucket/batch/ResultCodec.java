@@ -51,6 +51,7 @@ public final class ResultCodec {
             case ROUTE_PAGE -> ((Result.RoutesRead) result).page().write(out);
             case ROUTE_LIST -> writeRouteList(out, (Result.RouteList) result);
             case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
+            case WILL_PAGE -> writeWillPage(out, (Result.WillPage) result);
             case TICK_RESULT -> writeTickResult(out, (Result.TickResult) result);
             case SESSION_DESCRIBED -> writeDescribed(out, (Result.SessionDescribed) result);
             case CONNECTED_ELSEWHERE -> writeConnectedElsewhere(out, (Result.ConnectedElsewhere) result);
@@ -97,6 +98,7 @@ public final class ResultCodec {
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in);
+            case WILL_PAGE -> new Result.WillPage(ListCodec.read(in, OutboxEntry::read), in.varLong());
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
             case SESSION_DESCRIBED -> readDescribed(in);
             case CONNECTED_ELSEWHERE ->
@@ -205,6 +207,11 @@ public final class ResultCodec {
 
     private static Result readReconciled(ByteReader in) {
         return new Result.Reconciled(ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string));
+    }
+
+    private static ByteWriter writeWillPage(ByteWriter out, Result.WillPage page) {
+        ListCodec.write(page.wills(), (writer, entry) -> entry.write(writer), out);
+        return out.varLong(page.after());
     }
 
     private static ByteWriter writeTickResult(ByteWriter out, Result.TickResult ticked) {

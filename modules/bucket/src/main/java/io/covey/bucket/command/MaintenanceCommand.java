@@ -261,6 +261,24 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Reads the next page of the wills in the outbox that no shard is publishing: those that did not fit in a batch's
+     * result, and those that were created before a given time. Returns {@link Result.WillPage}.
+     *
+     * @param after the number of the outbox entry to continue after; 0 to start
+     */
+    record ReadWills(long after, long createdBeforeMillis) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_WILLS;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
     /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
     record ListSinkQueues() implements MaintenanceCommand {
         @Override

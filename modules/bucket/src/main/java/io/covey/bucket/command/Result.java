@@ -380,6 +380,18 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of {@link MaintenanceCommand.ReadWills}.
+     *
+     * @param after the number of the outbox entry to continue after, or 0 if this is the last page
+     */
+    record WillPage(List<OutboxEntry> wills, long after) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.WILL_PAGE;
+        }
+    }
+
     /** The result of {@link Command.ReadNodes}: node incarnations in ascending order. */
     record NodeList(List<Long> nodes) implements Result {
         @Override

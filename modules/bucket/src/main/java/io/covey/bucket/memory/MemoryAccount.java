@@ -242,6 +242,11 @@ public final class MemoryAccount {
         }
     }
 
+    /** Returns whether the current batch is applied at this {@link FormatVersion} or later. */
+    public boolean hasFormat(int version) {
+        return format >= version;
+    }
+
     /** Returns whether the current batch is applied at {@link FormatVersion#GROUP_LEASES} or later. */
     public boolean leasesGroupMessages() {
         return format >= FormatVersion.GROUP_LEASES;

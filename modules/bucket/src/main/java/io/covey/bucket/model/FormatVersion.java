@@ -30,6 +30,9 @@ public final class FormatVersion {
     /** A large bucket is sent with its position, and a planned migration sends only the batches after an earlier copy. */
     public static final int BACKGROUND_COPIES = 10;
 
+    /** An outbox has capacity for the wills of all sessions, and lists a backlog of them on request. */
+    public static final int WILL_BACKLOGS = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

@@ -1,9 +1,12 @@
 package io.covey.bucket.outbox;
 
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -12,9 +15,11 @@ import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * until all its targets have confirmed it.
  *
  * <p>Above {@link #ENTRIES_MAX} entries, new ones are dropped and counted. The entries' size normally fills the bucket
- * long before that, so that it rejects new messages.
+ * long before that, so that it rejects new messages. Wills have a limit of their own, because the failure of a node
+ * can add one for every session.
  */
 public final class Outbox {
     public static final int ENTRIES_MAX = 65_536;
@@ -43,6 +49,11 @@ public final class Outbox {
     /** The maximum total size of the new entries in one batch result. */
     private static final long CREATED_BYTES_MAX = 4 << 20;
 
+    /** The maximum number of entries that one page of wills examines, and the size at which it ends. */
+    private static final int PAGE_ENTRIES_MAX = 1_024;
+
+    private static final int PAGE_BYTES_MAX = 1 << 20;
+
     private static final int ENTRY_BYTES = 128;
     private static final SortedSet<Long> NO_ENTRIES = new TreeSet<>();
 
@@ -59,6 +70,13 @@ public final class Outbox {
     /** The entries to return in the current batch's result. */
     private final List<OutboxEntry> created = new ArrayList<>();
 
+    /**
+     * The numbers of the wills that no batch result has listed, so that no shard is publishing them. Not replicated: a
+     * replica that is restored from a snapshot lists them only after the grace period.
+     */
+    private final Set<Long> unlistedWills = new HashSet<>();
+
+    private int willCount;
     private long createdBytes;
     private long lastNumber;
     private long dropped;
@@ -81,7 +99,20 @@ public final class Outbox {
                 nowMillis,
                 expiresAt);
         relistWills(clientId); // the node that publishes this will must publish the client's earlier wills first
-        add(new OutboxEffect.PublishWill(clientId, message, will.sender()));
+        OutboxEffect effect = new OutboxEffect.PublishWill(clientId, message, will.sender());
+        // A client's first pending will takes over its session's memory, so the bucket's size bounds those. Only a
+        // client that reconnects faster than its wills are published adds more.
+        boolean first = !wills.containsKey(clientId);
+        if (!memoryAccount.hasFormat(FormatVersion.WILL_BACKLOGS)) {
+            add(effect);
+        } else if (first || willCount - wills.size() < ENTRIES_MAX) {
+            long number = addBounded(effect);
+            if (first && createdBytes > CREATED_BYTES_MAX) {
+                unlistedWills.add(number);
+            }
+        } else {
+            dropped++;
+        }
     }
 
     /** Returns whether Shared Subscriptions and delayed messages, which can wait, may add an entry. */
@@ -106,7 +137,8 @@ public final class Outbox {
 
     /** Adds an effect. Returns its number, or 0 when it was dropped because the outbox is full. */
     public long add(OutboxEffect effect) {
-        if (entries.size() >= ENTRIES_MAX) {
+        int exempt = memoryAccount.hasFormat(FormatVersion.WILL_BACKLOGS) ? willCount : 0;
+        if (entries.size() - exempt >= ENTRIES_MAX) {
             dropped++;
             if (effect instanceof OutboxEffect.ReturnToGroup back) {
                 int count = back.messages().size();
@@ -154,6 +186,7 @@ public final class Outbox {
                 createdBytes += bytes(effect);
                 if (createdBytes <= CREATED_BYTES_MAX) {
                     created.add(new OutboxEntry(number, entries.firstKey(), effect));
+                    unlistedWills.remove(number);
                 }
             }
         }
@@ -181,7 +214,7 @@ public final class Outbox {
 
     /**
      * Returns and clears the entries for the current batch's result. Entries beyond {@link #CREATED_BYTES_MAX} are
-     * returned later by {@link #oldest}.
+     * returned later by {@link #oldest} and {@link #readWills}.
      */
     public List<OutboxEntry> takeCreated() {
         createdBytes = 0;
@@ -202,6 +235,8 @@ public final class Outbox {
                 effect.messages().forEach(memoryAccount::releasePayload);
                 if (effect instanceof OutboxEffect.PublishWill will) {
                     unindex(wills, will.clientId(), number);
+                    unlistedWills.remove(number);
+                    willCount--;
                 } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
                     unindex(returns, back.clientId(), number);
                 } else if (effect instanceof OutboxEffect.PublishDelayed) {
@@ -237,6 +272,26 @@ public final class Outbox {
         return list;
     }
 
+    /** Returns the next page of the wills that no shard is publishing, oldest first. */
+    public Result.WillPage readWills(MaintenanceCommand.ReadWills read) {
+        List<OutboxEntry> page = new ArrayList<>();
+        long bytes = 0;
+        int examined = 0;
+        for (Map.Entry<Long, OutboxEffect> entry :
+                entries.tailMap(read.after(), false).entrySet()) {
+            if (entry.getValue() instanceof OutboxEffect.PublishWill will
+                    && (will.message().publishedAtMillis() < read.createdBeforeMillis()
+                            || unlistedWills.contains(entry.getKey()))) {
+                page.add(new OutboxEntry(entry.getKey(), entries.firstKey(), will));
+                bytes += bytes(will);
+            }
+            if (++examined == PAGE_ENTRIES_MAX || bytes >= PAGE_BYTES_MAX) {
+                return new Result.WillPage(page, entry.getKey());
+            }
+        }
+        return new Result.WillPage(page, 0);
+    }
+
     public Map<Long, OutboxEffect> entries() {
         return entries;
     }
@@ -258,6 +313,7 @@ public final class Outbox {
         effect.messages().forEach(memoryAccount::holdPayload);
         if (effect instanceof OutboxEffect.PublishWill will) {
             wills.computeIfAbsent(will.clientId(), id -> new TreeSet<>()).add(number);
+            willCount++;
         } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
             returns.computeIfAbsent(back.clientId(), id -> new TreeSet<>()).add(number);
         } else if (effect instanceof OutboxEffect.PublishDelayed due) {

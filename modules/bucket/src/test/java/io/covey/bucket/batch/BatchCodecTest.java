@@ -235,6 +235,7 @@ class BatchCodecTest {
                 new Result.AdminChanges(List.of(), 7, true, 3),
                 new Result.RoutesRead(
                         new RoutePage(RoutePage.Kind.CHANGES, 7, 8, -9, 0, List.of(new ShardRoute("g", 1)))),
+                new Result.WillPage(List.of(), 7),
                 new Result.SinksAppended(
                         7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),
                 new Result.SinkQueueList(List.of(new Result.SinkQueueList.Queue("q", "t", 1, true, 2, 3, 4, -1))),
