@@ -38,8 +38,10 @@ import io.covey.broker.publish.SpreadAppends;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.retained.RetainedLocator;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.retained.RetainedReads;
+import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.retained.StoredRetained;
 import io.covey.broker.rpc.ScatterGather;
 import io.covey.broker.rpc.StatisticsExchange;
@@ -129,6 +131,7 @@ final class Shard implements ShardLifecycle {
     private final HintRouter hints;
     private final Reconciler reconciler;
     private final RetainedReads retainedReads;
+    private final RetainedWrites retainedWrites;
     private final SharedOffers loans;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
@@ -185,7 +188,8 @@ final class Shard implements ShardLifecycle {
         this.loads = new QueueLoads(loop, status, lanes, link);
         this.reconciler = new Reconciler(
                 loop, status, lanes, registry, settings.maintenance().reconcileMillis());
-        this.retainedReads = new RetainedReads(loop, lanes);
+        this.retainedReads = new RetainedReads(loop, lanes, new RetainedLocator(loop, status, state, lanes));
+        this.retainedWrites = new RetainedWrites(status, lanes);
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);
@@ -205,6 +209,7 @@ final class Shard implements ShardLifecycle {
         this.fanOut = new FanOut(
                 routes,
                 lanes,
+                retainedWrites,
                 channels,
                 local,
                 shared,
@@ -213,7 +218,8 @@ final class Shard implements ShardLifecycle {
                 sinkAppends,
                 new DispatchedWills(loop, channels, recent));
         this.admission = new Admission(state, limits, events, tracing);
-        this.certificates = new SparkplugCertificates(clock, limits, events, tracing, lanes, admission, fanOut);
+        this.certificates =
+                new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 
         this.eventReports = new EventReports(loop, status, events, eventInterest, lanes, registry, local);
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
@@ -297,7 +303,7 @@ final class Shard implements ShardLifecycle {
     }
 
     RetainedMessages retained() {
-        return new StoredRetained(lanes, retainedReads);
+        return new StoredRetained(lanes, retainedReads, retainedWrites);
     }
 
     AdminPort admin() {

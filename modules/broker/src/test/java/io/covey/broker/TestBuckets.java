@@ -16,6 +16,7 @@ import io.covey.bucket.chunk.ChunkSource;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.spill.ChunkRouter;
@@ -230,6 +231,15 @@ public final class TestBuckets {
             }
             restore(partition, bucket.serialize().toByteArray());
         }
+    }
+
+    /** Reads a partition's routes without a submission. */
+    Result.RouteList routes(int partition) {
+        Batch read = new Batch(new ShardAddress(Long.MAX_VALUE, 0), 1, 0, List.of(new Command.ReadRoutes()));
+        BatchOutcome outcome =
+                copy(partition).apply(read, new ApplyContext(1, ApplyContext.STANDALONE_TERM, true, node -> true, 0));
+        return (Result.RouteList)
+                ((BatchOutcome.Applied) outcome).result().results().get(0);
     }
 
     private Bucket copy(int partition) {

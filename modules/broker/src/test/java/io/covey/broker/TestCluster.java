@@ -28,6 +28,7 @@ import io.covey.control.NodeState;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.routing.RouteSource;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -270,6 +271,14 @@ public final class TestCluster {
         public void partitionRoutes(int shard, int partition, RouteDelta delta, @Nullable Runnable live) {
             if (delta.changed()) {
                 routes.applyDelta(partition, delta.version(), delta.added(), delta.removed());
+            }
+            if (routes.version(partition) < delta.version()) {
+                Result.RouteList all = buckets.routes(partition); // a real control reloads them after a gap
+                RouteSource source = routes.source(partition);
+                routes.beginReload(source);
+                routes.put(source, ShardRoute.ofPartition(all.filters()));
+                routes.endReload(source, all.version());
+                routes.sweep(Integer.MAX_VALUE);
             }
             publish(live, partitionsLiveAfterMicros);
         }

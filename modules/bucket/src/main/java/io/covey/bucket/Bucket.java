@@ -147,6 +147,10 @@ public final class Bucket {
         if (formatAfter < FormatVersion.GROUP_LEASES && batch.hasGroupCommand()) {
             formatAfter = FormatVersion.GROUP_LEASES; // the sender has learned of the new version before this node
         }
+        if (formatAfter < FormatVersion.RETAINED_SHAPES
+                && batch.commands().stream().anyMatch(MaintenanceCommand.IndexRetained.class::isInstance)) {
+            formatAfter = FormatVersion.RETAINED_SHAPES;
+        }
         ReplicationStep step = new ReplicationStep(
                 applyContext.self(),
                 owner,

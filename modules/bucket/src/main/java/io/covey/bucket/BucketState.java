@@ -95,7 +95,7 @@ public final class BucketState {
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
         connections = new SessionCommands(memoryAccount, index, sessions);
-        retained = new RetainedStore(memoryAccount, retainOrigins);
+        retained = new RetainedStore(memoryAccount, retainOrigins, index.routes());
         eviction = new OfflineQueueEviction(memoryAccount, sessions, groups);
         memoryAccount.setEviction(eviction::free);
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
@@ -169,6 +169,7 @@ public final class BucketState {
             case ADVANCE_WATERMARK -> advanceWatermark((Command.AdvanceWatermark) command, nowMillis);
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
             case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
+            case INDEX_RETAINED -> retained.indexShapes();
             case READ_ROUTES -> requestRoutes();
             case READ_ROUTE_PAGE ->
                 new Result.RoutesRead(

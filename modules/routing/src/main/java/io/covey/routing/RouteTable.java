@@ -1,6 +1,8 @@
 package io.covey.routing;
 
 import io.covey.protocol.topic.TopicFilters;
+import java.util.BitSet;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +11,12 @@ import org.jspecify.annotations.Nullable;
  * sharing most of its structure with the old one.
  */
 public final class RouteTable {
+    /** Starts a route that describes a partition's retained topics. No client can name it [MQTT-1.5.4-2]. */
+    public static final String RETAINED_SHAPES_PREFIX = "$\u0000shapes/";
+
     /** A table without routes. */
     public static final RouteTable EMPTY =
-            new RouteTable(HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0);
+            new RouteTable(HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0, Map.of());
 
     private final HashTrie<String, Destinations> exact;
     private final RouteNode wildcards;
@@ -19,12 +24,15 @@ public final class RouteTable {
     private final @Nullable ShardAddress[] shards;
 
     private final int eventInterest;
+    private final Map<String, BitSet> retainedShapes;
 
     RouteTable(
             HashTrie<String, Destinations> exact,
             RouteNode wildcards,
             @Nullable ShardAddress[] shards,
-            int eventInterest) {
+            int eventInterest,
+            Map<String, BitSet> retainedShapes) {
+        this.retainedShapes = retainedShapes;
         this.eventInterest = eventInterest;
         this.exact = exact;
         this.wildcards = wildcards;
@@ -91,6 +99,14 @@ public final class RouteTable {
     /** Returns the client events that some route can match; see {@link io.covey.protocol.topic.EventTopics#interestOf}. */
     public int eventInterest() {
         return eventInterest;
+    }
+
+    /**
+     * Returns the routes that start with {@link #RETAINED_SHAPES_PREFIX}, each with its partitions. The caller must not
+     * modify them. The instance is reused until one of them changes.
+     */
+    public Map<String, BitSet> retainedShapes() {
+        return retainedShapes;
     }
 
     /** Returns how many filters the table has. */

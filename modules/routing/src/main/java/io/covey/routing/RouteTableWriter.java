@@ -36,6 +36,7 @@ public final class RouteTableWriter {
     /** Whether the current table uses the array, so that it must be copied before a change. */
     private boolean shardsShared;
 
+    private Map<String, BitSet> retainedShapes = Map.of();
     private RouteTable current = RouteTable.EMPTY;
     private boolean changed;
     /** Interns small destination sets, which many filters have in common. */
@@ -105,6 +106,10 @@ public final class RouteTableWriter {
      * routes stay active meanwhile. No delta may be applied until the reload has ended, but it may begin again.
      */
     public void beginReload(RouteSource source) {
+        if (source.isPartition) {
+            // Stale shapes could hide a retained message until the sweep. Without shapes, the partition is read.
+            retainedShapes.keySet().forEach(route -> routeShapes(source, route, 0));
+        }
         source.markAllStale();
         source.reloading = true;
         unswept.remove(source);
@@ -208,7 +213,26 @@ public final class RouteTableWriter {
         }
     }
 
+    /** Adds or removes a route with topic shapes. They change rarely, so each change copies the map. */
+    private void routeShapes(RouteSource partition, String route, int flags) {
+        BitSet holders =
+                (BitSet) retainedShapes.getOrDefault(route, new BitSet()).clone();
+        if (holders.get(partition.index) == (flags != 0)) {
+            return;
+        }
+        holders.flip(partition.index);
+        Map<String, BitSet> next = new LinkedHashMap<>(retainedShapes);
+        next.compute(route, (key, before) -> holders.isEmpty() ? null : holders);
+        retainedShapes = next;
+        changed = true;
+        partition.digest += (flags == 0 ? -1 : 1) * ShardRoute.digest(route, PARTITION_FLAGS);
+    }
+
     private void route(RouteSource source, String filter, int flags) {
+        if (filter.startsWith(RouteTable.RETAINED_SHAPES_PREFIX)) {
+            routeShapes(source, filter, flags);
+            return;
+        }
         String topicFilter = TopicFilters.plainFilter(filter);
         boolean wildcard = TopicFilters.hasWildcard(topicFilter);
         Destinations present = wildcard ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
@@ -272,7 +296,7 @@ public final class RouteTableWriter {
     /** Returns the table with all current routes. The instance is reused until something changes. */
     public RouteTable current() {
         if (changed) {
-            current = new RouteTable(exact.build(), wildcards, shardsByIndex, eventRoutes.interest());
+            current = new RouteTable(exact.build(), wildcards, shardsByIndex, eventRoutes.interest(), retainedShapes);
             shardsShared = true;
             changed = false;
         }

@@ -50,6 +50,24 @@ class RouteTableTest {
     }
 
     @Test
+    void aReloadRemovesThePartitionsShapesImmediately() {
+        String shapes = RouteTable.RETAINED_SHAPES_PREFIX + "a/+";
+        writer.applyDelta(0, 1, List.of(shapes), List.of());
+        writer.applyDelta(2, 1, List.of(shapes), List.of());
+        RouteTable before = writer.current();
+
+        writer.beginReload(writer.source(0));
+        assertThat(writer.current().retainedShapes().get(shapes).stream()).containsExactly(2);
+        assertThat(before.retainedShapes().get(shapes).stream()).containsExactly(0, 2);
+
+        writer.put(writer.source(0), ShardRoute.ofPartition(List.of(shapes)));
+        writer.endReload(writer.source(0), 1);
+        assertThat(writer.current().retainedShapes()).isEqualTo(before.retainedShapes());
+        assertThat(writer.digest(0)).isEqualTo(ShardRoute.digest(shapes, ShardRoute.OF_PARTITION));
+        assertThat(writer.current().filters()).isZero();
+    }
+
+    @Test
     void aDestinationThatSeveralFiltersNameIsReportedOnce() {
         writer.applyDelta(70, 1, List.of("a/b", "a/+", "#"), List.of());
         writer.applyDelta(3, 1, List.of("a/#", "x"), List.of());

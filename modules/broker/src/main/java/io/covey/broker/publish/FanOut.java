@@ -6,6 +6,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
+import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
@@ -28,6 +29,7 @@ public final class FanOut {
 
     private final RouteCache routes;
     private final Lanes lanes;
+    private final RetainedWrites retained;
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
@@ -50,6 +52,7 @@ public final class FanOut {
     public FanOut(
             RouteCache routes,
             Lanes lanes,
+            RetainedWrites retained,
             Channels channels,
             LocalDelivery local,
             SharedFanOut shared,
@@ -59,6 +62,7 @@ public final class FanOut {
             DispatchedWills wills) {
         this.routes = routes;
         this.lanes = lanes;
+        this.retained = retained;
         this.channels = channels;
         this.local = local;
         this.shared = shared;
@@ -72,12 +76,7 @@ public final class FanOut {
     public void retain(Publication publication) {
         if (!publication.retaining) {
             publication.retaining = true;
-            Message message = publication.message;
-            lanes.lane(lanes.partitionOfTopic(message.topic()))
-                    .submit(
-                            new Command.StoreRetained(message, publication.origin),
-                            true,
-                            publication); // [MQTT-3.3.1-5]
+            retained.store(publication.message, publication.origin, publication); // [MQTT-3.3.1-5]
         }
     }
 

@@ -1,6 +1,6 @@
 package io.covey.broker.publish;
 
-import io.covey.broker.lane.Lanes;
+import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
@@ -8,7 +8,6 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
-import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -24,7 +23,7 @@ public final class SparkplugCertificates {
     private final ShardLimits limits;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
-    private final Lanes lanes;
+    private final RetainedWrites retained;
     private final Admission admission;
     private final FanOut fanOut;
 
@@ -33,14 +32,14 @@ public final class SparkplugCertificates {
             ShardLimits limits,
             BrokerEvents events,
             ActiveTracer tracing,
-            Lanes lanes,
+            RetainedWrites retained,
             Admission admission,
             FanOut fanOut) {
         this.clock = clock;
         this.limits = limits;
         this.events = events;
         this.tracing = tracing;
-        this.lanes = lanes;
+        this.retained = retained;
         this.admission = admission;
         this.fanOut = fanOut;
     }
@@ -77,12 +76,11 @@ public final class SparkplugCertificates {
             return;
         }
         birth.outstanding++;
-        lanes.lane(lanes.partitionOfTopic(certificate.topic()))
-                .submit(new Command.StoreRetained(publication.message, null), true, result -> {
-                    countRejected(((Result.RetainedStored) result).refused(), certificate);
-                    fanOut.start(publication, clock.nowMillis());
-                    birth.confirmed(null); // its subscribers have it, so it must not be rejected now
-                });
+        retained.store(publication.message, null, result -> {
+            countRejected(result.refused(), certificate);
+            fanOut.start(publication, clock.nowMillis());
+            birth.confirmed(null); // its subscribers have it, so it must not be rejected now
+        });
     }
 
     private void countRejected(@Nullable QuotaReason reason, Message certificate) {

@@ -8,11 +8,12 @@ import io.covey.control.EventLoop;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Reads retained messages from buckets for all of a shard's SUBSCRIBEs. A wildcard filter is read in every partition,
+ * Reads retained messages from buckets for all of a shard's SUBSCRIBEs. A wildcard filter may be read in every partition,
  * so the reads queued for one partition share a command. Each queue has one command in flight, whose response is about
  * one page, which bounds the memory of all SUBSCRIBEs together.
  *
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 public final class RetainedReads {
     private final EventLoop loop;
     private final Lanes lanes;
+    private final RetainedLocator locator;
     private final ReadQueue[] ofTopics;
     private final ReadQueue[] ofSubtrees;
     private final ReadQueue[] ofManyTopics;
@@ -51,7 +53,8 @@ public final class RetainedReads {
         }
     }
 
-    public RetainedReads(EventLoop loop, Lanes lanes) {
+    public RetainedReads(EventLoop loop, Lanes lanes, RetainedLocator locator) {
+        this.locator = locator;
         this.loop = loop;
         this.lanes = lanes;
         ofTopics = lines(lanes.count());
@@ -61,6 +64,11 @@ public final class RetainedReads {
 
     private static ReadQueue[] lines(int partitions) {
         return IntStream.range(0, partitions).mapToObj(ReadQueue::new).toArray(ReadQueue[]::new);
+    }
+
+    /** Returns the partitions to read for a subscription whose routes all nodes know. The caller may modify the set. */
+    public BitSet partitions(String filter) {
+        return locator.partitions(filter);
     }
 
     /** Reads a page of one partition's retained messages that match the filter and sort after the given topic. */

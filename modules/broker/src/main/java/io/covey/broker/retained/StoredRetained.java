@@ -1,8 +1,6 @@
 package io.covey.broker.retained;
 
 import io.covey.broker.lane.Lanes;
-import io.covey.bucket.command.Command;
-import io.covey.bucket.command.Result;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.function.Consumer;
@@ -11,8 +9,10 @@ import java.util.function.Consumer;
 public final class StoredRetained implements RetainedMessages {
     private final Lanes lanes;
     private final RetainedReads retainedReads;
+    private final RetainedWrites writes;
 
-    public StoredRetained(Lanes lanes, RetainedReads retainedReads) {
+    public StoredRetained(Lanes lanes, RetainedReads retainedReads, RetainedWrites writes) {
+        this.writes = writes;
         this.lanes = lanes;
         this.retainedReads = retainedReads;
     }
@@ -40,11 +40,6 @@ public final class StoredRetained implements RetainedMessages {
 
     @Override
     public void store(Message message, Consumer<Boolean> done) {
-        lanes.lane(lanes.partitionOfTopic(message.topic()))
-                .submit(
-                        new Command.StoreRetained(message, null),
-                        true,
-                        result -> done.accept(
-                                result instanceof Result.RetainedStored stored && stored.refused() == null));
+        writes.store(message, null, stored -> done.accept(stored.refused() == null));
     }
 }

@@ -20,6 +20,7 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,7 +92,8 @@ final class SubscribeFlow {
     private final List<Subscription> toRead = new ArrayList<>();
 
     private int planned;
-    private int plannedPartition;
+    /** The partitions still to read for the subscription before {@code planned}. */
+    private BitSet plannedPartitions = new BitSet(0);
 
     /** Reads that must continue, because they found more than one page. */
     private final ArrayDeque<RetainedRead> continued = new ArrayDeque<>();
@@ -288,8 +290,12 @@ final class SubscribeFlow {
         }
     }
 
+    /** Returns whether there is another read. Must not be called before all nodes know the routes. */
     private boolean hasMoreToRead() {
-        return !continued.isEmpty() || planned < toRead.size();
+        while (plannedPartitions.isEmpty() && planned < toRead.size()) {
+            plannedPartitions = retainedReads.partitions(toRead.get(planned++).filter());
+        }
+        return !continued.isEmpty() || !plannedPartitions.isEmpty();
     }
 
     /** Returns the next read. There must be one. */
@@ -298,18 +304,9 @@ final class SubscribeFlow {
         if (more != null) {
             return more;
         }
-        Subscription subscription = toRead.get(planned);
-        if (plannedPartition == 0 && !TopicFilters.hasWildcard(subscription.filter())) {
-            planned++;
-            return new RetainedRead(subscription, lanes.partitionOfTopic(subscription.filter()), "");
-        }
-        RetainedRead next = new RetainedRead(subscription, plannedPartition, "");
-        plannedPartition++;
-        if (plannedPartition == lanes.count()) {
-            plannedPartition = 0;
-            planned++;
-        }
-        return next;
+        int partition = plannedPartitions.nextSetBit(0);
+        plannedPartitions.clear(partition);
+        return new RetainedRead(toRead.get(planned - 1), partition, "");
     }
 
     private void routesLive() {

@@ -79,7 +79,7 @@ class RetainedTest {
         TestClient client = node.client().connect("c", true, 0);
         List<SubscriptionRequest> requests = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            requests.add(new SubscriptionRequest("a/" + i + "/+", QoS.AT_LEAST_ONCE, false, true, 0));
+            requests.add(new SubscriptionRequest("+/" + i + "/+", QoS.AT_LEAST_ONCE, false, true, 0));
         }
         client.packet(new Subscribe(1, Properties.EMPTY, requests));
         pass(100);

@@ -130,6 +130,11 @@ class WillOrderTest {
     /** The lookup finds the client on a dead node, and the next command of the same batch moves it to the will's shard. */
     @Test
     void aWillIsNotLeftToAnotherShardWhileItsClientConnectsHere() {
+        // With the topic's shape known, the lookup follows the storing of the will immediately.
+        node.client(1).connect("earlier", true, 0).publish(STATE, "unknown", QoS.AT_LEAST_ONCE, true);
+        pass(100);
+        persistentWatcher.got.clear();
+        transientWatcher.got.clear();
         cluster.buckets.script = submission -> {
             if (submission.has(Command.NodeDeparted.class)) {
                 return Fault.REQUEST_LOST;

@@ -63,6 +63,7 @@ public final class CommandCodec {
             case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.CompleteTakeover) command);
             case READ_NODES -> out;
+            case INDEX_RETAINED -> out;
             case READ_WILLS -> MaintenanceCommandCodec.writeReadWills(out, (MaintenanceCommand.ReadWills) command);
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
             case LIST_SINK_QUEUES -> out;
@@ -139,6 +140,7 @@ public final class CommandCodec {
             case DESCRIBE_SESSION -> new Command.DescribeSession(in.string());
             case COMPLETE_TAKEOVER -> new Command.CompleteTakeover(in.string(), in.varLong());
             case READ_WILLS -> new MaintenanceCommand.ReadWills(in.varLong(), in.i64());
+            case INDEX_RETAINED -> new MaintenanceCommand.IndexRetained();
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();

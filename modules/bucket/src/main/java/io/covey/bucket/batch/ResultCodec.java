@@ -34,7 +34,8 @@ public final class ResultCodec {
 
     private static ByteWriter writeByType(ByteWriter out, Result result) {
         ResultType type = result.type();
-        out.u8(type.tag());
+        boolean withShapes = result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0;
+        out.u8(withShapes ? ResultType.STORED_WITH_SHAPES_TAG : type.tag());
         return switch (type) {
             case DONE -> out;
             case FENCED -> out;
@@ -93,7 +94,11 @@ public final class ResultCodec {
             case DISPATCHED -> readDispatched(in);
             case QOS2_RECEIVED -> new Result.Qos2Received(in.varLong(), in.varLong(), in.bool());
             case QOS2_RELEASED -> new Result.Qos2Released(in.bool(), in.varLong(), in.varLong());
-            case RETAINED_STORED -> new Result.RetainedStored(in.varLong(), QuotaReason.read(in));
+            case RETAINED_STORED ->
+                new Result.RetainedStored(
+                        in.varLong(),
+                        QuotaReason.read(in),
+                        tag == ResultType.STORED_WITH_SHAPES_TAG ? in.varLong() : 0);
             case RETAINED_PAGE -> readPage(in);
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
@@ -190,7 +195,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeRetainedStored(ByteWriter out, Result.RetainedStored stored) {
         QuotaReason.write(stored.refused(), out.varLong(stored.version()));
-        return out;
+        return stored.shapesVersion() == 0 ? out : out.varLong(stored.shapesVersion());
     }
 
     private static ByteWriter writeRouteList(ByteWriter out, Result.RouteList routes) {

@@ -279,6 +279,22 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Makes the bucket publish the shapes of its retained topics as a route. Each command examines a bounded number of
+     * topics, so the sender repeats it until the route appears. Returns {@link Result.Done}.
+     */
+    record IndexRetained() implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.INDEX_RETAINED;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return false;
+        }
+    }
+
     /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
     record ListSinkQueues() implements MaintenanceCommand {
         @Override

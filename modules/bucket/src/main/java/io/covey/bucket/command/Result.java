@@ -317,8 +317,16 @@ public sealed interface Result {
     /**
      * The result of {@link Command.StoreRetained}: the version of the retained message, and the quota that rejected it, or
      * null.
+     *
+     * @param shapesVersion how often the route with the bucket's topic shapes has changed. A wildcard may miss the
+     *     message until all nodes know that route
      */
-    record RetainedStored(long version, @Nullable QuotaReason refused) implements Result {
+    record RetainedStored(long version, @Nullable QuotaReason refused, long shapesVersion) implements Result {
+        /** Creates the result of a bucket that has never published its topic shapes. */
+        public RetainedStored(long version, @Nullable QuotaReason refused) {
+            this(version, refused, 0);
+        }
+
         @Override
         public ResultType type() {
             return ResultType.RETAINED_STORED;

@@ -50,12 +50,16 @@ public enum ResultType {
     ADMIN_CHANGES(105),
     RANKED(106);
 
+    /** The tag of a {@link #RETAINED_STORED} that has a shapes version. */
+    public static final int STORED_WITH_SHAPES_TAG = 22;
+
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 
     static {
         for (ResultType type : values()) {
             register(type.tag, type);
         }
+        register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
     }
 
     private final int tag;

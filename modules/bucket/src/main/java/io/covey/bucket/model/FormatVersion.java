@@ -33,6 +33,9 @@ public final class FormatVersion {
     /** An outbox has capacity for the wills of all sessions, and lists a backlog of them on request. */
     public static final int WILL_BACKLOGS = 10;
 
+    /** Buckets publish the shapes of their retained topics as a route, so that a wildcard reads few partitions. */
+    public static final int RETAINED_SHAPES = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

@@ -2,6 +2,7 @@ package io.covey.bucket.retained;
 
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
@@ -13,6 +14,7 @@ import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
 import io.covey.bucket.queue.FragmentSection;
+import io.covey.bucket.session.RouteCounts;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -44,6 +46,9 @@ public final class RetainedStore {
      */
     static final int PAGE_STEPS_MAX = 10_000;
 
+    /** Set in a snapshot's version if the topic shapes follow the values. */
+    private static final long WITH_SHAPES = 1L << 62;
+
     private static final Result.RetainedPage EMPTY_PAGE = new Result.RetainedPage(List.of(), false, "");
 
     private final MemoryAccount memoryAccount;
@@ -58,10 +63,12 @@ public final class RetainedStore {
 
     private final AdminRecordIndex admin = new AdminRecordIndex();
 
+    private final ShapeRoute shapes;
     private long version;
     private long bytes;
 
-    public RetainedStore(MemoryAccount memoryAccount, DeduplicationTable origins) {
+    public RetainedStore(MemoryAccount memoryAccount, DeduplicationTable origins, RouteCounts routes) {
+        this.shapes = new ShapeRoute(index, routes);
         this.memoryAccount = memoryAccount;
         this.origins = origins;
     }
@@ -71,14 +78,14 @@ public final class RetainedStore {
         RetainedValue present = values.get(message.topic());
         DeduplicationId origin = retain.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
-            return new Result.RetainedStored(present == null ? version : present.version(), null);
+            return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
         QuotaReason quotaReason = added > 0 ? quotaReason(message.topic(), present == null, added) : null;
         if (quotaReason != null) {
             memoryAccount.countRejected();
-            return new Result.RetainedStored(version, quotaReason);
+            return new Result.RetainedStored(version, quotaReason, shapes.version());
         }
         if (origin != null) {
             origins.record(origin, nowMillis);
@@ -95,7 +102,13 @@ public final class RetainedStore {
             present.replace(message, version); // [MQTT-3.3.1-5]
             count(present);
         }
-        return new Result.RetainedStored(version, null);
+        return new Result.RetainedStored(version, null, shapes.version());
+    }
+
+    /** Applies {@link MaintenanceCommand.IndexRetained}. */
+    public Result indexShapes() {
+        shapes.indexSlice();
+        return EmptyResults.DONE;
     }
 
     /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
@@ -261,6 +274,7 @@ public final class RetainedStore {
     void add(RetainedValue value) {
         values.put(value.topic(), value);
         index.add(value);
+        shapes.added(value);
         count(value);
     }
 
@@ -271,6 +285,7 @@ public final class RetainedStore {
     private void remove(RetainedValue value) {
         values.remove(value.topic());
         index.remove(value);
+        shapes.removed(values.size());
         uncount(value);
     }
 
@@ -299,13 +314,20 @@ public final class RetainedStore {
     }
 
     public void writeSnapshot(ByteWriter out) {
-        out.varLong(version).varInt(size());
+        out.varLong(shapes.isUsed() ? version | WITH_SHAPES : version).varInt(size());
         forEach(value -> value.write(out));
+        if (shapes.isUsed()) {
+            shapes.write(out);
+        }
     }
 
     public void readSnapshot(ByteReader in) {
-        version = in.varLong();
+        long flagged = in.varLong();
+        version = flagged & ~WITH_SHAPES;
         readValues(in);
+        if (flagged != version) {
+            shapes.read(in);
+        }
     }
 
     /** Adds the values of a snapshot, or of a section from {@link #split}. */

@@ -3,6 +3,7 @@ package io.covey.bucket.session;
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.RouteFeed;
+import io.covey.routing.RouteTable;
 import io.covey.routing.ShardRoute;
 import io.covey.routing.TopicTrie;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RouteCounts implements RouteFeed.Origin {
     private final TopicTrie<Subscriber> subscribers;
-    /** The filters of the Shared Subscription groups that are routed to this bucket. */
+    /** The filters of the Shared Subscription groups that are routed to this bucket, and its topic shapes. */
     private final TreeSet<String> shared = new TreeSet<>();
 
     /** The filters modified by the current batch, each mapped to whether it was a route before the batch. */
@@ -62,7 +63,9 @@ public final class RouteCounts implements RouteFeed.Origin {
         if (filter.equals(RouteDelta.QOS_0_MARKER)) {
             return qos0Subscriptions > 0;
         }
-        return TopicFilters.isShared(filter) ? shared.contains(filter) : subscribers.wants(filter) != 0;
+        return TopicFilters.isShared(filter) || filter.startsWith(RouteTable.RETAINED_SHAPES_PREFIX)
+                ? shared.contains(filter)
+                : subscribers.wants(filter) != 0;
     }
 
     public void addShared(String filter) {
@@ -73,6 +76,21 @@ public final class RouteCounts implements RouteFeed.Origin {
     public void removeShared(String filter) {
         touch(filter);
         shared.remove(filter);
+    }
+
+    /** Replaces the route with the shapes of the retained topics. Null stands for no route. */
+    public void replaceShapes(@Nullable String before, @Nullable String after) {
+        if (before != null) {
+            removeShared(before);
+        }
+        if (after != null) {
+            addShared(after);
+        }
+    }
+
+    /** Restores the route with the shapes of the retained topics, which is no change of the routes. */
+    public void restoreShapes(String route) {
+        shared.add(route);
     }
 
     /** Adjusts the number of subscriptions that queue QoS 0 messages. */

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -208,9 +209,15 @@ public final class ClientPopulation {
             String[] topics = i == 2 ? new String[] {"r/own"} : new String[] {"r/1", "r/2"};
             publisher("writer" + i, new PublishPattern(qos, topics, i == 2 ? 1 : 2, true, 0, 400_000));
         }
-        String[] filters = {"r/+", "r/1", "#"};
+        // Topics that appear throughout the run, so that the buckets' topic shapes keep changing.
+        String[] fleet = IntStream.range(0, 400)
+                .mapToObj(i -> "r/" + (i % 4 == 0 ? 1 : i) + "/" + i / 40)
+                .toArray(String[]::new);
+        publisher("writer3", new PublishPattern(QoS.AT_LEAST_ONCE, fleet, 2, true, 0, 400_000));
+        String[] filters = {"r/+", "r/1", "#", "r/1/#"};
         for (int i = 0; i < filters.length; i++) {
-            SimulatedRetainedReader reader = new SimulatedRetainedReader(world, "reader" + i, filters[i], QoS.of(i));
+            SimulatedRetainedReader reader =
+                    new SimulatedRetainedReader(world, "reader" + i, filters[i], QoS.of(i % 3));
             readers.add(reader);
             all.add(reader);
         }
