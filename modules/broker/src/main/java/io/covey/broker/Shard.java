@@ -187,7 +187,7 @@ final class Shard implements ShardLifecycle {
         this.hints = new HintRouter(self, new Hints(loop, link), registry);
         this.loads = new QueueLoads(loop, status, lanes, link);
         this.reconciler = new Reconciler(
-                loop, status, lanes, registry, settings.maintenance().reconcileMillis());
+                self, loop, status, lanes, registry, settings.maintenance().reconcileMillis());
         this.retainedReads = new RetainedReads(loop, lanes, new RetainedLocator(loop, status, state, lanes));
         this.retainedWrites = new RetainedWrites(status, lanes);
 

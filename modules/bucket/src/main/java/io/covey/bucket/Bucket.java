@@ -488,7 +488,10 @@ public final class Bucket {
         return confirmedNumber;
     }
 
-    /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. Scans every session. */
+    /**
+     * Returns the publish time of the oldest queued message, or -1 if all queues are empty. Each call scans at most
+     * 4,096 sessions, so a larger bucket needs several calls to find a message.
+     */
     public long oldestQueuedAtMillis() {
         return state.oldestQueuedAtMillis();
     }

@@ -170,6 +170,8 @@ public final class BucketState {
             case STORE_RETAINED -> retained.retain((Command.StoreRetained) command, nowMillis);
             case READ_RETAINED -> retained.read((Command.ReadRetained) command, nowMillis);
             case INDEX_RETAINED -> retained.indexShapes();
+            case LIST_PENDING_SESSIONS ->
+                sessions.connections().pending(((MaintenanceCommand.ListPendingSessions) command).shard());
             case READ_ROUTES -> requestRoutes();
             case READ_ROUTE_PAGE ->
                 new Result.RoutesRead(
@@ -253,7 +255,9 @@ public final class BucketState {
      * Returns the node incarnations that have connections or cached batch results in this bucket, in ascending order.
      */
     LongStream nodes() {
-        return LongStream.concat(senders.nodes(), sessions.nodes()).sorted().distinct();
+        return LongStream.concat(senders.nodes(), sessions.connections().nodes())
+                .sorted()
+                .distinct();
     }
 
     private Result tick(long nowMillis) {
@@ -311,7 +315,7 @@ public final class BucketState {
                         sessions.sessions().size()
                                 - sessions.selfTests()
                                 - sessions.reserved().size(),
-                        sessions.connected() - sessions.selfTests(),
+                        sessions.connections().clients() - sessions.selfTests(),
                         memoryAccount.expiredSessions()),
                 new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),
                 new BucketStatistics.QueueTotals(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),

@@ -151,7 +151,8 @@ public final class RandomCommands {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(17)) {
+            case 16 -> new MaintenanceCommand.ListPendingSessions(shard());
             case 15 -> new MaintenanceCommand.IndexRetained();
             case 14 -> new MaintenanceCommand.ReadWills(random.nextInt(3), random.nextLong());
             case 13 -> new MaintenanceCommand.Rank(rankedQuery(clientIds), 1 + random.nextInt(9));

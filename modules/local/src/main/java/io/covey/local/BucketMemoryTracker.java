@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketMemoryTracker {
     /**
-     * The interval between scans of all queues for the oldest message. A scan takes a few microseconds per hundred
-     * sessions.
+     * The interval between the slices of the scan for the oldest message.
      */
     private static final long SCAN_NANOS = 5_000_000_000L;
 

@@ -394,7 +394,7 @@ public enum Metric {
     QUEUE_OLDEST_AGE_SECONDS(
             Kind.GAUGE,
             "mqtt_queue_oldest_age_seconds",
-            "age of the oldest queued message in owned partitions; sampled every few seconds",
+            "age of the oldest queued message in owned partitions; each is sampled every 5 s, 4,096 sessions at a time",
             "This is the lag of the slowest or longest-offline subscriber."),
     SHARED_SET_ASIDE(
             Kind.GAUGE,

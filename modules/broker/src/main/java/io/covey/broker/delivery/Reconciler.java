@@ -4,17 +4,23 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
+import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Periodically compares what the buckets have handed out to this shard's connections with what has arrived, so that a
  * lost hint causes a delay but no loss [persist before delivery]. The comparison also finds connections whose session
- * has been taken over [single session owner]. Confined to the shard's event loop.
+ * has been taken over [single session owner]. The bucket first names the sessions with pending messages, so idle
+ * connections cost nothing. Confined to the shard's event loop.
  */
 public final class Reconciler {
     /** The maximum number of sessions in one command. */
@@ -23,6 +29,7 @@ public final class Reconciler {
     /** The poll interval of a shard without connections. */
     private static final long IDLE_MICROS = 1_000_000;
 
+    private final ShardAddress self;
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
@@ -31,11 +38,13 @@ public final class Reconciler {
     private int nextPartition;
 
     public Reconciler(
+            ShardAddress self,
             EventLoop loop,
             ShardStatus status,
             Lanes lanes,
             ConnectionRegistry<? extends QueueConsumer> registry,
             int periodMillis) {
+        this.self = self;
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
@@ -64,8 +73,37 @@ public final class Reconciler {
     }
 
     private void reconcile(int partition) {
+        if (!status.hasFormat(FormatVersion.PENDING_SESSIONS)) {
+            reconcile(partition, registry.ofPartition(partition));
+        } else if (!registry.ofPartition(partition).isEmpty()) {
+            lanes.lane(partition)
+                    .submit(
+                            new MaintenanceCommand.ListPendingSessions(self),
+                            false,
+                            result -> listed(partition, result));
+        }
+    }
+
+    private void listed(int partition, Result result) {
+        Collection<? extends QueueConsumer> all = registry.ofPartition(partition);
+        // With fewer connections in the bucket than here, one has lost its session.
+        if (result instanceof Result.PendingSessions pending
+                && pending.connected() >= all.size()
+                && pending.clientIds().size() < MaintenanceCommand.ListPendingSessions.MAX) {
+            reconcile(
+                    partition,
+                    pending.clientIds().stream()
+                            .map(registry::current)
+                            .filter(Objects::nonNull)
+                            .toList());
+        } else {
+            reconcile(partition, all);
+        }
+    }
+
+    private void reconcile(int partition, Collection<? extends QueueConsumer> connections) {
         List<Command.Reconcile.ConnectionProgress> sessions = new ArrayList<>();
-        for (QueueConsumer connection : registry.ofPartition(partition)) {
+        for (QueueConsumer connection : connections) {
             if (connection.isOpen()) {
                 sessions.add(new Command.Reconcile.ConnectionProgress(
                         connection.clientId(), connection.epoch(), connection.nextSequence()));

@@ -10,9 +10,10 @@ import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.spi.NodeSettings;
-import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result.QueueStatistics;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.model.Partitions;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
@@ -65,9 +66,10 @@ class StuckSessionTest {
     }
 
     private long looks() {
-        return cluster.buckets.commands(Command.Reconcile.class).stream()
-                .filter(look -> look.sessions().stream()
-                        .anyMatch(session -> session.clientId().equals("s")))
+        return cluster.buckets.submissions.stream()
+                .filter(each -> each.partition() == Partitions.ofClient("s", TestCluster.PARTITIONS))
+                .filter(each -> each.batch().sender().node() == 2)
+                .filter(each -> each.has(MaintenanceCommand.ListPendingSessions.class))
                 .count();
     }
 
@@ -76,7 +78,7 @@ class StuckSessionTest {
         for (int i = 0; i < 2 * RECONCILE_MILLIS && looks() == before; i++) {
             cluster.time.pass(1);
         }
-        cluster.time.pass(5);
+        cluster.time.pass(40); // the Reconcile that follows is not urgent
     }
 
     @Test

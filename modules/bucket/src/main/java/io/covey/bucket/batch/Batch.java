@@ -137,6 +137,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     DESCRIBE_SESSION,
                     COMPLETE_TAKEOVER,
                     READ_NODES,
+                    LIST_PENDING_SESSIONS,
                     INDEX_RETAINED,
                     READ_WILLS,
                     JOIN,

@@ -75,6 +75,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     QUEUE_CONTENTS,
                     QUEUE_ON_DISK,
                     RETAINED_PAGES,
+                    PENDING_SESSIONS,
                     WILL_PAGE,
                     SINK_QUEUE_LIST,
                     RANKED,

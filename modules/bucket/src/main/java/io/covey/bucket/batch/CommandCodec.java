@@ -63,6 +63,8 @@ public final class CommandCodec {
             case DESCRIBE_SESSION -> writeDescribeSession(out, (Command.DescribeSession) command);
             case COMPLETE_TAKEOVER -> writeCompleteTakeover(out, (Command.CompleteTakeover) command);
             case READ_NODES -> out;
+            case LIST_PENDING_SESSIONS ->
+                MaintenanceCommandCodec.writeListPending(out, (MaintenanceCommand.ListPendingSessions) command);
             case INDEX_RETAINED -> out;
             case READ_WILLS -> MaintenanceCommandCodec.writeReadWills(out, (MaintenanceCommand.ReadWills) command);
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
@@ -141,6 +143,7 @@ public final class CommandCodec {
             case COMPLETE_TAKEOVER -> new Command.CompleteTakeover(in.string(), in.varLong());
             case READ_WILLS -> new MaintenanceCommand.ReadWills(in.varLong(), in.i64());
             case INDEX_RETAINED -> new MaintenanceCommand.IndexRetained();
+            case LIST_PENDING_SESSIONS -> new MaintenanceCommand.ListPendingSessions(ShardAddress.read(in));
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();

@@ -88,6 +88,11 @@ final class MaintenanceCommandCodec {
         return out.varLong(read.after()).i64(read.createdBeforeMillis());
     }
 
+    static ByteWriter writeListPending(ByteWriter out, MaintenanceCommand.ListPendingSessions list) {
+        list.shard().write(out);
+        return out;
+    }
+
     static ByteWriter writeFindRetained(ByteWriter out, MaintenanceCommand.FindRetained find) {
         ListCodec.write(find.reads(), (to, read) -> to.string(read.filter()).string(read.after()), out);
         return out;

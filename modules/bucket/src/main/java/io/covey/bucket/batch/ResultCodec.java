@@ -53,6 +53,7 @@ public final class ResultCodec {
             case ROUTE_LIST -> writeRouteList(out, (Result.RouteList) result);
             case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
             case WILL_PAGE -> writeWillPage(out, (Result.WillPage) result);
+            case PENDING_SESSIONS -> writePendingSessions(out, (Result.PendingSessions) result);
             case TICK_RESULT -> writeTickResult(out, (Result.TickResult) result);
             case SESSION_DESCRIBED -> writeDescribed(out, (Result.SessionDescribed) result);
             case CONNECTED_ELSEWHERE -> writeConnectedElsewhere(out, (Result.ConnectedElsewhere) result);
@@ -104,6 +105,7 @@ public final class ResultCodec {
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in);
             case WILL_PAGE -> new Result.WillPage(ListCodec.read(in, OutboxEntry::read), in.varLong());
+            case PENDING_SESSIONS -> new Result.PendingSessions(ListCodec.read(in, ByteReader::string), in.varInt());
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
             case SESSION_DESCRIBED -> readDescribed(in);
             case CONNECTED_ELSEWHERE ->
@@ -217,6 +219,11 @@ public final class ResultCodec {
     private static ByteWriter writeWillPage(ByteWriter out, Result.WillPage page) {
         ListCodec.write(page.wills(), (writer, entry) -> entry.write(writer), out);
         return out.varLong(page.after());
+    }
+
+    private static ByteWriter writePendingSessions(ByteWriter out, Result.PendingSessions pending) {
+        ListCodec.write(pending.clientIds(), ByteWriter::string, out);
+        return out.varInt(pending.connected());
     }
 
     private static ByteWriter writeTickResult(ByteWriter out, Result.TickResult ticked) {

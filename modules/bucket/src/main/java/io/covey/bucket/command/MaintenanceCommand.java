@@ -3,6 +3,7 @@ package io.covey.bucket.command;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.protocol.Message;
 import io.covey.routing.RouteRequest;
+import io.covey.routing.ShardAddress;
 import java.util.Comparator;
 import java.util.List;
 
@@ -292,6 +293,22 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public boolean isQuery() {
             return false;
+        }
+    }
+
+    /** Lists the sessions of a shard that may have missed a message. Returns {@link Result.PendingSessions}. */
+    record ListPendingSessions(ShardAddress shard) implements MaintenanceCommand {
+        /** The maximum number of sessions in a result. */
+        public static final int MAX = 2_048;
+
+        @Override
+        public CommandType type() {
+            return CommandType.LIST_PENDING_SESSIONS;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
         }
     }
 

@@ -400,6 +400,19 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of {@link MaintenanceCommand.ListPendingSessions}.
+     *
+     * @param clientIds the sessions that have unacknowledged or waiting messages, or owe a group a report
+     * @param connected the number of all clients that are connected to the shard, according to the bucket
+     */
+    record PendingSessions(List<String> clientIds, int connected) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.PENDING_SESSIONS;
+        }
+    }
+
     /** The result of {@link Command.ReadNodes}: node incarnations in ascending order. */
     record NodeList(List<Long> nodes) implements Result {
         @Override

@@ -36,6 +36,9 @@ public final class FormatVersion {
     /** Buckets publish the shapes of their retained topics as a route, so that a wildcard reads few partitions. */
     public static final int RETAINED_SHAPES = 10;
 
+    /** Buckets list the connected sessions with pending messages, so that a shard reconciles only those. */
+    public static final int PENDING_SESSIONS = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

@@ -203,6 +203,7 @@ public final class MessageQueues {
             sessions.reschedule(session);
             return null;
         }
+        sessions.connections().changed(session);
         ShardAddress owner = session.owner();
         return owner == null
                 ? null

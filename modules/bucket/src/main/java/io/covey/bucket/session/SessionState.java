@@ -54,6 +54,11 @@ public final class SessionState implements EventSubject {
     /** The bytes currently charged to the memory account for this session. */
     private long accountedBytes;
 
+    /** Used only by {@link ConnectedSessions}. */
+    boolean isListedAsPending;
+    /** Used only by {@link OldestMessageScan}. */
+    int scanIndex;
+
     SessionState(
             String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.clientId = clientId;

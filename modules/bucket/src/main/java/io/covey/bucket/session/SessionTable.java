@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +54,9 @@ public final class SessionTable {
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
 
+    private final ConnectedSessions connections = new ConnectedSessions();
+    private final OldestMessageScan scan = new OldestMessageScan();
     private long lastEpoch;
-    private int connected;
     /** The number of {@code SelfTestClient} sessions, all of which are connected. */
     private int selfTests;
 
@@ -99,15 +99,9 @@ public final class SessionTable {
         return session == null ? null : session.durable();
     }
 
-    /** Returns the publish time of the oldest queued message, or -1 if all queues are empty. */
+    /** Returns the publish time of the oldest queued message that an {@link OldestMessageScan} knows, or -1. */
     public long oldestQueuedAtMillis() {
-        long oldest = -1;
-        for (SessionState session : sessions.values()) {
-            DurableState durable = session.durable();
-            long publishedAt = durable == null ? -1 : durable.queue().oldestPublishedAtMillis();
-            oldest = oldest < 0 || publishedAt >= 0 && publishedAt < oldest ? publishedAt : oldest;
-        }
-        return oldest;
+        return scan.oldestQueuedAtMillis();
     }
 
     /** Creates, resumes or takes over the session for a CONNECT. */
@@ -138,7 +132,7 @@ public final class SessionTable {
             put(session);
         }
         session.connect(epoch, open, memoryAccount.limits().window(open.receiveMaximum()));
-        connected += clients(session);
+        connections.add(session);
         if (open.client() != null) {
             events.record(session, new ClientEvent.Connected(continued != null));
         }
@@ -343,6 +337,7 @@ public final class SessionTable {
      * accounting.
      */
     public void reschedule(SessionState session) {
+        connections.changed(session);
         long due = session.dueAtMillis();
         if (due == session.scheduledAtMillis()) {
             return;
@@ -359,27 +354,13 @@ public final class SessionTable {
         return sessions.values();
     }
 
-    /** Returns the node of each connected session, including duplicates. */
-    public LongStream nodes() {
-        return sessions.values().stream()
-                .map(SessionState::owner)
-                .filter(Objects::nonNull)
-                .mapToLong(ShardAddress::node);
+    public ConnectedSessions connections() {
+        return connections;
     }
 
     /** Returns the number of self-test sessions. */
     public int selfTests() {
         return selfTests;
-    }
-
-    /** Returns 1 for the session of a client, and 0 for the queue of a sink. */
-    private static int clients(SessionState session) {
-        return session.kind() == SessionKind.SINK_QUEUE ? 0 : 1;
-    }
-
-    /** Returns how many sessions have a connection, without the queues of sinks. */
-    public int connected() {
-        return connected;
     }
 
     public long lastEpoch() {
@@ -392,6 +373,7 @@ public final class SessionTable {
 
     private void put(SessionState session) {
         sessions.put(session.clientId(), session);
+        scan.add(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.add(session);
         }
@@ -401,7 +383,7 @@ public final class SessionTable {
     /** Restores a session from a snapshot, which lists them oldest first. */
     void add(SessionState session) {
         put(session);
-        connected += session.owner() != null ? clients(session) : 0;
+        connections.add(session);
         update(session);
     }
 
@@ -413,8 +395,8 @@ public final class SessionTable {
         if (!events.wants(EventKind.EXPIRED) && !events.wants(EventKind.DROPPED)) {
             session.identify(null); // no event needs the details of an offline session
         }
+        connections.remove(session);
         session.disconnect(nowMillis);
-        connected -= clients(session);
         if (!publishWill) { // [MQTT-3.1.2-10]
             session.discardWill();
         }
@@ -460,6 +442,7 @@ public final class SessionTable {
     private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
+        scan.remove(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.remove(session);
         }

@@ -98,6 +98,7 @@ public final class SharedMessageTransfer {
         if (message.isExpired(nowMillis) && !share.isOrdered()) { // [MQTT-3.3.2-5]
             durable.queue().reportExpired(message);
             share.countCompleted();
+            sessions.connections().changed(session);
             return List.of();
         }
         Subscription subscription = subscriber.subscription();
@@ -115,6 +116,7 @@ public final class SharedMessageTransfer {
             sessions.reschedule(session);
             return List.of();
         }
+        sessions.connections().changed(session);
         List<Result.Recipient> deliveries = new ArrayList<>(1);
         deliveries.add(new Result.Recipient(
                 owner, session.clientId(), session.epoch(), sequence, qos, retain, entry.subscriptionIds()));
