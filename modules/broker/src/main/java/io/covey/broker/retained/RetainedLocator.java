@@ -49,30 +49,39 @@ public final class RetainedLocator {
      * a message that the result misses is then delivered live.
      */
     public BitSet partitions(String filter) {
-        BitSet found = new BitSet();
-        if (!TopicFilters.hasWildcard(filter)) {
-            found.set(lanes.partitionOfTopic(filter));
-            return found;
-        }
         refresh();
-        found.or(unknown);
+        BitSet candidates = new BitSet();
+        boolean wildcard = TopicFilters.hasWildcard(filter);
+        if (wildcard) {
+            candidates.set(0, lanes.count());
+        } else {
+            candidates.set(lanes.partitionOfTopic(filter));
+        }
         String[] levels = filter.split("/", -1);
-        shapes.forEach((route, known) -> {
-            BitSet holders = Objects.requireNonNull(routes.get(route));
-            boolean listed = known.listTopics(levels, topic -> {
-                int partition = lanes.partitionOfTopic(topic);
-                if (holders.get(partition)) {
-                    found.set(partition);
-                }
-            });
-            if (!listed) {
-                found.or(holders);
+        BitSet found = (BitSet) unknown.clone();
+        routes.forEach((route, holders) -> {
+            if (holders.intersects(candidates)) {
+                addMatching(levels, Objects.requireNonNull(shapes.get(route)), holders, found);
             }
         });
-        if (!unknown.isEmpty() && !TopicFilters.hasWildcard(levels[0]) && !SystemTopics.areAllOf(filter)) {
+        found.and(candidates);
+        if (wildcard && !TopicFilters.hasWildcard(levels[0]) && !SystemTopics.areAllOf(filter)) {
             unknown.stream().forEach(this::index);
         }
         return found;
+    }
+
+    /** Adds those of the partitions with the given shapes that may have a topic that matches the filter. */
+    private void addMatching(String[] filter, TopicShapes known, BitSet holders, BitSet found) {
+        boolean listed = known.listTopics(filter, topic -> {
+            int partition = lanes.partitionOfTopic(topic);
+            if (holders.get(partition)) {
+                found.set(partition);
+            }
+        });
+        if (!listed) {
+            found.or(holders);
+        }
     }
 
     private void refresh() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores retained messages in their buckets. A message that has changed its bucket's topic shapes, or follows such a
- * change, is reported as stored only when all nodes know the shapes. Until then a wildcard could miss it. Confined to
+ * change, is reported as stored only when all nodes know the shapes. Until then a SUBSCRIBE could miss it. Confined to
  * the shard's event loop.
  */
 public final class RetainedWrites {

@@ -60,6 +60,16 @@ class RetainedLocatorTest {
     }
 
     @Test
+    void anExactFilterIsReadOnlyIfItHasAKnownShape() {
+        TestCluster.TestNode node = startWithFleet();
+
+        assertThat(subscribe(node, "device/7/config").subAck()).isNotNull();
+        assertThat(reads()).isZero();
+        assertThat(subscribe(node, "device/7/status").payloads()).containsExactly("status 7");
+        assertThat(reads()).isEqualTo(1);
+    }
+
+    @Test
     void anUnavailablePartitionDoesNotDelayOtherDevices() {
         TestCluster.TestNode node = startWithFleet();
         TestClient device = node.client().connect("device", true, 0);

@@ -318,7 +318,7 @@ public sealed interface Result {
      * The result of {@link Command.StoreRetained}: the version of the retained message, and the quota that rejected it, or
      * null.
      *
-     * @param shapesVersion how often the route with the bucket's topic shapes has changed. A wildcard may miss the
+     * @param shapesVersion how often the route with the bucket's topic shapes has changed. A SUBSCRIBE may miss the
      *     message until all nodes know that route
      */
     record RetainedStored(long version, @Nullable QuotaReason refused, long shapesVersion) implements Result {
