@@ -28,6 +28,7 @@ import io.covey.bucket.publish.MessageQueues;
 import io.covey.bucket.publish.SinkQueues;
 import io.covey.bucket.query.OperatorQueries;
 import io.covey.bucket.query.RankedSearch;
+import io.covey.bucket.query.SlicedSearch;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.retained.RetainedStore;
@@ -71,6 +72,7 @@ public final class BucketState {
     private final SessionMaintenance maintenance;
     private final OperatorQueries queries;
     private final RankedSearch ranked;
+    private final SlicedSearch sliced;
     private final QueueSpiller spiller;
     private final SinkQueues sinks;
     private final DelayedStore delayed;
@@ -102,6 +104,7 @@ public final class BucketState {
         queries = new OperatorQueries(sessions);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins);
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, delayed);
+        sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
     }
@@ -218,6 +221,7 @@ public final class BucketState {
             case FIND_RETAINED -> retained.read((MaintenanceCommand.FindRetained) command, nowMillis);
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
             case RANK -> ranked.run((MaintenanceCommand.Rank) command, nowMillis);
+            case RANK_SLICE -> sliced.run((MaintenanceCommand.RankSlice) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
     }

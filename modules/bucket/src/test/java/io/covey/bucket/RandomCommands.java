@@ -4,6 +4,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
@@ -151,10 +152,17 @@ public final class RandomCommands {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
-        return switch (random.nextInt(17)) {
+        return switch (random.nextInt(18)) {
             case 16 -> new MaintenanceCommand.ListPendingSessions(shard());
             case 15 -> new MaintenanceCommand.IndexRetained();
             case 14 -> new MaintenanceCommand.ReadWills(random.nextInt(3), random.nextLong());
+            case 17 ->
+                new MaintenanceCommand.RankSlice(
+                        new MaintenanceCommand.Rank(
+                                new RankedQuery.Selected(selection, MaintenanceCommand.SortOrder.QUEUE), 2),
+                        false,
+                        random.nextBoolean() ? "" : "b",
+                        random.nextBoolean() ? null : new Result.SessionSummary("c", false, 1, 2, 3, 4, 5, 6));
             case 13 -> new MaintenanceCommand.Rank(rankedQuery(clientIds), 1 + random.nextInt(9));
             case 12 ->
                 random.nextBoolean()

@@ -118,7 +118,11 @@ final class ValueSet<V extends FilterEntry> {
 
     void forEach(Consumer<? super V> sink) {
         if (large != null) {
-            large.forEach(sink);
+            if (sink instanceof MatchSample<? super V> sample) {
+                sample.acceptAll(large);
+            } else {
+                large.forEach(sink);
+            }
             return;
         }
         for (int i = 0; i < smallSize; i++) {

@@ -161,6 +161,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     LIST_SINK_QUEUES,
                     READ_ADMIN_CHANGES,
                     RANK,
+                    RANK_SLICE,
                     CANCEL_DELAYED,
                     CANCEL_MATCHING_DELAYED,
                     RECORD_EVENTS,

@@ -79,6 +79,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     WILL_PAGE,
                     SINK_QUEUE_LIST,
                     RANKED,
+                    RANKED_SLICE,
                     ADMIN_CHANGES -> NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,

@@ -107,6 +107,7 @@ public final class CommandCodec {
             case CANCEL_MATCHING_DELAYED ->
                 ((DelayedCommand.CancelMatching) command).query().write(out);
             case RANK -> RankedCodec.writeRank(out, (MaintenanceCommand.Rank) command);
+            case RANK_SLICE -> RankedCodec.writeSlice(out, (MaintenanceCommand.RankSlice) command);
             case PIN_QUEUE -> out.string(((MaintenanceCommand.PinQueue) command).clientId());
         };
     }
@@ -179,6 +180,7 @@ public final class CommandCodec {
             case CANCEL_DELAYED -> new DelayedCommand.Cancel(DelayedKey.read(in));
             case CANCEL_MATCHING_DELAYED -> new DelayedCommand.CancelMatching(DelayedQuery.read(in));
             case RANK -> RankedCodec.readRank(in);
+            case RANK_SLICE -> RankedCodec.readSlice(in);
             case PIN_QUEUE -> new MaintenanceCommand.PinQueue(in.string());
         };
     }

@@ -7,12 +7,13 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
+import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 
-/** Serializes {@link RankedQuery}s and their results. A query and its items have the same tag. */
+/** Serializes {@link RankedQuery}s and their results. An item has the tag of the first query that lists it. */
 final class RankedCodec {
     private static final int SESSIONS = 1;
     private static final int SUBSCRIPTIONS = 2;
@@ -21,6 +22,7 @@ final class RankedCodec {
     private static final int RETAINED_LEVEL = 5;
     private static final int DELAYED = 6;
     private static final int GROUP_QUEUES = 7;
+    private static final int SELECTED = 8;
 
     private RankedCodec() {}
 
@@ -31,6 +33,9 @@ final class RankedCodec {
             out.u8(sessions.key().ordinal()).bool(sessions.descending());
         } else if (query instanceof RankedQuery.Subscriptions subscriptions) {
             out.u8(SUBSCRIPTIONS).string(subscriptions.filterPart()).string(subscriptions.clientIdPart());
+        } else if (query instanceof RankedQuery.Selected selected) {
+            selected.selection().write(out.u8(SELECTED));
+            out.u8(selected.sortOrder().ordinal());
         } else if (query instanceof DelayedQuery delayed) {
             delayed.write(out.u8(DELAYED));
         } else if (query instanceof GroupQueuesQuery group) {
@@ -49,7 +54,7 @@ final class RankedCodec {
         return out.varInt(rank.max());
     }
 
-    static Command readRank(ByteReader in) {
+    static MaintenanceCommand.Rank readRank(ByteReader in) {
         int tag = in.u8();
         RankedQuery<?> query =
                 switch (tag) {
@@ -62,9 +67,33 @@ final class RankedCodec {
                     case RETAINED_LEVEL -> new RankedQuery.RetainedLevel(in.string(), in.string());
                     case DELAYED -> DelayedQuery.read(in);
                     case GROUP_QUEUES -> new GroupQueuesQuery(in.string(), in.string());
-                    default -> throw new UnknownFormatException("a query", tag, GROUP_QUEUES);
+                    case SELECTED ->
+                        new RankedQuery.Selected(SessionSelection.read(in), MaintenanceCommand.SortOrder.of(in.u8()));
+                    default -> throw new UnknownFormatException("a query", tag, SELECTED);
                 };
         return new MaintenanceCommand.Rank(query, in.varInt());
+    }
+
+    static ByteWriter writeSlice(ByteWriter out, MaintenanceCommand.RankSlice slice) {
+        Object bound = slice.bound();
+        writeRank(out, slice.rank()).bool(slice.paged()).string(slice.after()).bool(bound != null);
+        if (bound != null) {
+            writeItem(out, bound);
+        }
+        return out;
+    }
+
+    static Command readSlice(ByteReader in) {
+        return new MaintenanceCommand.RankSlice(readRank(in), in.bool(), in.string(), in.bool() ? readItem(in) : null);
+    }
+
+    static ByteWriter writeRankedSlice(ByteWriter out, Result.RankedSlice slice) {
+        ListCodec.write(slice.first(), RankedCodec::writeItem, out.varInt(slice.total()));
+        return out.bool(slice.more()).string(slice.after());
+    }
+
+    static Result readRankedSlice(ByteReader in) {
+        return new Result.RankedSlice(in.varInt(), ListCodec.read(in, RankedCodec::readItem), in.bool(), in.string());
     }
 
     static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {

@@ -71,6 +71,7 @@ public final class ResultCodec {
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
             case DELAYED_CANCELLED -> out.varInt(((Result.DelayedCancelled) result).messages());
             case RANKED -> RankedCodec.writeRanked(out, (Result.Ranked) result);
+            case RANKED_SLICE -> RankedCodec.writeRankedSlice(out, (Result.RankedSlice) result);
             case QUEUE_ON_DISK -> out;
             case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
             case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
@@ -124,6 +125,7 @@ public final class ResultCodec {
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
             case RANKED -> RankedCodec.readRanked(in);
+            case RANKED_SLICE -> RankedCodec.readRankedSlice(in);
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
             case ADMIN_CHANGES ->
                 new Result.AdminChanges(ListCodec.read(in, Message::read), in.varLong(), in.bool(), in.varInt());

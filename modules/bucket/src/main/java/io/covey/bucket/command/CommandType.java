@@ -69,7 +69,8 @@ public enum CommandType {
     PIN_QUEUE(106),
     LIST_SINK_QUEUES(107),
     READ_ADMIN_CHANGES(108),
-    RANK(109);
+    RANK(109),
+    RANK_SLICE(115);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     public static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;

@@ -56,6 +56,11 @@ public record DelayedQuery(String filter, String clientId) implements RankedQuer
         return Comparator.comparing(Item::key).thenComparing(Item::clientId);
     }
 
+    @Override
+    public boolean scans() {
+        return true;
+    }
+
     public boolean includes(DelayedMessage delayed) {
         return (clientId.isEmpty() || clientId.equals(delayed.clientId()))
                 && (filter.isEmpty()

@@ -1,11 +1,13 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.model.DelayedKey;
 import io.covey.protocol.Message;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that reads or modifies sessions without involving their clients. Sent by the management API, or by a node
@@ -339,6 +341,43 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.RANK;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
+    /**
+     * Runs a bounded part of a query that {@link RankedQuery#scans}. The bucket keeps no state between the slices, so a
+     * scan continues on a new owner. Requires {@code FormatVersion.SLICED_QUERIES}. Returns {@link Result.RankedSlice}.
+     *
+     * @param paged whether to list every match in the order of the scan, instead of the first ones in the query's order.
+     *     The slice then ends at the rank's {@code max}. Only for sessions and delayed messages
+     * @param after the cursor of the previous slice, or the empty string
+     * @param bound an item of the query, or null. Matches that do not sort before it are counted but not listed
+     */
+    record RankSlice(Rank rank, boolean paged, String after, @Nullable Object bound) implements MaintenanceCommand {
+        public RankSlice {
+            RankedQuery<?> query = rank.query();
+            if (!query.scans()) {
+                throw new IllegalArgumentException("the query does not scan");
+            }
+            if (paged && query.itemType() != Result.SessionSummary.class && !(query instanceof DelayedQuery)) {
+                throw new IllegalArgumentException("only sessions and delayed messages can be paged");
+            }
+            if (bound != null && (paged || !query.itemType().isInstance(bound))) {
+                throw new IllegalArgumentException("the bound must be an item of a query that is not paged");
+            }
+            if (query instanceof DelayedQuery && !after.isEmpty()) {
+                DelayedKey.ofCursor(after);
+            }
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.RANK_SLICE;
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.util.TreeMap;
  */
 public sealed interface RankedQuery<T>
         permits RankedQuery.Sessions,
+                RankedQuery.Selected,
                 RankedQuery.Subscriptions,
                 RankedQuery.Groups,
                 RankedQuery.OldestRetained,
@@ -29,6 +30,11 @@ public sealed interface RankedQuery<T>
     /** Merges the items of several buckets into the first {@code max} of all. */
     default List<T> merge(List<T> items, int max) {
         return items.stream().sorted(order()).limit(max).toList();
+    }
+
+    /** Returns whether the query's work grows with the bucket, so that it must run as {@code RankSlice}s. */
+    default boolean scans() {
+        return false;
     }
 
     /** A sort key of sessions. The ordinals are serialized, so do not reorder the constants. */
@@ -64,6 +70,30 @@ public sealed interface RankedQuery<T>
                     key == SessionKey.CLIENT_ID ? byId : Comparator.comparingLong(key::of);
             return (descending ? byKey.reversed() : byKey).thenComparing(byId);
         }
+
+        @Override
+        public boolean scans() {
+            return filter.only().isEmpty();
+        }
+    }
+
+    /** Sorts the sessions of a selection. Requires {@code FormatVersion.SLICED_QUERIES}. */
+    record Selected(SessionSelection selection, MaintenanceCommand.SortOrder sortOrder)
+            implements RankedQuery<Result.SessionSummary> {
+        @Override
+        public Class<Result.SessionSummary> itemType() {
+            return Result.SessionSummary.class;
+        }
+
+        @Override
+        public Comparator<Result.SessionSummary> order() {
+            return sortOrder.comparator();
+        }
+
+        @Override
+        public boolean scans() {
+            return selection.pattern();
+        }
     }
 
     /** Lists the subscriptions whose Topic Filter and client id contain these strings, sorted by filter. */
@@ -77,6 +107,11 @@ public sealed interface RankedQuery<T>
         public Comparator<Result.MatchingSubscription> order() {
             return Comparator.comparing(Result.MatchingSubscription::filter)
                     .thenComparing(Result.MatchingSubscription::clientId);
+        }
+
+        @Override
+        public boolean scans() {
+            return true;
         }
 
         /** Returns whether the query selects a subscription. */
@@ -123,6 +158,11 @@ public sealed interface RankedQuery<T>
         @Override
         public Comparator<RetainedTopic> order() {
             return Comparator.comparingLong(RetainedTopic::publishedAtMillis).thenComparing(RetainedTopic::topic);
+        }
+
+        @Override
+        public boolean scans() {
+            return true;
         }
     }
 

@@ -507,6 +507,20 @@ public sealed interface Result {
         }
     }
 
+    /**
+     * The result of {@link MaintenanceCommand.RankSlice}.
+     *
+     * @param total the number of matches; the slices of a scan add up to all matches
+     * @param more whether the scan continues
+     * @param after the cursor for the next slice. It does not advance while the bucket sorts its sessions
+     */
+    record RankedSlice(int total, List<?> first, boolean more, String after) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.RANKED_SLICE;
+        }
+    }
+
     /** A subscription that matches a topic, and whether its session has a connection. */
     record MatchingSubscription(String clientId, boolean connected, String filter, int qos) {}
 

@@ -49,7 +49,8 @@ public enum ResultType {
     QUEUE_ON_DISK(103),
     SINK_QUEUE_LIST(104),
     ADMIN_CHANGES(105),
-    RANKED(106);
+    RANKED(106),
+    RANKED_SLICE(115);
 
     /** The tag of a {@link #RETAINED_STORED} that has a shapes version. */
     public static final int STORED_WITH_SHAPES_TAG = 22;

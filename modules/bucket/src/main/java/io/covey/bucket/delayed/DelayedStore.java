@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
@@ -180,7 +181,7 @@ public final class DelayedStore {
     }
 
     /** Returns the stored messages in the order in which they are due. */
-    public Map<DelayedKey, DelayedMessage> messages() {
+    public NavigableMap<DelayedKey, DelayedMessage> messages() {
         return messages;
     }
 

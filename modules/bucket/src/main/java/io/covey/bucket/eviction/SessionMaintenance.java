@@ -10,8 +10,8 @@ import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Evicts messages, enforces limits, and deletes sessions. A command may scan every session of the bucket, but
@@ -38,17 +38,21 @@ public final class SessionMaintenance {
         return new Result.MessagesDropped(eviction.free(evict.bytes()));
     }
 
-    /** Returns the sessions that an operator has selected. */
+    /** Returns the sessions that an operator has selected. Scans every session if the selection is a pattern. */
     public List<SessionState> selected(SessionSelection selection, long nowMillis) {
-        boolean namesBridge = SessionKind.of(selection.clientIds()).belongsToBridge();
-        List<SessionState> selected = new ArrayList<>();
-        for (SessionState session : sessions.sessions()) {
-            if (SessionMatcher.matches(selection, session, nowMillis)
-                    && (namesBridge || !memoryAccount.protectsDeadLetters(session.kind()))) {
-                selected.add(session);
-            }
-        }
-        return selected;
+        Stream<SessionState> candidates = selection.pattern()
+                ? sessions.sessions().stream()
+                : Stream.ofNullable(sessions.find(selection.clientIds()));
+        return candidates
+                .filter(session -> isSelected(selection, session, nowMillis))
+                .toList();
+    }
+
+    /** Returns whether an operator's selection includes a session. */
+    public boolean isSelected(SessionSelection selection, SessionState session, long nowMillis) {
+        return SessionMatcher.matches(selection, session, nowMillis)
+                && (!memoryAccount.protectsDeadLetters(session.kind())
+                        || SessionKind.of(selection.clientIds()).belongsToBridge());
     }
 
     public Result enforceLimits(MaintenanceCommand.EnforceLimits enforce) {

@@ -16,6 +16,18 @@ public record DelayedKey(long dueMillis, int number) implements Comparable<Delay
         return byTime != 0 ? byTime : Integer.compare(number, other.number);
     }
 
+    /** Returns this key as the cursor of a scan. */
+    public String toCursor() {
+        return dueMillis + "/" + number;
+    }
+
+    /** Parses the result of {@link #toCursor}. */
+    public static DelayedKey ofCursor(String cursor) {
+        int slash = cursor.indexOf('/');
+        return new DelayedKey(
+                Long.parseLong(cursor.substring(0, Math.max(0, slash))), Integer.parseInt(cursor.substring(slash + 1)));
+    }
+
     public ByteWriter write(ByteWriter out) {
         return out.i64(dueMillis).varInt(number);
     }

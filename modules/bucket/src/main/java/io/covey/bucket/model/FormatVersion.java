@@ -39,6 +39,9 @@ public final class FormatVersion {
     /** Buckets list the connected sessions with pending messages, so that a shard reconciles only those. */
     public static final int PENDING_SESSIONS = 10;
 
+    /** Buckets run an operator's scans in slices. */
+    public static final int SLICED_QUERIES = 10;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 10;
 

@@ -17,10 +17,12 @@ import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
+import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.bucket.shared.GroupTable;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.MatchSample;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +30,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Runs an operator's listings on one bucket. Each counts its matches and keeps only the first ones. */
+/**
+ * Runs an operator's listings on one bucket, each in one piece. Each counts its matches and keeps only the first ones.
+ * From {@code FormatVersion.SLICED_QUERIES} on, nodes send the queries that scan to {@link SlicedSearch} instead.
+ */
 public final class RankedSearch {
     private final SessionTable sessions;
     private final SessionMaintenance maintenance;
@@ -68,6 +73,8 @@ public final class RankedSearch {
         Ranking<?> found;
         if (query instanceof RankedQuery.Sessions wanted) {
             found = sessions(wanted, rank.max(), nowMillis);
+        } else if (query instanceof RankedQuery.Selected wanted) {
+            found = selected(wanted, rank.max(), nowMillis);
         } else if (query instanceof RankedQuery.Subscriptions wanted) {
             found = subscriptions(wanted, rank.max());
         } else if (query instanceof RankedQuery.Groups wanted) {
@@ -79,9 +86,15 @@ public final class RankedSearch {
     }
 
     public Result list(MaintenanceCommand.ListSessions list, long nowMillis) {
-        Ranking<Result.SessionSummary> found = new Ranking<>(list.order().comparator(), list.max());
-        maintenance.selected(list.selection(), nowMillis).forEach(session -> found.add(describe(session)));
+        Ranking<Result.SessionSummary> found =
+                selected(new RankedQuery.Selected(list.selection(), list.order()), list.max(), nowMillis);
         return new Result.SessionList(found.total(), found.first());
+    }
+
+    private Ranking<Result.SessionSummary> selected(RankedQuery.Selected query, int max, long nowMillis) {
+        Ranking<Result.SessionSummary> found = new Ranking<>(query.order(), max);
+        maintenance.selected(query.selection(), nowMillis).forEach(session -> found.add(describe(session)));
+        return found;
     }
 
     /** Finds one page of sessions. The count includes at most one session beyond it, to signal that more follow. */
@@ -105,7 +118,7 @@ public final class RankedSearch {
     /** Finds the persistent sessions that subscribe to a topic. Transient ones have no subscriptions in the bucket. */
     public Result find(MaintenanceCommand.FindSubscriptions search) {
         Ranking<Result.MatchingSubscription> found = Ranking.unsorted(search.max());
-        index.match(search.topic(), subscriber -> {
+        MatchSample<Subscriber> sample = new MatchSample<>(search.max(), subscriber -> {
             SessionState session = subscriber.session().session();
             Subscription subscription = subscriber.subscription();
             found.add(new Result.MatchingSubscription(
@@ -114,6 +127,7 @@ public final class RankedSearch {
                     subscription.filter(),
                     subscription.qos().value()));
         });
+        index.match(search.topic(), sample);
         for (GroupHome group : groups.homes()) {
             if (TopicFilters.matches(TopicFilters.plainFilter(group.filter()), search.topic())) {
                 group.memberships().stream()
@@ -125,7 +139,7 @@ public final class RankedSearch {
                                 member.qos().value())));
             }
         }
-        return new Result.SubscriptionList(found.total(), found.first());
+        return new Result.SubscriptionList(found.total() + sample.skipped(), found.first());
     }
 
     private Collection<SessionState> candidates(SessionFilter filter) {
@@ -142,7 +156,7 @@ public final class RankedSearch {
         return named;
     }
 
-    private static Result.SessionSummary describe(SessionState session) {
+    static Result.SessionSummary describe(SessionState session) {
         DurableState durable = session.durable();
         return new Result.SessionSummary(
                 session.clientId(),
@@ -157,7 +171,7 @@ public final class RankedSearch {
 
     private Ranking<?> sessions(RankedQuery.Sessions query, int max, long nowMillis) {
         Ranking<Result.SessionSummary> found = new Ranking<>(query.order(), max);
-        for (SessionState session : sessions.sessions()) {
+        for (SessionState session : candidates(query.filter())) {
             if (SessionMatcher.matches(query.filter(), session, nowMillis)) {
                 found.add(describe(session));
             }
@@ -167,19 +181,27 @@ public final class RankedSearch {
 
     private Ranking<?> subscriptions(RankedQuery.Subscriptions query, int max) {
         Ranking<Result.MatchingSubscription> found = new Ranking<>(query.order(), max);
-        for (SessionState session : sessions.sessions()) {
-            DurableState durable = session.durable();
-            for (Subscription each : durable == null ? List.<Subscription>of() : durable.subscriptions()) {
-                if (query.includes(session.clientId(), each.filter())) {
-                    found.add(new Result.MatchingSubscription(
-                            session.clientId(),
-                            session.owner() != null,
-                            each.filter(),
-                            each.qos().value()));
-                }
+        sessions.sessions().forEach(session -> addSubscriptions(query, session, found));
+        return found;
+    }
+
+    /** Adds the subscriptions of a session that the query selects, and returns how many it has examined. */
+    static int addSubscriptions(
+            RankedQuery.Subscriptions query, SessionState session, Ranking<Result.MatchingSubscription> found) {
+        DurableState durable = session.durable();
+        if (durable == null || !session.clientId().contains(query.clientIdPart())) {
+            return 0;
+        }
+        for (Subscription each : durable.subscriptions()) {
+            if (query.includes(session.clientId(), each.filter())) {
+                found.add(new Result.MatchingSubscription(
+                        session.clientId(),
+                        session.owner() != null,
+                        each.filter(),
+                        each.qos().value()));
             }
         }
-        return found;
+        return durable.subscriptionCount();
     }
 
     private Ranking<?> groups(RankedQuery.Groups query, int max) {
@@ -205,22 +227,27 @@ public final class RankedSearch {
                 size.oldestAtMillis());
     }
 
-    /**
-     * Scans all retained messages. Reading a topic costs a cache miss, so messages that are too new for the result are
-     * skipped first. The count is therefore only a lower bound.
-     */
     private Ranking<?> oldest(RankedQuery.OldestRetained query, int max, long nowMillis) {
         Ranking<RankedQuery.RetainedTopic> found = new Ranking<>(query.order(), max);
-        retained.forEach(value -> {
-            Message message = value.message();
-            RankedQuery.RetainedTopic last = found.last();
-            if (message.publishedAtMillis() <= (last == null ? query.untilMillis() : last.publishedAtMillis())
-                    && !message.isExpired(nowMillis)
-                    && TopicFilters.matches(query.filter(), message.topic())
-                    && message.topic().toLowerCase(Locale.ROOT).contains(query.topicPart())) {
-                found.add(new RankedQuery.RetainedTopic(message.topic(), message.publishedAtMillis()));
-            }
-        });
+        retained.forEach(value -> addIfOld(query, value.message(), nowMillis, found));
         return found;
+    }
+
+    /**
+     * Adds a retained message that the query selects. Reading a topic costs a cache miss, so messages that are too new
+     * for the result are skipped first. The count is therefore only a lower bound.
+     */
+    static void addIfOld(
+            RankedQuery.OldestRetained query,
+            Message message,
+            long nowMillis,
+            Ranking<RankedQuery.RetainedTopic> found) {
+        RankedQuery.RetainedTopic last = found.last();
+        if (message.publishedAtMillis() <= (last == null ? query.untilMillis() : last.publishedAtMillis())
+                && !message.isExpired(nowMillis)
+                && TopicFilters.matches(query.filter(), message.topic())
+                && message.topic().toLowerCase(Locale.ROOT).contains(query.topicPart())) {
+            found.add(new RankedQuery.RetainedTopic(message.topic(), message.publishedAtMillis()));
+        }
     }
 }

@@ -12,14 +12,21 @@ public final class Ranking<T> {
     private final Comparator<T> order;
     private final int max;
     private final Queue<T> first;
+    private final @Nullable T bound;
     private int total;
 
     /** @param max the number of items to keep, at least 1 */
     public Ranking(Comparator<T> order, int max) {
-        this(order, max, new PriorityQueue<>(order.reversed()));
+        this(order, max, null);
     }
 
-    private Ranking(Comparator<T> order, int max, Queue<T> first) {
+    /** @param bound if not null, only the items that sort before it are kept */
+    Ranking(Comparator<T> order, int max, @Nullable T bound) {
+        this(order, max, bound, new PriorityQueue<>(order.reversed()));
+    }
+
+    private Ranking(Comparator<T> order, int max, @Nullable T bound, Queue<T> first) {
+        this.bound = bound;
         this.order = order;
         this.max = max;
         this.first = first;
@@ -27,24 +34,24 @@ public final class Ranking<T> {
 
     /** Returns a ranking that keeps the first {@code max} items in the order in which they are added. */
     static <T> Ranking<T> unsorted(int max) {
-        return new Ranking<>(Comparator.comparingInt(item -> 0), max, new ArrayDeque<>());
+        return new Ranking<>(Comparator.comparingInt(item -> 0), max, null, new ArrayDeque<>());
     }
 
     public void add(T item) {
         total++;
         T last = last();
-        if (first.size() < max) {
-            first.add(item);
-        } else if (last != null && order.compare(item, last) < 0) {
-            first.remove();
+        if (last == null || order.compare(item, last) < 0) {
+            if (first.size() == max) {
+                first.remove();
+            }
             first.add(item);
         }
     }
 
-    /** Returns the last item that is kept, or null while there is space for more. */
+    /** Returns the item that a new one must precede to be kept, or null if any item is kept. */
     @Nullable
     T last() {
-        return first.size() < max ? null : first.peek();
+        return first.size() < max ? bound : first.peek();
     }
 
     /** Returns the number of items added. */

@@ -22,10 +22,13 @@ import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -258,6 +261,17 @@ public final class RetainedStore {
     /** Passes each retained message to the action, sorted by topic level. */
     public void forEach(Consumer<RetainedValue> action) {
         index.forEach(action);
+    }
+
+    /** Iterates the messages after a topic, sorted by topic level. Valid until the store changes. */
+    public Iterator<RetainedValue> after(String topic) {
+        RetainedIndex.Cursor cursor = index.new Cursor();
+        cursor.seekAfter(topic);
+        return Stream.iterate(cursor.value(), Objects::nonNull, previous -> {
+                    cursor.next();
+                    return cursor.value();
+                })
+                .iterator();
     }
 
     /** Returns the estimated size of all retained messages in bytes. */

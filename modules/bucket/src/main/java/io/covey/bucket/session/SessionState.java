@@ -59,6 +59,9 @@ public final class SessionState implements EventSubject {
     /** Used only by {@link OldestMessageScan}. */
     int scanIndex;
 
+    /** The position among the unsorted sessions of the {@link SessionIndex}. */
+    private int unsortedPosition;
+
     SessionState(
             String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.clientId = clientId;
@@ -150,6 +153,14 @@ public final class SessionState implements EventSubject {
 
     public long disconnectedAtMillis() {
         return disconnectedAtMillis;
+    }
+
+    int unsortedPosition() {
+        return unsortedPosition;
+    }
+
+    void setUnsortedPosition(int position) {
+        unsortedPosition = position;
     }
 
     long scheduledAtMillis() {

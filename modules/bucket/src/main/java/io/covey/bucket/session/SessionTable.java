@@ -43,6 +43,7 @@ public final class SessionTable {
     private final EventRecorder events;
     private final SupersededConnections predecessors;
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
+    private final SessionIndex byClientId = new SessionIndex();
 
     /**
      * Sessions ordered by their next deadline (session expiry, will or message expiry). A session's deadline must not
@@ -358,6 +359,11 @@ public final class SessionTable {
         return connections;
     }
 
+    /** Returns the index for operators' queries. */
+    public SessionIndex byClientId() {
+        return byClientId;
+    }
+
     /** Returns the number of self-test sessions. */
     public int selfTests() {
         return selfTests;
@@ -374,6 +380,7 @@ public final class SessionTable {
     private void put(SessionState session) {
         sessions.put(session.clientId(), session);
         scan.add(session);
+        byClientId.add(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.add(session);
         }
@@ -443,6 +450,7 @@ public final class SessionTable {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
         scan.remove(session);
+        byClientId.remove(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.remove(session);
         }

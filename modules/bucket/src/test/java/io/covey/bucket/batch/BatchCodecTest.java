@@ -214,6 +214,7 @@ class BatchCodecTest {
                         3)),
                 new Result.SessionDescribed(null),
                 new Result.QueueOnDisk(),
+                new Result.RankedSlice(3, List.of(new RankedQuery.RetainedTopic("a", 7)), true, "a"),
                 new Result.Ranked(
                         9,
                         List.of(

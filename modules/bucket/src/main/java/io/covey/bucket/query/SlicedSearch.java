@@ -1,0 +1,217 @@
+package io.covey.bucket.query;
+
+import io.covey.bucket.command.DelayedQuery;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.RankedQuery;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionFilter;
+import io.covey.bucket.delayed.DelayedStore;
+import io.covey.bucket.eviction.SessionMaintenance;
+import io.covey.bucket.model.DelayedKey;
+import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.retained.RetainedStore;
+import io.covey.bucket.session.SessionMatcher;
+import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionTable;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one slice of an operator's scan on a bucket, so that a query delays the partition's other commands by at most a
+ * few milliseconds. Sessions are scanned by client id, retained messages by topic, and delayed messages by due time. An
+ * item that exists during the whole scan is visited exactly once.
+ */
+public final class SlicedSearch {
+
+    /** The number of sessions, subscriptions or messages after which a slice ends. */
+    static final int STEPS_MAX = 4_096;
+
+    /** The number of new sessions that a slice sorts into the index. */
+    static final int SORTED_MAX = 2_048;
+
+    private final SessionTable sessions;
+    private final SessionMaintenance maintenance;
+    private final RetainedStore retained;
+    private final DelayedStore delayed;
+
+    public SlicedSearch(
+            SessionTable sessions, SessionMaintenance maintenance, RetainedStore retained, DelayedStore delayed) {
+        this.sessions = sessions;
+        this.maintenance = maintenance;
+        this.retained = retained;
+        this.delayed = delayed;
+    }
+
+    /** Runs the slice, and returns its matches and the cursor of the next one. */
+    public Result.RankedSlice run(MaintenanceCommand.RankSlice slice, long nowMillis) {
+        RankedQuery<?> query = slice.rank().query();
+        if (query instanceof RankedQuery.Sessions wanted) {
+            return sessions(slice, wanted, nowMillis);
+        }
+        if (query instanceof RankedQuery.Selected wanted) {
+            Scan<Result.SessionSummary> scan = new Scan<>(slice, wanted);
+            return scanSessions(
+                    scan,
+                    wanted.selection().clientIds(),
+                    session -> false,
+                    session -> offer(scan, session, maintenance.isSelected(wanted.selection(), session, nowMillis)));
+        }
+        if (query instanceof RankedQuery.Subscriptions wanted) {
+            Scan<Result.MatchingSubscription> scan = new Scan<>(slice, wanted);
+            return scanSessions(
+                    scan,
+                    "*",
+                    session -> false,
+                    session -> 1 + RankedSearch.addSubscriptions(wanted, session, scan.found));
+        }
+        if (query instanceof RankedQuery.OldestRetained wanted) {
+            Scan<RankedQuery.RetainedTopic> scan = new Scan<>(slice, wanted);
+            return scan.run(
+                    retained.after(slice.after()), value -> value.message().topic(), value -> false, value -> {
+                        RankedSearch.addIfOld(wanted, value.message(), nowMillis, scan.found);
+                        return 1;
+                    });
+        }
+        return delayed(slice, (DelayedQuery) query);
+    }
+
+    private Result.RankedSlice sessions(
+            MaintenanceCommand.RankSlice slice, RankedQuery.Sessions query, long nowMillis) {
+        OptionalInt known = count(query.filter());
+        if (known.isPresent() && known.getAsInt() == 0) {
+            return new Result.RankedSlice(0, List.of(), false, slice.after());
+        }
+        Scan<Result.SessionSummary> scan = new Scan<>(slice, query);
+        // The scan has the order of the result and need not count, so it ends at the first session that sorts too late.
+        boolean endsEarly = known.isPresent()
+                && !slice.paged()
+                && query.key() == RankedQuery.SessionKey.CLIENT_ID
+                && !query.descending();
+        Result.RankedSlice found = scanSessions(
+                scan,
+                query.filter().clientIds(),
+                session -> endsEarly && follows(session, scan.found.last()),
+                session -> offer(scan, session, SessionMatcher.matches(query.filter(), session, nowMillis)));
+        return endsEarly
+                ? new Result.RankedSlice(
+                        found.more() ? 0 : known.getAsInt(), found.first(), found.more(), found.after())
+                : found;
+    }
+
+    private static boolean follows(SessionState session, Result.@Nullable SessionSummary last) {
+        return last != null && session.clientId().compareTo(last.clientId()) > 0;
+    }
+
+    /** Returns the number of sessions that match a filter, if the table's counters give it. */
+    private OptionalInt count(SessionFilter filter) {
+        if (!filter.clientIds().equals("*") || filter.queued() || filter.dropped() || filter.offlineMillisMin() > 0) {
+            return OptionalInt.empty();
+        }
+        int all = sessions.sessions().size() - sessions.selfTests();
+        int connected = sessions.connections().clients() - sessions.selfTests();
+        for (SessionState session : sessions.reserved()) { // a client may have had such an id before it was reserved
+            all -= session.isSinkQueue() ? 1 : 0;
+            connected += !session.isSinkQueue() && session.owner() != null ? 1 : 0;
+        }
+        return OptionalInt.of(
+                switch (filter.presence()) {
+                    case ANY -> all;
+                    case CONNECTED -> connected;
+                    case AWAY -> all - connected;
+                });
+    }
+
+    private static int offer(Scan<Result.SessionSummary> scan, SessionState session, boolean matches) {
+        if (matches) {
+            scan.found.add(RankedSearch.describe(session));
+        }
+        return 1;
+    }
+
+    /** Scans only the sessions whose client ids start like the pattern. Sorts new sessions into the index first. */
+    private Result.RankedSlice scanSessions(
+            Scan<?> scan, String pattern, Predicate<SessionState> ends, ToIntFunction<SessionState> visit) {
+        String after = scan.slice.after();
+        if (!sessions.byClientId().sort(SORTED_MAX)) {
+            return new Result.RankedSlice(0, List.of(), true, after);
+        }
+        int star = pattern.indexOf('*');
+        String prefix = star < 0 ? pattern : pattern.substring(0, star);
+        String start = prefix.compareTo(after) > 0 ? prefix : after + '\0'; // the smallest string after the cursor
+        return scan.run(
+                sessions.byClientId().from(start),
+                SessionState::clientId,
+                session -> !session.clientId().startsWith(prefix) || ends.test(session),
+                visit);
+    }
+
+    private Result.RankedSlice delayed(MaintenanceCommand.RankSlice slice, DelayedQuery query) {
+        Map<DelayedKey, DelayedMessage> rest = slice.after().isEmpty()
+                ? delayed.messages()
+                : delayed.messages().tailMap(DelayedKey.ofCursor(slice.after()), false);
+        Scan<DelayedQuery.Item> scan = new Scan<>(slice, query);
+        return scan.run(rest.entrySet().iterator(), entry -> entry.getKey().toCursor(), entry -> false, entry -> {
+            if (query.includes(entry.getValue())) {
+                scan.found.add(DelayedQuery.Item.of(entry.getKey(), entry.getValue()));
+            }
+            return 1;
+        });
+    }
+
+    /** The matches of one slice. */
+    private static final class Scan<T> {
+        private final MaintenanceCommand.RankSlice slice;
+        private final Ranking<T> found;
+
+        Scan(MaintenanceCommand.RankSlice slice, RankedQuery<T> query) {
+            int max = slice.rank().max();
+            Object bound = slice.bound();
+            this.slice = slice;
+            this.found = slice.paged()
+                    ? Ranking.unsorted(max)
+                    : new Ranking<>(
+                            query.order(),
+                            max,
+                            bound == null ? null : query.itemType().cast(bound));
+        }
+
+        /**
+         * Visits elements until the slice is complete.
+         *
+         * @param ends whether neither this element nor a later one is needed
+         * @param visit adds the element's matches, and returns the number of steps that this took
+         */
+        <E> Result.RankedSlice run(
+                Iterator<E> elements, Function<E, String> cursorOf, Predicate<E> ends, ToIntFunction<E> visit) {
+            int max = slice.rank().max();
+            E last = null;
+            int steps = 0;
+            while (elements.hasNext()) {
+                E element = elements.next();
+                if (ends.test(element)) {
+                    break;
+                }
+                if (steps >= STEPS_MAX) {
+                    return result(found.total(), true, last, cursorOf);
+                }
+                steps += visit.applyAsInt(element);
+                if (slice.paged() && found.total() > max) { // the match belongs to the next page
+                    return result(max, true, last, cursorOf);
+                }
+                last = element;
+            }
+            return result(found.total(), false, last, cursorOf);
+        }
+
+        private <E> Result.RankedSlice result(int total, boolean more, @Nullable E last, Function<E, String> cursorOf) {
+            return new Result.RankedSlice(
+                    total, found.first(), more, last == null ? slice.after() : cursorOf.apply(last));
+        }
+    }
+}
