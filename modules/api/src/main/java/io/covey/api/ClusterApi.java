@@ -92,6 +92,11 @@ public final class ClusterApi {
                     Boolean safeToStop,
             @Doc("why safeToStop is false") List<String> stopBlockers,
             @Doc("the quorum: the number of nodes needed to serve clients") long nodesNeeded,
+            @Doc(
+                            "whether the cluster is known to have no quorum; a node that merely did not respond in time does not count as lost")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean quorumLost,
             Missing missing) {}
 
     /** An element of {@link ClusterStatus#zones}. */

@@ -69,6 +69,8 @@ public final class SessionsApi {
             @Doc("the number of matching sessions; absent after a deletion") @OmitIfNull @Nullable Integer selected,
             @Doc("the number of deleted sessions; only after a deletion") @OmitIfNull @Nullable Integer ended,
             @Doc("the number of partitions that did not respond") long partitionsMissing,
+            @Doc("the numbers of those partitions; absent if there are none") @OmitIfNull @Nullable
+                    List<Integer> partitionIds,
             @Doc("the first matching sessions") List<SessionEntry> sessions) {}
 
     /** An element of {@link SessionList#sessions}. */

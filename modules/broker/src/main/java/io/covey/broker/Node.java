@@ -357,6 +357,11 @@ public final class Node {
         return shards.get(operatorShard()).delayed();
     }
 
+    /** Returns the partition that has the session of a client id. Thread-safe. */
+    public int partitionOfClient(String clientId) {
+        return shards.get(0).lanes.partitionOfClient(clientId);
+    }
+
     /** Looks up the session of a client id anywhere in the cluster. Thread-safe. */
     public void describe(String clientId, SessionCallback answer) {
         Shard shard = shards.get(operatorShard());
@@ -399,9 +404,10 @@ public final class Node {
      * Lists at most {@code max} sessions of the cluster, sorted by client id and starting after the given one.
      * Thread-safe.
      */
-    public void findClients(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
+    public void findClients(
+            SessionFilter filter, String after, int max, int millisMax, QueryCallback<Result.SessionSummary> answer) {
         Shard shard = shards.get(operatorShard());
-        shard.loop.submit(() -> shard.clients().list(filter, after, max, answer));
+        shard.loop.submit(() -> shard.clients().list(filter, after, max, millisMax, answer));
     }
 
     /**

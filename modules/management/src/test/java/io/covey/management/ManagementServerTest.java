@@ -107,7 +107,7 @@ class ManagementServerTest {
                 MaintenanceCommand.SortOrder order,
                 int max,
                 QueryCallback<Result.SessionSummary> to) {
-            loops.get(0).submit(() -> to.found(new QueryPage<>(List.of(), 0, null, 0)));
+            loops.get(0).submit(() -> to.found(new QueryPage<>(List.of(), 0, null, List.of())));
         }
 
         @Override

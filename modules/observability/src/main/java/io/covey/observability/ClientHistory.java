@@ -249,16 +249,16 @@ public final class ClientHistory {
         TopN<LastConnection> first = new TopN<>(max, Comparator.comparing(LastConnection::clientId));
         long now = millis.getAsLong();
         for (Stripe stripe : stripes) {
+            List<LastConnection> candidates = new ArrayList<>();
             synchronized (stripe) {
                 stripe.each((key, client) -> {
                     if (client.endpoint() != null && key.compareTo(after) > 0) {
-                        LastConnection seen = client.seen(key, now);
-                        if (wanted.test(seen)) {
-                            first.add(seen);
-                        }
+                        candidates.add(client.seen(key, now));
                     }
                 });
             }
+            // Matching can be slow, and event loops wait for the lock.
+            candidates.stream().filter(wanted).forEach(first::add);
         }
         return first.sorted();
     }

@@ -399,15 +399,6 @@ public final class LocalSubscriptions<S extends Subscriber> {
         shared.match(topic, found);
     }
 
-    /** Passes each subscription of a transient session to the consumer, in no particular order. */
-    public void forEachTransient(BiConsumer<S, Subscription> each) {
-        sessions.forEach((session, held) -> {
-            if (!session.persistent()) {
-                held.entries.forEach(entry -> each.accept(session, entry.subscription));
-            }
-        });
-    }
-
     /** Returns how many Shared Subscriptions transient sessions have. */
     public int sharedTransients() {
         return sharedTransients;

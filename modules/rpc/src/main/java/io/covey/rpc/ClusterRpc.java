@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * during a rolling upgrade. A node ignores requests of an unknown kind.
  */
 public final class ClusterRpc implements RpcHandler {
-    /** The timeout for a node's response. */
+    /** The timeout for a node's response to {@link #ask}. */
     public static final int TIMEOUT_MILLIS = 2_000;
 
     /** The size limit of the node name cache. A larger cache is cleared and refilled from later responses. */
@@ -97,9 +97,23 @@ public final class ClusterRpc implements RpcHandler {
 
     /** Sends a request to the node with the given incarnation, or to every node if {@code node} is null. */
     public void ask(@Nullable Long node, String kind, JsonObject request, Consumer<RpcResult> done) {
+        send(node, kind, request, TIMEOUT_MILLIS, done);
+    }
+
+    /** Sends a read-only request that an operator waits for to every node, with a shorter timeout than {@link #ask}. */
+    public void query(String kind, JsonObject request, Consumer<RpcResult> done) {
+        query(kind, request, new QueryDeadline(), done);
+    }
+
+    /** Sends a read-only request to every node, as one step of an operator's query. */
+    public void query(String kind, JsonObject request, QueryDeadline deadline, Consumer<RpcResult> done) {
+        send(null, kind, request, deadline.stepMillis(), done);
+    }
+
+    private void send(@Nullable Long node, String kind, JsonObject request, int millisMax, Consumer<RpcResult> done) {
         Context own = vertx.getOrCreateContext();
         byte[] text = request.copy().put(KIND, kind).toBuffer().getBytes();
-        cluster.ask(node, text, TIMEOUT_MILLIS, result -> own.runOnContext(back -> done.accept(read(result))));
+        cluster.ask(node, text, millisMax, result -> own.runOnContext(back -> done.accept(read(result))));
     }
 
     private RpcResult read(ScatterGatherResult result) {

@@ -11,18 +11,22 @@ import io.covey.bucket.model.DelayedKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** Cancels delayed messages for the management API. Callbacks run once, within seconds, on an event loop. Thread-safe. */
 public final class DelayedPort {
+    /** After this timeout, a cancellation reports its progress. */
+    private static final int MILLIS_MAX = 2_000;
+
     private final BucketQueries queries;
     private final Lanes lanes;
 
     /**
      * The outcome of a cancellation.
      *
-     * @param partitionsMissing how many partitions did not confirm; they may still apply the cancellation later
+     * @param missing the partitions that did not confirm; they may still apply the cancellation later
      */
-    public record Cancelled(int messages, int partitionsMissing) {}
+    public record Cancelled(int messages, List<Integer> missing) {}
 
     public DelayedPort(BucketQueries queries, Lanes lanes) {
         this.queries = queries;
@@ -39,26 +43,36 @@ public final class DelayedPort {
         int[] partitions = Arrays.stream(queries.allPartitions())
                 .filter(each -> each == partition)
                 .toArray();
-        send(partitions, new DelayedCommand.Cancel(key), done);
+        run(partitions, sending(new DelayedCommand.Cancel(key)), done);
     }
 
     /** Cancels all messages that a query selects. */
     public void cancel(DelayedQuery query, Consumer<Cancelled> done) {
         int[] partitions =
                 query.clientId().isEmpty() ? queries.allPartitions() : new int[] {partitionOf(query.clientId())};
-        send(partitions, new DelayedCommand.CancelMatching(query), done);
+        PagedQuery.Reader<DelayedQuery.Item> reader = queries.hasSlices()
+                ? queries.changing(
+                        query,
+                        (partition, item, counted) -> send(partition, new DelayedCommand.Cancel(item.key()), counted))
+                : sending(new DelayedCommand.CancelMatching(query));
+        run(partitions, reader, done);
     }
 
-    private void send(int[] partitions, DelayedCommand command, Consumer<Cancelled> done) {
-        PagedQuery.Reader<DelayedKey> reader = (partition, after, found) -> lanes.lane(partition)
-                .submit(
-                        command,
-                        true,
-                        result -> found.accept(
-                                PagedQuery.Slice.only(List.of(), ((Result.DelayedCancelled) result).messages())));
+    private PagedQuery.Reader<DelayedQuery.Item> sending(DelayedCommand command) {
+        return (partition, after, found) ->
+                send(partition, command, messages -> found.accept(PagedQuery.Slice.only(List.of(), messages)));
+    }
+
+    private void send(int partition, DelayedCommand command, IntConsumer done) {
+        lanes.lane(partition)
+                .submit(command, true, result -> done.accept(((Result.DelayedCancelled) result).messages()));
+    }
+
+    private void run(int[] partitions, PagedQuery.Reader<DelayedQuery.Item> reader, Consumer<Cancelled> done) {
         queries.submit(
-                new CountingQuery<>(queries.unlessFull(reader), none -> none),
+                CountingQuery.ofChanges(queries.unlessFull(reader)),
                 partitions,
-                page -> done.accept(new Cancelled(page.total(), page.partitionsMissing())));
+                MILLIS_MAX,
+                page -> done.accept(new Cancelled(page.total(), page.missing())));
     }
 }

@@ -9,6 +9,7 @@ import io.covey.broker.query.QueryCallback;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.control.EventLoop;
@@ -49,8 +50,13 @@ public final class ClientSearch {
         this.queries = queries;
     }
 
-    /** Lists at most {@code max} sessions whose client ids come after this one, sorted by client id. */
-    public void list(SessionFilter filter, String after, int max, QueryCallback<Result.SessionSummary> answer) {
+    /**
+     * Lists at most {@code max} sessions whose client ids come after this one, sorted by client id.
+     *
+     * @param millisMax the time after which the results so far are reported
+     */
+    public void list(
+            SessionFilter filter, String after, int max, int millisMax, QueryCallback<Result.SessionSummary> answer) {
         Map<Integer, List<String>> named = new HashMap<>();
         filter.only().forEach(clientId -> named.computeIfAbsent(
                         lanes.partitionOfClient(clientId), first -> new ArrayList<>())
@@ -59,11 +65,14 @@ public final class ClientSearch {
                 ? queries.allPartitions()
                 : named.keySet().stream().mapToInt(Integer::intValue).toArray();
         int slice = Math.min(MaintenanceCommand.ListSessions.MAX, SLICE_MIN + 4 * max / lanes.count());
-        PagedQuery.Reader<Result.SessionSummary> reader = (partition, from, found) -> lanes.ask(
-                partition,
-                new MaintenanceCommand.FindSessions(
-                        filter.restrictedTo(named.getOrDefault(partition, List.of())), from, slice),
-                result -> found.accept(slice((Result.SessionList) result, from)));
+        RankedQuery.Sessions byId = new RankedQuery.Sessions(filter, RankedQuery.SessionKey.CLIENT_ID, false);
+        PagedQuery.Reader<Result.SessionSummary> reader = byId.scans() && queries.hasSlices()
+                ? queries.pages(byId, slice)
+                : (partition, from, found) -> lanes.ask(
+                        partition,
+                        new MaintenanceCommand.FindSessions(
+                                filter.restrictedTo(named.getOrDefault(partition, List.of())), from, slice),
+                        result -> found.accept(slice((Result.SessionList) result, from)));
         queries.run(
                 new MergedListing<>(
                         queries.unlessFull(reader),
@@ -72,7 +81,7 @@ public final class ClientSearch {
                         after,
                         max),
                 partitions,
-                BucketQueries.MILLIS_MAX,
+                millisMax,
                 answer);
     }
 

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param home null if the group does not exist, is not converted yet, or its home partition did not respond
  * @param size includes the messages that are set aside
  * @param members by client id
+ * @param missing the partitions that did not respond
  */
 public record GroupReport(
-        @Nullable Home home, GroupSize size, long setAside, Map<String, Member> members, int partitionsMissing) {
+        @Nullable Home home, GroupSize size, long setAside, Map<String, Member> members, List<Integer> missing) {
     /** Sums the queues, which must be sorted by part. */
     public static GroupReport of(QueryPage<Queue> page) {
         List<Queue> queues = page.first();
@@ -29,6 +30,6 @@ public record GroupReport(
                 queues.stream()
                         .flatMap(queue -> queue.members().stream())
                         .collect(Collectors.toMap(Member::clientId, member -> member, Member::plus)),
-                page.partitionsMissing());
+                page.missing());
     }
 }

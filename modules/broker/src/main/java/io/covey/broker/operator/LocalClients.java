@@ -13,6 +13,7 @@ import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.LocalSubscriptions;
+import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,10 @@ public final class LocalClients {
     /** Reports at most {@code max} subscriptions of this shard's transient sessions that match a topic. */
     public void transientReceivers(String topic, int max, Consumer<List<Result.MatchingSubscription>> answer) {
         List<Result.MatchingSubscription> found = new ArrayList<>();
+        if (!hasTransientSubscriptions()) {
+            answer.accept(found);
+            return;
+        }
         subscriptions.findTransient(topic, (connection, subscription) -> {
             if (found.size() < max) {
                 found.add(new Result.MatchingSubscription(
@@ -60,6 +65,10 @@ public final class LocalClients {
             }
         });
         answer.accept(found);
+    }
+
+    private boolean hasTransientSubscriptions() {
+        return subscriptions.transients() + subscriptions.sharedTransients() > 0;
     }
 
     /** Reports the subscription counts of those clients that have a transient session on this shard. */
@@ -123,7 +132,7 @@ public final class LocalClients {
     void shed(UnaryOperator<Stream<? extends ManagedClient>> choice, IntConsumer done) {
         loop.submit(() -> {
             List<? extends ManagedClient> chosen = status.mayServe()
-                    ? choice.apply(registry.all().stream().filter(ManagedClient::isMovable))
+                    ? choice.apply(registry.stream().filter(ManagedClient::isMovable))
                             .toList()
                     : List.of();
             chosen.forEach(connection -> connection.shutDown(ReasonCode.USE_ANOTHER_SERVER));
@@ -136,16 +145,26 @@ public final class LocalClients {
             RankedQuery.Subscriptions query, int max, Consumer<QueryPage<Result.MatchingSubscription>> done) {
         loop.submit(() -> {
             Ranking<Result.MatchingSubscription> found = new Ranking<>(query.order(), max);
-            subscriptions.forEachTransient((connection, subscription) -> {
-                if (query.includes(connection.clientId(), subscription.filter())) {
-                    found.add(new Result.MatchingSubscription(
-                            connection.clientId(),
-                            true,
-                            subscription.filter(),
-                            subscription.qos().value()));
-                }
-            });
-            done.accept(new QueryPage<>(found.first(), found.total(), null, 0));
+            Runnable report = () -> done.accept(new QueryPage<>(found.first(), found.total(), null, List.of()));
+            if (hasTransientSubscriptions()) {
+                new ConnectionScan(loop, registry, connection -> 1 + addTransient(query, connection, found), report)
+                        .run();
+            } else {
+                report.run();
+            }
         });
+    }
+
+    /** Adds the selected subscriptions of a transient session, and returns how many it has examined. */
+    private int addTransient(
+            RankedQuery.Subscriptions query, ManagedClient connection, Ranking<Result.MatchingSubscription> found) {
+        List<Subscription> all = connection.persistent() ? List.of() : subscriptions.subscriptions(connection);
+        for (Subscription each : all) {
+            if (query.includes(connection.clientId(), each.filter())) {
+                found.add(new Result.MatchingSubscription(
+                        connection.clientId(), true, each.filter(), each.qos().value()));
+            }
+        }
+        return all.size();
     }
 }

@@ -1,15 +1,13 @@
 package io.covey.broker.operator;
 
 import io.covey.broker.query.BucketQueries;
-import io.covey.broker.query.CountingQuery;
-import io.covey.broker.query.PagedQuery;
 import io.covey.broker.query.QueryPage;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.GroupQueuesQuery;
-import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QueueName;
 import io.covey.control.NodeState;
 import java.util.List;
@@ -42,16 +40,17 @@ public final class RankingPort {
 
     /** Queries all buckets that may have results. Calls {@code done} once, within seconds. */
     public <T> void rank(RankedQuery<T> query, int max, Consumer<QueryPage<T>> done) {
-        PagedQuery.Reader<T> reader = queries.reader(new MaintenanceCommand.Rank(query, max), result -> {
-            Result.Ranked found = (Result.Ranked) result;
-            return PagedQuery.Slice.only(
-                    found.first().stream().map(query.itemType()::cast).toList(), found.total());
-        });
-        queries.submit(new CountingQuery<>(reader, all -> query.merge(all, max)), partitionsOf(query), done);
+        queries.submit(queries.ranking(query, max), partitionsOf(query), BucketQueries.MILLIS_MAX, done);
     }
 
     private int[] partitionsOf(RankedQuery<?> query) {
         int[] all = queries.allPartitions();
+        if (query instanceof RankedQuery.Sessions sessions && !sessions.scans()) {
+            return sessions.filter().only().stream()
+                    .mapToInt(clientId -> Partitions.ofClient(clientId, all.length))
+                    .distinct()
+                    .toArray();
+        }
         return query instanceof GroupQueuesQuery group
                 ? IntStream.range(0, GroupQueuesQuery.QUEUES_MAX)
                         .map(part -> QueueName.ofGroup(group.filter(), part).partition(all.length))

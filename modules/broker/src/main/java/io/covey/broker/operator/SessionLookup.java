@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.LiveConnection;
 import io.covey.broker.link.ShardMessage;
+import io.covey.broker.query.BucketQueries;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionLookup {
     /** The timeout of a lookup. */
-    static final int MILLIS_MAX = 2_000;
+    static final int MILLIS_MAX = BucketQueries.MILLIS_MAX;
 
     /** The timeout for the shard that has the connection. */
     static final int OWNER_MILLIS_MAX = 700;
@@ -74,16 +75,18 @@ public final class SessionLookup {
             answer.unavailable("this node is not serving clients");
             return;
         }
-        Lane lane = lanes.lane(lanes.partitionOfClient(clientId));
+        int partition = lanes.partitionOfClient(clientId);
+        Lane lane = lanes.lane(partition);
         if (pending.size() >= PENDING_MAX || lane.isFull()) {
             answer.unavailable("this node is overloaded; retry later");
             return;
         }
         long number = ++lastNumber;
         EventLoop.Cancellable limit = loop.schedule(1_000L * MILLIS_MAX, () -> {
+            owned(number, null, false); // reports the session if only the shard with its connection is late
             PendingLookup late = pending.remove(number);
             if (late != null) {
-                late.answer.unavailable("bucket unavailable: the request timed out");
+                late.answer.unavailable("timed out waiting for partition " + partition + ", which has this session");
             }
         });
         pending.put(number, new PendingLookup(answer, limit));

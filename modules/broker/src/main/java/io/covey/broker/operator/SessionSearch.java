@@ -6,17 +6,19 @@ import io.covey.broker.query.CountingQuery;
 import io.covey.broker.query.PagedQuery;
 import io.covey.broker.query.QueryCallback;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Lists or deletes sessions in every bucket of the cluster at an operator's request. Confined to the event loop of the
  * node's last shard.
  */
 public final class SessionSearch {
-    /** After this timeout, the results so far are returned. */
-    static final int MILLIS_MAX = 3_000;
+    /** After this timeout, a deletion reports its progress. */
+    static final int DELETE_MILLIS_MAX = 3_000;
 
     private final BucketQueries queries;
     private final Lanes lanes;
@@ -32,23 +34,50 @@ public final class SessionSearch {
             MaintenanceCommand.SortOrder order,
             int max,
             QueryCallback<Result.SessionSummary> answer) {
-        PagedQuery.Reader<Result.SessionSummary> reader =
-                queries.reader(new MaintenanceCommand.ListSessions(selection, order, max), result -> {
-                    Result.SessionList found = (Result.SessionList) result;
-                    return PagedQuery.Slice.only(found.first(), found.selected());
-                });
-        queries.run(
-                new CountingQuery<>(reader, all -> order.first(max, all)), queries.allPartitions(), MILLIS_MAX, answer);
+        PagedQuery<Result.SessionSummary> query = queries.hasSlices()
+                ? queries.ranking(new RankedQuery.Selected(selection, order), max)
+                : listInOnePiece(new MaintenanceCommand.ListSessions(selection, order, max));
+        queries.run(query, partitionsOf(selection), BucketQueries.MILLIS_MAX, answer);
     }
 
-    /** Deletes offline sessions. After {@link #MILLIS_MAX} it reports its progress and continues in the background. */
+    private PagedQuery<Result.SessionSummary> listInOnePiece(MaintenanceCommand.ListSessions list) {
+        PagedQuery.Reader<Result.SessionSummary> reader = queries.reader(list, result -> {
+            Result.SessionList found = (Result.SessionList) result;
+            return PagedQuery.Slice.only(found.first(), found.selected());
+        });
+        return new CountingQuery<>(reader, all -> list.order().first(list.max(), all));
+    }
+
+    /** Deletes offline sessions. After {@link #DELETE_MILLIS_MAX} it reports its progress and continues in the background. */
     public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
-        MaintenanceCommand delete = new MaintenanceCommand.DeleteSessions(selection);
-        PagedQuery.Reader<Result.SessionSummary> reader =
-                (partition, after, found) -> lanes.ask(partition, delete, result -> {
-                    Result.SessionsDeleted deleted = (Result.SessionsDeleted) result;
-                    found.accept(new PagedQuery.Slice<>(List.of(), deleted.sessions(), deleted.more(), ""));
-                });
-        queries.run(new CountingQuery<>(reader, none -> none), queries.allPartitions(), MILLIS_MAX, answer);
+        PagedQuery.Reader<Result.SessionSummary> reader;
+        if (selection.pattern() && queries.hasSlices()) {
+            // The deletion checks the offline time again, because the client may have reconnected since the search.
+            reader = queries.changing(
+                    new RankedQuery.Selected(selection, MaintenanceCommand.SortOrder.ABSENT),
+                    (partition, session, done) -> delete(
+                            partition,
+                            new SessionSelection(session.clientId(), false, selection.offlineMillisMin()),
+                            deleted -> done.accept(deleted.sessions())));
+        } else {
+            reader = (partition, after, found) -> delete(
+                    partition,
+                    selection,
+                    deleted -> found.accept(new PagedQuery.Slice<>(List.of(), deleted.sessions(), deleted.more(), "")));
+        }
+        queries.run(CountingQuery.ofChanges(reader), partitionsOf(selection), DELETE_MILLIS_MAX, answer);
+    }
+
+    private void delete(int partition, SessionSelection selection, Consumer<Result.SessionsDeleted> done) {
+        lanes.ask(
+                partition,
+                new MaintenanceCommand.DeleteSessions(selection),
+                result -> done.accept((Result.SessionsDeleted) result));
+    }
+
+    private int[] partitionsOf(SessionSelection selection) {
+        return selection.pattern()
+                ? queries.allPartitions()
+                : new int[] {lanes.partitionOfClient(selection.clientIds())};
     }
 }

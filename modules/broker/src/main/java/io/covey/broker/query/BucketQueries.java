@@ -3,17 +3,30 @@ package io.covey.broker.query;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** Runs every operator request that goes to many buckets, with a timeout. Confined to the shard's event loop. */
 public final class BucketQueries {
-    /** The usual timeout. */
-    public static final int MILLIS_MAX = 2_000;
+    /** The timeout of a read. It leaves time to query the nodes afterwards and still respond within 2 s. */
+    public static final int MILLIS_MAX = 1_300;
+
+    /** A scan without a cursor outlasts its timeout while it advances in each period of this length. */
+    static final int PROGRESS_MILLIS = 300;
+
+    /** The timeout of a scan that keeps advancing. Below the response timeout of the command line. */
+    static final int SCAN_MILLIS_MAX = 3_500;
+
+    /** The number of items that a bulk change reads and changes at a time in one bucket. */
+    private static final int CHANGES_MAX = 256;
 
     private final EventLoop loop;
     private final ShardStatus status;
@@ -36,6 +49,56 @@ public final class BucketQueries {
                 (partition, after, found) -> lanes.ask(partition, query, result -> found.accept(slice.apply(result))));
     }
 
+    /** Returns whether all nodes can run scans in slices. Thread-safe. */
+    public boolean hasSlices() {
+        return status.hasFormat(FormatVersion.SLICED_QUERIES);
+    }
+
+    /** Returns a query for the first {@code max} items of the cluster, and the number of all matches. Thread-safe. */
+    public <T> PagedQuery<T> ranking(RankedQuery<T> query, int max) {
+        if (query.scans() && hasSlices()) {
+            SlicedRanking<T> slices = new SlicedRanking<>(lanes, query, max, false);
+            return new CountingQuery<>(unlessFull(slices), slices::select);
+        }
+        PagedQuery.Reader<T> reader = reader(new MaintenanceCommand.Rank(query, max), result -> {
+            Result.Ranked found = (Result.Ranked) result;
+            return PagedQuery.Slice.only(
+                    found.first().stream().map(query.itemType()::cast).toList(), found.total());
+        });
+        return new CountingQuery<>(reader, all -> query.merge(all, max));
+    }
+
+    /** Returns a reader of all matches in the order of the scan, {@code max} at a time. Requires {@link #hasSlices}. */
+    public <T> PagedQuery.Reader<T> pages(RankedQuery<T> query, int max) {
+        return new SlicedRanking<>(lanes, query, max, true);
+    }
+
+    /** Changes one item in its bucket. */
+    public interface Change<T> {
+        /** @param done receives the number of changed items, which is 0 if the item no longer qualifies */
+        void apply(int partition, T item, IntConsumer done);
+    }
+
+    /**
+     * Returns a reader that changes each match with a command of its own, and counts the changes. Only the owner
+     * searches, so backups and recovery do not scan. Requires {@link #hasSlices}.
+     */
+    public <T> PagedQuery.Reader<T> changing(RankedQuery<T> query, Change<T> change) {
+        PagedQuery.Reader<T> pages = pages(query, CHANGES_MAX);
+        return (partition, after, found) -> pages.read(partition, after, slice -> {
+            int[] pending = {slice.items().size() + 1};
+            int[] changed = {0};
+            IntConsumer done = count -> {
+                changed[0] += count;
+                if (--pending[0] == 0) {
+                    found.accept(new PagedQuery.Slice<>(List.of(), changed[0], slice.more(), slice.after()));
+                }
+            };
+            slice.items().forEach(item -> change.apply(partition, item, done));
+            done.accept(0);
+        });
+    }
+
     /** Makes a reader skip full lanes: a page that polls must not pile up requests for an unavailable partition. */
     public <T> PagedQuery.Reader<T> unlessFull(PagedQuery.Reader<T> reader) {
         return (partition, after, found) -> {
@@ -55,18 +118,43 @@ public final class BucketQueries {
     }
 
     /** Runs a query from any thread. If the node is not serving, all partitions are reported as missing. */
-    public <T> void submit(PagedQuery<T> query, int[] partitions, Consumer<QueryPage<T>> done) {
+    public <T> void submit(PagedQuery<T> query, int[] partitions, int millisMax, Consumer<QueryPage<T>> done) {
         loop.submit(() -> {
             if (status.takesClients()) {
-                start(query, partitions, MILLIS_MAX, done);
+                start(query, partitions, millisMax, done);
             } else {
-                done.accept(new QueryPage<>(List.of(), 0, null, partitions.length));
+                done.accept(new QueryPage<>(
+                        List.of(),
+                        0,
+                        null,
+                        Arrays.stream(partitions).sorted().boxed().toList()));
             }
         });
     }
 
     private <T> void start(PagedQuery<T> query, int[] partitions, int millisMax, Consumer<QueryPage<T>> done) {
-        loop.schedule(1_000L * millisMax, query::report);
+        if (query.hasCursor()) {
+            loop.schedule(1_000L * millisMax, query::report);
+        } else {
+            long startMillis = loop.monotonicMillis();
+            loop.schedule(1_000L * Math.max(0, millisMax - PROGRESS_MILLIS), () -> {
+                query.takeAdvanced();
+                reportWhenStalled(query, startMillis + SCAN_MILLIS_MAX);
+            });
+        }
         query.start(partitions, done);
+    }
+
+    private void reportWhenStalled(PagedQuery<?> query, long untilMillis) {
+        if (query.isReported()) {
+            return;
+        }
+        loop.schedule(1_000L * PROGRESS_MILLIS, () -> {
+            if (query.takeAdvanced() && loop.monotonicMillis() + PROGRESS_MILLIS <= untilMillis) {
+                reportWhenStalled(query, untilMillis);
+            } else {
+                query.report();
+            }
+        });
     }
 }

@@ -58,6 +58,11 @@ public final class MergedListing<T> extends PagedQuery<T> {
     }
 
     @Override
+    boolean hasCursor() {
+        return true;
+    }
+
+    @Override
     void begin(int partition) {
         sources.put(partition, new Source<>(partition, last));
         read(partition, last);
@@ -70,7 +75,8 @@ public final class MergedListing<T> extends PagedQuery<T> {
             return;
         }
         Source<T> source = Objects.requireNonNull(sources.get(partition));
-        source.answered = true;
+        // A bucket that is still sorting its sessions has reached no position yet.
+        source.answered |= !slice.more() || !slice.after().equals(source.after);
         source.more = slice.more();
         source.after = slice.after();
         source.items.addAll(slice.items());
@@ -79,7 +85,7 @@ public final class MergedListing<T> extends PagedQuery<T> {
         } else if (!source.items.isEmpty()) {
             ready.add(source);
         }
-        while (pending() == 0 && page.size() < max && !ready.isEmpty()) {
+        while (pending().isEmpty() && page.size() < max && !ready.isEmpty()) {
             Source<T> moved = move();
             if (moved.isExhausted() && page.size() < max) {
                 read(moved.partition, moved.after);
@@ -114,8 +120,11 @@ public final class MergedListing<T> extends PagedQuery<T> {
                 reached = source.after;
             }
         }
-        int missing = (int)
-                sources.values().stream().filter(source -> !source.answered).count();
+        List<Integer> missing = sources.values().stream()
+                .filter(source -> !source.answered)
+                .map(source -> source.partition)
+                .sorted()
+                .toList();
         boolean more = sources.values().stream()
                 .anyMatch(source -> source.answered && (source.more || !source.items.isEmpty()));
         String next = reached == null || page.size() == max ? last : reached;

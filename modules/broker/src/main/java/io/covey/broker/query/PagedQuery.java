@@ -1,6 +1,8 @@
 package io.covey.broker.query;
 
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class PagedQuery<T> {
     private final Reader<T> reader;
     private @Nullable Consumer<QueryPage<T>> done;
-    private int pending;
+    private final SortedSet<Integer> pending = new TreeSet<>();
+    private boolean advanced;
 
     /** Reads a slice from a bucket. */
     public interface Reader<T> {
@@ -60,25 +63,36 @@ public abstract class PagedQuery<T> {
     }
 
     final void read(int partition, String after) {
-        pending++;
+        pending.add(partition);
         reader.read(partition, after, slice -> {
-            pending--;
+            pending.remove(partition);
+            advanced |= slice.more() && !slice.after().equals(after);
             merge(partition, slice);
             reportIfComplete();
         });
     }
 
-    /** Returns the number of reads without a response. */
-    final int pending() {
+    /** Returns the partitions with a read that has no response yet. */
+    final SortedSet<Integer> pending() {
         return pending;
     }
+
+    /** Returns whether a bucket's cursor has advanced since the previous call. */
+    final boolean takeAdvanced() {
+        boolean taken = advanced;
+        advanced = false;
+        return taken;
+    }
+
+    /** Returns whether the page has a cursor, with which the caller can continue after a timeout. */
+    abstract boolean hasCursor();
 
     final boolean isReported() {
         return done == null;
     }
 
     private void reportIfComplete() {
-        if (pending == 0) {
+        if (pending.isEmpty()) {
             report();
         }
     }

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A shard's connections by client id, iterated in connection order. Confined to the shard's event loop. */
@@ -40,6 +41,16 @@ public final class ConnectionRegistry<C extends SessionHandle> {
     /** Returns a copy of the list of connections with an open socket, in any phase. */
     public List<C> all() {
         return List.copyOf(sockets);
+    }
+
+    /** Streams the connections with an open socket, oldest first, without copying them. None may close meanwhile. */
+    public Stream<C> stream() {
+        return sockets.stream();
+    }
+
+    /** Returns the number of partitions. */
+    public int partitions() {
+        return current.size();
     }
 
     /** Returns the latest connection of a client id whose session is open, or null. */

@@ -43,7 +43,7 @@ class ClientSearchTest {
 
     private Page page(SessionFilter filter, String after, int max) {
         Page page = new Page();
-        node.node.findClients(filter, after, max, page);
+        node.node.findClients(filter, after, max, TopicSearch.MILLIS_MAX, page);
         cluster.time.pass(TopicSearch.MILLIS_MAX + 100);
         assertThat(page.answers).isEqualTo(1);
         return page;
@@ -57,7 +57,12 @@ class ClientSearchTest {
         int before = other.controlLoopTasks;
 
         Page page = new Page();
-        other.node.findClients(new SessionFilter("*", List.of(), ConnectionState.ANY, false, false, 0), "", 10, page);
+        other.node.findClients(
+                new SessionFilter("*", List.of(), ConnectionState.ANY, false, false, 0),
+                "",
+                10,
+                TopicSearch.MILLIS_MAX,
+                page);
         cluster.time.pass(TopicSearch.MILLIS_MAX + 100);
 
         assertThat(page.clientIds).containsExactly("c");

@@ -173,7 +173,9 @@ class InquiriesTest {
         one.node.describe("s", answers);
         cluster.time.pass(SessionLookup.MILLIS_MAX + 20);
 
-        assertThat(answers.all).containsExactly("bucket unavailable: the request timed out");
+        assertThat(answers.all)
+                .containsExactly("timed out waiting for partition " + one.node.partitionOfClient("s")
+                        + ", which has this session");
     }
 
     @Test

@@ -28,12 +28,34 @@ class PagedQueryTest {
     void aQueryWithoutPartitionsCompletesImmediately() {
         start(new CountingQuery<>(reader, all -> all));
 
-        assertThat(pages).containsExactly(new QueryPage<>(List.of(), 0, null, 0));
+        assertThat(pages).containsExactly(new QueryPage<>(List.of(), 0, null, List.of()));
     }
 
     @Test
-    void aCountReportsItsProgressOnTimeoutAndContinues() {
-        PagedQuery<String> query = start(new CountingQuery<>(reader, all -> all), 0, 1);
+    void aReadStopsAtItsTimeout() {
+        PagedQuery<String> query = start(new CountingQuery<>(reader, all -> all), 0);
+
+        query.report();
+        respond(0, true, "a");
+
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aListingNamesABucketThatIsStillSorting() {
+        PagedQuery<String> query =
+                start(new MergedListing<>(reader, Comparator.naturalOrder(), name -> name, "", 10), 0, 1);
+
+        respond(0, false, "a");
+        reads.remove(1).accept(PagedQuery.Slice.upTo("", List.of(), true));
+        query.report();
+
+        assertThat(pages).containsExactly(new QueryPage<>(List.of("a"), 1, null, List.of(1)));
+    }
+
+    @Test
+    void aChangeReportsItsProgressOnTimeoutAndContinues() {
+        PagedQuery<String> query = start(CountingQuery.ofChanges(reader), 0, 1);
         respond(0, false, "a");
         respond(1, true, "b");
         query.report();
@@ -41,7 +63,7 @@ class PagedQueryTest {
         respond(1, false, "d");
 
         assertThat(reads).isEmpty();
-        assertThat(pages).containsExactly(new QueryPage<>(List.of("a", "b"), 2, null, 1));
+        assertThat(pages).containsExactly(new QueryPage<>(List.of("a", "b"), 2, null, List.of(1)));
     }
 
     @Test
@@ -54,6 +76,6 @@ class PagedQueryTest {
         respond(2, true, "c");
 
         assertThat(reads).isEmpty();
-        assertThat(pages).containsExactly(new QueryPage<>(List.of("a", "b"), 2, "b", 1));
+        assertThat(pages).containsExactly(new QueryPage<>(List.of("a", "b"), 2, "b", List.of(2)));
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -65,13 +66,21 @@ public abstract class OperatorCommand implements Callable<Integer> {
         List<String> parts = new ArrayList<>();
         missing.nodes().forEach(each -> parts.add("node " + each));
         if (missing.partitions() > 0) {
-            parts.add(missing.partitions() + " partitions");
+            parts.add(describePartitions(missing.partitions(), missing.partitionIds()));
         }
         if (!parts.isEmpty()) {
             System.err.println(
                     "covey: timed out waiting for " + String.join(", ", parts) + "; the result is incomplete");
         }
         return parts.isEmpty() ? 0 : INCOMPLETE;
+    }
+
+    /** Names partitions by their numbers, or counts them if the node has not reported the numbers. */
+    static String describePartitions(long count, @Nullable List<Integer> ids) {
+        String noun = count == 1 ? "partition" : "partitions";
+        return ids == null
+                ? count + " " + noun
+                : noun + " " + ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     /** Prints the nodes that have not applied a change. Returns the exit status. */

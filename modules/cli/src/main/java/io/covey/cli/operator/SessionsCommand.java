@@ -99,7 +99,10 @@ public final class SessionsCommand implements Callable<Integer> {
             print(response.value().sessions(), response.value().selected());
         }
         if (missing > 0) {
-            System.err.println("covey: " + missing + " partitions timed out; retry the command");
+            System.err.println("covey: timed out waiting for "
+                    + OperatorCommand.describePartitions(
+                            missing, response.value().partitionIds())
+                    + "; the result is incomplete; retry the command");
         }
         return missing > 0 ? INCOMPLETE : 0;
     }

@@ -70,6 +70,7 @@ public final class StatusCommands {
                             .column("PARTITIONS", row -> row.counts().partitions()));
             int status = reportMissing(cluster.missing());
             if (!json()) {
+                nodes.forEach(StatusCommand::printReasons);
                 printStopSafety(cluster);
                 printFormat(nodes);
                 nodes.forEach(StatusCommand::printPlugins);
@@ -77,6 +78,12 @@ public final class StatusCommands {
                 printDifferences(cluster.differences());
             }
             return ready > 0 && ready == nodes.size() ? status : INCOMPLETE;
+        }
+
+        private static void printReasons(NodeStatus node) {
+            if (!node.reasons().isEmpty()) {
+                System.out.println(printable(node.name() + ": " + String.join("; ", node.reasons())));
+            }
         }
 
         private static void printStopSafety(ClusterStatus cluster) {

@@ -14,6 +14,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class ManagementClient {
     /** The connect timeout, and the usual response timeout. */
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** A node responds to a query within this time, even if others do not. */
+    private static final Duration LATE = Duration.ofSeconds(2);
 
     private static final int ACCEPTED = 202;
     private static final int PRECONDITION_FAILED = 412;
@@ -101,7 +106,7 @@ public final class ManagementClient {
                                     : HttpRequest.BodyPublishers.ofString(body.encode()))
                     .timeout(timeout)
                     .build();
-            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> response = await(request);
             if (response.statusCode() == PRECONDITION_FAILED && !version.isEmpty()) {
                 return Optional.empty();
             }
@@ -109,6 +114,24 @@ public final class ManagementClient {
             return Optional.of(new ApiResponse<>(ApiJson.read(json, endpoint.responseType()), json));
         } catch (IOException | IllegalArgumentException | DecodeException failure) {
             throw errors.failed(failure);
+        }
+    }
+
+    /** Sends a request. If a query is late, says on standard error what the command is waiting for. */
+    private HttpResponse<String> await(HttpRequest request) throws IOException, InterruptedException {
+        CompletableFuture<Boolean> late = new CompletableFuture<>();
+        if (request.method().equals("GET")) {
+            var unused = late.completeOnTimeout(true, LATE.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenAccept(isLate -> {
+                        if (isLate) {
+                            System.err.println("covey: waiting for the node at " + address);
+                        }
+                    });
+        }
+        try {
+            return client.send(request, HttpResponse.BodyHandlers.ofString());
+        } finally {
+            late.complete(false);
         }
     }
 

@@ -77,6 +77,27 @@ class OperatorOutputTest {
     }
 
     @Test
+    void aPartialResultNamesWhatItLacks() throws IOException {
+        assertThat(run("clients", 200, "{'missing': {'nodes': ['b'], 'partitions': 2, 'partitionIds': [3, 7]}}", 1))
+                .endsWith("covey: timed out waiting for node b, partitions 3, 7; the result is incomplete\n");
+        assertThat(run("clients", 200, "{'missing': {'nodes': [], 'partitions': 2}}", 1))
+                .endsWith("covey: timed out waiting for 2 partitions; the result is incomplete\n");
+        assertThat(run("sessions", 200, "{'partitionsMissing': 1, 'partitionIds': [3]}", 1))
+                .contains("timed out waiting for partition 3;");
+    }
+
+    @Test
+    void theStatusSaysWhyANodeIsNotReady() throws IOException {
+        String status =
+                """
+                {'nodes': [{'name': 'a', 'state': 'notReady', 'reasons': ['storage: reading', 'lease: not held']}],
+                 'missing': {'nodes': []}}
+                """;
+
+        assertThat(run("status", 200, status, 1)).contains("a: storage: reading; lease: not held\n");
+    }
+
+    @Test
     void aClientIsShownWithoutJson() throws IOException {
         String client =
                 """

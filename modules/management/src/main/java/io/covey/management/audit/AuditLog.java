@@ -7,10 +7,12 @@ import io.covey.api.ConfigurationApi.AuditList;
 import io.covey.api.ConfigurationApi.AuditQuery;
 import io.covey.api.ConfigurationApi.ChangedValue;
 import io.covey.api.MessagesApi;
+import io.covey.api.Missing;
 import io.covey.api.RestApi;
 import io.covey.api.binding.ApiField;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.spi.Redaction;
+import io.covey.bucket.model.AdminRecords;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.ParameterCheck;
@@ -268,7 +270,7 @@ public final class AuditLog implements Routes {
     /** Reads the nodes' memory before the store, so that an entry that moves meanwhile is not missed. */
     private void list(AuditQuery query, Reply<AuditList> reply) {
         Administration cluster = administration;
-        clusterRpc.ask("audit", new JsonObject(), answers -> {
+        clusterRpc.query("audit", new JsonObject(), answers -> {
             if (cluster == null) {
                 reply.send(page(query, answers, Stream.empty(), false));
                 return;
@@ -296,7 +298,8 @@ public final class AuditLog implements Routes {
         return new AuditList(
                 newest.stream().limit(max).toList(),
                 newest.size() > max ? newest.get(max - 1).id() : null,
-                NodeReplies.missing(answers, isStale ? 1 : 0));
+                Missing.ofPartitions(isStale ? List.of(AdminRecords.PARTITION) : List.of())
+                        .withNodes(answers.silent()));
     }
 
     private static boolean matches(AuditQuery query, AuditEntry entry) {

@@ -18,6 +18,7 @@ import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
 import io.covey.protocol.Delivery;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +47,11 @@ final class ClientDetails {
 
     /** Responds with a client's details, or with 404 if it has no session. */
     void show(ClientPath path, Reply<Client> reply) {
+        QueryDeadline deadline = new QueryDeadline();
         ask(
                 reply,
                 path.clientId(),
-                report -> complete(reply, path.clientId(), report),
+                report -> complete(reply, path.clientId(), report, deadline),
                 reason -> reply.error(UNAVAILABLE, reason));
     }
 
@@ -83,10 +85,12 @@ final class ClientDetails {
         });
     }
 
-    private void complete(Reply<Client> reply, String clientId, SessionReport report) {
+    private void complete(Reply<Client> reply, String clientId, SessionReport report, QueryDeadline deadline) {
         endpoints.find(
                 List.of(clientId),
-                (known, ignored) -> histories.of(clientId, (events, answers) -> {
+                List.of(),
+                deadline,
+                (known, ignored) -> histories.of(clientId, deadline, (events, answers) -> {
                     long now = ClusterTime.now(health);
                     SessionView session = SessionViews.of(report, now, System.currentTimeMillis());
                     reply.send(new Client(
@@ -99,7 +103,7 @@ final class ClientDetails {
                             session.queue(),
                             session.drops(),
                             events,
-                            NodeReplies.missing(answers, 0)));
+                            NodeReplies.missing(answers)));
                 }));
     }
 

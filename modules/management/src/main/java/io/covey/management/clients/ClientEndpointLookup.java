@@ -11,6 +11,7 @@ import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -56,21 +57,20 @@ final class ClientEndpointLookup {
     private record EndpointSearch(
             @JsonUnwrapped ClientEndpointFilter filter, String clientIds, String after, int max) {}
 
-    /** Finds the latest connection of each client. Clients that are in no node's history are omitted from the map. */
-    void find(List<String> clientIds, BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
-        find(clientIds, List.of(), done);
-    }
-
     /**
-     * Finds the latest connection of each client, and counts transient subscriptions.
+     * Finds the latest connection of each client, and counts transient subscriptions. Clients that are in no node's history are omitted from the map.
      *
      * @param counted the clients whose subscriptions the nodes should count, since buckets do not store those of
      *     transient sessions
      */
-    void find(List<String> clientIds, List<String> counted, BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
+    void find(
+            List<String> clientIds,
+            List<String> counted,
+            QueryDeadline deadline,
+            BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
         JsonObject asked =
                 new JsonObject().put(CLIENTS, new JsonArray(clientIds)).put(COUNTED, new JsonArray(counted));
-        clusterRpc.ask(FIND, asked, answers -> {
+        clusterRpc.query(FIND, asked, deadline, answers -> {
             Map<String, LatestConnection> newest = new HashMap<>();
             for (JsonObject answer : answers.all()) {
                 for (Object each : answer.getJsonArray(CLIENTS)) {
@@ -130,9 +130,15 @@ final class ClientEndpointLookup {
      * @param clientIds a wildcard pattern for client ids
      * @param after the pagination cursor: only greater client ids match
      */
-    void search(ClientEndpointFilter filter, String clientIds, String after, int max, Consumer<Candidates> done) {
+    void search(
+            ClientEndpointFilter filter,
+            String clientIds,
+            String after,
+            int max,
+            QueryDeadline deadline,
+            Consumer<Candidates> done) {
         JsonObject asked = ApiJson.toJson(new EndpointSearch(filter, clientIds, after, max));
-        clusterRpc.ask(SEARCH, asked, answers -> done.accept(merge(answers, max)));
+        clusterRpc.query(SEARCH, asked, deadline, answers -> done.accept(merge(answers, max)));
     }
 
     /**

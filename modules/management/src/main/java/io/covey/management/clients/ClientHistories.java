@@ -13,6 +13,7 @@ import io.covey.observability.MessageId;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
@@ -59,9 +60,9 @@ public final class ClientHistories {
      *
      * @param done receives the events, newest first, and the RPC result, which names the nodes that did not respond
      */
-    public void of(String clientId, BiConsumer<List<HistoryEvent>, RpcResult> done) {
+    public void of(String clientId, QueryDeadline deadline, BiConsumer<List<HistoryEvent>, RpcResult> done) {
         JsonObject asked = new JsonObject().put("clientId", clientId);
-        clusterRpc.ask(OF_CLIENT, asked, answers -> done.accept(events(answers), answers));
+        clusterRpc.query(OF_CLIENT, asked, deadline, answers -> done.accept(events(answers), answers));
     }
 
     /**
@@ -70,7 +71,7 @@ public final class ClientHistories {
      */
     void refusals(RefusalFilter filter, int max, BiConsumer<List<HistoryEvent>, RpcResult> done) {
         JsonObject asked = ApiJson.toJson(filter).put("max", max);
-        clusterRpc.ask(
+        clusterRpc.query(
                 REFUSALS,
                 asked,
                 answers -> done.accept(events(answers).stream().limit(max).toList(), answers));

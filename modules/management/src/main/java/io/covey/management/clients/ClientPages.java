@@ -12,14 +12,12 @@ import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class ClientPages {
-    /** The time limit of a search. After it, the response is a partial page with a cursor for continuing. */
-    private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     /** The minimum number of candidates fetched per round, which keeps a selective search to few round trips. */
     private static final int CANDIDATES_MIN = 500;
@@ -58,21 +54,23 @@ final class ClientPages {
     record Page(List<ClientSummary> clients, @Nullable String next, Missing missing, @Nullable String error) {}
 
     /** Lists the clients whose ids sort after the cursor. */
-    void list(ClientFilter filter, String after, int max, Consumer<Page> done) {
-        new Search(filter, after, max, done).step();
+    void list(ClientFilter filter, String after, int max, QueryDeadline deadline, Consumer<Page> done) {
+        new Search(filter, after, max, deadline, done).step();
     }
 
     private final class Search {
         private final ClientFilter filter;
         private final int max;
         private final Consumer<Page> done;
-        private final long untilNanos = System.nanoTime() + NANOS_MAX;
+        /** After it, the response is a short page with a cursor for continuing. */
+        private final QueryDeadline deadline;
+
         private final List<ClientSummary> page = new ArrayList<>();
-        private final Collection<String> silent = new TreeSet<>();
-        private int partitionsMissing;
+        private Missing missing = Missing.NONE;
         private String after;
 
-        Search(ClientFilter filter, String after, int max, Consumer<Page> done) {
+        Search(ClientFilter filter, String after, int max, QueryDeadline deadline, Consumer<Page> done) {
+            this.deadline = deadline;
             this.filter = filter;
             this.after = after;
             this.max = max;
@@ -88,12 +86,13 @@ final class ClientPages {
                         filter.sessions().clientIds(),
                         after,
                         Math.max(max, CANDIDATES_MIN),
+                        deadline,
                         this::take);
             }
         }
 
         private void take(Candidates found) {
-            silent.addAll(found.answers().silent());
+            missing = missing.withNodes(found.answers().silent());
             List<String> clientIds = found.clientIds();
             if (clientIds.isEmpty()) {
                 complete(null);
@@ -114,11 +113,11 @@ final class ClientPages {
                 refuse("this node is not ready");
                 return;
             }
-            node.findClients(sessions, from, count, new QueryCallback<>() {
+            node.findClients(sessions, from, count, deadline.stepMillis(), new QueryCallback<>() {
                 @Override
                 public void found(QueryPage<SessionSummary> result) {
                     own.runOnContext(back -> {
-                        partitionsMissing = Math.max(partitionsMissing, result.partitionsMissing());
+                        missing = missing.plus(Missing.ofPartitions(result.missing()));
                         join(result.first(), result.next(), joined);
                     });
                 }
@@ -131,8 +130,8 @@ final class ClientPages {
         }
 
         private void join(List<SessionSummary> lines, @Nullable String next, Consumer<@Nullable String> joined) {
-            findEndpoints(lines, (known, answers) -> {
-                silent.addAll(answers.silent());
+            findEndpoints(lines, deadline, (known, answers) -> {
+                missing = missing.withNodes(answers.silent());
                 String cursor = next;
                 for (SessionSummary line : lines) {
                     LatestConnection endpoint = known.get(line.clientId());
@@ -159,7 +158,7 @@ final class ClientPages {
          * @param next the cursor at which to continue, or null if there are no more clients
          */
         private void joined(@Nullable String next) {
-            if (next == null || page.size() >= max || System.nanoTime() > untilNanos) {
+            if (next == null || page.size() >= max || deadline.isNear()) {
                 complete(next);
             } else {
                 after = next;
@@ -168,22 +167,19 @@ final class ClientPages {
         }
 
         private void complete(@Nullable String next) {
-            done.accept(new Page(page, next, missing(), null));
+            done.accept(new Page(page, next, missing, null));
         }
 
         private void refuse(String reason) {
-            done.accept(new Page(List.of(), null, missing(), reason));
-        }
-
-        private Missing missing() {
-            return new Missing(List.copyOf(silent), partitionsMissing);
+            done.accept(new Page(List.of(), null, missing, reason));
         }
     }
 
     /** Joins sessions with their endpoints, and keeps their order. */
-    void describe(List<SessionSummary> lines, BiConsumer<List<ClientSummary>, RpcResult> done) {
+    void describe(List<SessionSummary> lines, QueryDeadline deadline, BiConsumer<List<ClientSummary>, RpcResult> done) {
         findEndpoints(
                 lines,
+                deadline,
                 (known, answers) -> done.accept(
                         lines.stream()
                                 .map(line -> summary(line, known.get(line.clientId())))
@@ -191,12 +187,15 @@ final class ClientPages {
                         answers));
     }
 
-    private void findEndpoints(List<SessionSummary> lines, BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
+    private void findEndpoints(
+            List<SessionSummary> lines,
+            QueryDeadline deadline,
+            BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
         List<String> counted = lines.stream()
                 .filter(line -> line.connected() && line.subscriptions() == 0)
                 .map(SessionSummary::clientId)
                 .toList();
-        endpoints.find(lines.stream().map(SessionSummary::clientId).toList(), counted, done);
+        endpoints.find(lines.stream().map(SessionSummary::clientId).toList(), counted, deadline, done);
     }
 
     private ClientSummary summary(SessionSummary line, @Nullable LatestConnection endpoint) {

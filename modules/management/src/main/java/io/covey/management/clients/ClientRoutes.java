@@ -19,12 +19,14 @@ import io.covey.management.query.RunningBroker;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,25 +84,28 @@ public final class ClientRoutes implements Routes {
         int max = given.limit();
         String after = Objects.requireNonNullElse(given.after(), "");
         RankedQuery.Sessions query = sorted.query(given, filter);
+        QueryDeadline deadline = new QueryDeadline();
         if (query == null) {
             listPage(reply, filter, after, max);
         } else if (filter.endpoint().isAny()) {
-            sorted.list(reply, query, max);
+            sorted.list(reply, query, max, deadline);
         } else {
             // The search finds clients in the order of their ids, so this order needs only its first page.
             boolean inSearchOrder = query.key() == RankedQuery.SessionKey.CLIENT_ID && !query.descending();
+            int wanted = inSearchOrder ? LISTED_MAX : SELECTED_MAX;
+            // Each further page would wait again for a node that does not respond.
             select(
                     reply,
                     filter,
                     "",
-                    inSearchOrder ? LISTED_MAX : SELECTED_MAX,
-                    new ArrayList<>(),
-                    found -> sorted.list(reply, query, max, found.clientIds(), found.page()));
+                    found -> found.clientIds().size() >= wanted
+                            || !found.page().missing().equals(Missing.NONE),
+                    found -> sorted.list(reply, query, max, found.clientIds(), found.page(), deadline));
         }
     }
 
     private void listPage(Reply<ClientList> reply, ClientFilter filter, String after, int max) {
-        pages.list(filter, after, max, page -> {
+        pages.list(filter, after, max, new QueryDeadline(), page -> {
             if (page.error() != null) {
                 reply.error(UNAVAILABLE, page.error());
                 return;
@@ -124,34 +129,51 @@ public final class ClientRoutes implements Routes {
         String after = Objects.requireNonNullElse(given.after(), "");
         boolean dryRun = given.dryRun();
         AuditLog.setWhat(reply.context(), action.describe() + " of all matching clients");
-        select(reply, ClientFilter.of(given.selector()), after, SELECTED_MAX, new ArrayList<>(), selection -> {
-            act(
-                    reply,
-                    action,
-                    selection.clientIds(),
-                    selection.page().next(),
-                    dryRun,
-                    selection.page().missing());
-        });
+        select(
+                reply,
+                ClientFilter.of(given.selector()),
+                after,
+                found -> found.clientIds().size() >= SELECTED_MAX,
+                selection -> {
+                    act(
+                            reply,
+                            action,
+                            selection.clientIds(),
+                            selection.page().next(),
+                            dryRun,
+                            selection.page().missing());
+                });
     }
 
     private record Selection(List<String> clientIds, ClientPages.Page page) {}
 
-    /** Collects the client ids page by page. */
+    /** Collects the client ids page by page. The last page of the selection reports what any page lacked. */
     private void select(
-            Reply<?> reply, ClientFilter filter, String after, int max, List<String> found, Consumer<Selection> done) {
-        pages.list(filter, after, LISTED_MAX, page -> {
+            Reply<?> reply, ClientFilter filter, String after, Predicate<Selection> enough, Consumer<Selection> done) {
+        ClientPages.Page start = new ClientPages.Page(List.of(), after, Missing.NONE, null);
+        select(reply, filter, enough, new Selection(new ArrayList<>(), start), done);
+    }
+
+    private void select(
+            Reply<?> reply,
+            ClientFilter filter,
+            Predicate<Selection> enough,
+            Selection found,
+            Consumer<Selection> done) {
+        String after = found.page().next();
+        if (after == null || enough.test(found)) {
+            done.accept(found);
+            return;
+        }
+        pages.list(filter, after, LISTED_MAX, new QueryDeadline(), page -> {
             if (page.error() != null) {
                 reply.error(UNAVAILABLE, page.error());
                 return;
             }
-            page.clients().forEach(client -> found.add(client.clientId()));
-            String next = page.next();
-            if (next == null || found.size() >= max) {
-                done.accept(new Selection(found, page));
-            } else {
-                select(reply, filter, next, max, found, done);
-            }
+            page.clients().forEach(client -> found.clientIds().add(client.clientId()));
+            Missing missing = found.page().missing().plus(page.missing());
+            ClientPages.Page last = new ClientPages.Page(page.clients(), page.next(), missing, null);
+            select(reply, filter, enough, new Selection(found.clientIds(), last), done);
         });
     }
 

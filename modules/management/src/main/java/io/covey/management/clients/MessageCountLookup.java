@@ -37,11 +37,12 @@ final class MessageCountLookup {
 
     void show(ClientPath path, Reply<ClientCounters> reply) {
         JsonObject request = JsonObject.of(CLIENT_ID, path.clientId());
-        clusterRpc.ask(COUNTS, request, NodeReplies.merging(reply, NodeCounts.class, (nodes, missing) -> nodes.stream()
-                .flatMap(node -> node.connections().stream())
-                .findFirst()
-                .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
-                .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
+        clusterRpc.query(
+                COUNTS, request, NodeReplies.merging(reply, NodeCounts.class, (nodes, missing) -> nodes.stream()
+                        .flatMap(node -> node.connections().stream())
+                        .findFirst()
+                        .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
+                        .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
     }
 
     private void countLocally(JsonObject request, Consumer<JsonObject> respond) {

@@ -32,6 +32,6 @@ public final class RefusalRoutes implements Routes {
         histories.refusals(
                 filter,
                 query.limit(),
-                (events, answers) -> reply.send(new RefusalList(events, NodeReplies.missing(answers, 0))));
+                (events, answers) -> reply.send(new RefusalList(events, NodeReplies.missing(answers))));
     }
 }

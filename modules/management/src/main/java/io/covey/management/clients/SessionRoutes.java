@@ -126,6 +126,7 @@ public final class SessionRoutes {
                         deletes ? null : result.total(),
                         deletes ? result.total() : null,
                         result.partitionsMissing(),
+                        result.missing().isEmpty() ? null : result.missing(),
                         SessionViews.of(result.first(), ClusterTime.now(health), System.currentTimeMillis()))));
             }
 

@@ -2,14 +2,17 @@ package io.covey.management.clients;
 
 import io.covey.api.ClientsApi.ClientList;
 import io.covey.api.ClientsApi.ClientQuery;
+import io.covey.api.Missing;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.RankedQuery.SessionKey;
 import io.covey.bucket.command.Result.SessionSummary;
+import io.covey.bucket.command.SessionFilter;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.Rankings;
+import io.covey.rpc.QueryDeadline;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +47,8 @@ final class SortedClients {
     }
 
     /** Responds for a filter that the buckets can evaluate. */
-    void list(Reply<ClientList> reply, RankedQuery.Sessions query, int max) {
-        rankings.rank(query, max).onSuccess(page -> respond(reply, page, true, List.of()));
+    void list(Reply<ClientList> reply, RankedQuery.Sessions query, int max, QueryDeadline deadline) {
+        rankings.rank(query, max).onSuccess(page -> respond(reply, page, true, Missing.NONE, deadline));
     }
 
     /**
@@ -59,34 +62,28 @@ final class SortedClients {
             RankedQuery.Sessions query,
             int max,
             List<String> clientIds,
-            ClientPages.Page last) {
-        List<String> silent = last.missing().nodes();
-        int partitions = last.missing().partitions();
+            ClientPages.Page last,
+            QueryDeadline deadline) {
+        boolean complete = last.next() == null;
         if (clientIds.isEmpty()) {
-            respond(reply, new QueryPage<>(List.of(), 0, null, partitions), last.next() == null, silent);
+            reply.send(new ClientList(List.of(), null, last.missing(), 0, complete));
             return;
         }
-        rankings.rank(
-                        new RankedQuery.Sessions(
-                                query.filter().restrictedTo(clientIds), query.key(), query.descending()),
-                        max)
-                .onSuccess(page -> respond(
-                        reply,
-                        new QueryPage<>(
-                                page.first(), page.total(), null, Math.max(partitions, page.partitionsMissing())),
-                        last.next() == null,
-                        silent));
+        SessionFilter found = query.filter().restrictedTo(clientIds);
+        rankings.rank(new RankedQuery.Sessions(found, query.key(), query.descending()), max)
+                .onSuccess(page -> respond(reply, page, complete, last.missing(), deadline));
     }
 
     private void respond(
-            Reply<ClientList> reply, QueryPage<SessionSummary> page, boolean complete, List<String> silent) {
+            Reply<ClientList> reply,
+            QueryPage<SessionSummary> page,
+            boolean complete,
+            Missing earlier,
+            QueryDeadline deadline) {
         pages.describe(
                 page.first(),
+                deadline,
                 (clients, nodes) -> reply.send(new ClientList(
-                        clients,
-                        null,
-                        NodeReplies.missing(nodes, page.partitionsMissing()).withNodes(silent),
-                        page.total(),
-                        complete)));
+                        clients, null, NodeReplies.missing(nodes, page).plus(earlier), page.total(), complete)));
     }
 }

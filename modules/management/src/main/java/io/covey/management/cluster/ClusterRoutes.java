@@ -13,6 +13,7 @@ import io.covey.api.ClusterApi.PluginStatus;
 import io.covey.api.ClusterApi.QueueOnDisk;
 import io.covey.api.ClusterApi.QueuesOnDisk;
 import io.covey.api.ClusterApi.Zone;
+import io.covey.api.Missing;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.broker.Node;
@@ -21,7 +22,6 @@ import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
-import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.BuildInfo;
@@ -30,6 +30,7 @@ import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -43,12 +44,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The route that reports the cluster's nodes. */
 public final class ClusterRoutes implements Routes {
     private static final String NODE = "node";
     private static final String SUMMARY = "configurationSummary";
+
+    private static final String ALONE =
+            "status: shows only this node, which cannot query others while it starts or stops";
 
     /** The format of release 0.1, which does not report it. */
     private static final NodeFormat FIRST_FORMAT = new NodeFormat(8, 8, "");
@@ -110,7 +115,8 @@ public final class ClusterRoutes implements Routes {
         this.digests = digests;
         this.spill = spill;
         this.format = format;
-        clusterRpc.on("nodes", (asked, answer) -> answer.accept(ApiJson.toJson(report(asked.getString(SUMMARY)))));
+        clusterRpc.on(
+                "nodes", (asked, answer) -> answer.accept(ApiJson.toJson(report(asked.getString(SUMMARY), false))));
     }
 
     @Override
@@ -118,7 +124,8 @@ public final class ClusterRoutes implements Routes {
         new ApiRouter(router).on(ClusterApi.NODES, this::nodes);
     }
 
-    private NodeStatus describe() {
+    /** @param alone whether this node cannot query the others */
+    private NodeStatus describe(boolean alone) {
         Meters meters = metrics.meters();
         Node node = broker.serving();
         List<String> reasons = health.conditions().stream()
@@ -136,8 +143,8 @@ public final class ClusterRoutes implements Routes {
                         health.zones().own(),
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos)),
                 format.get(),
-                drains ? "draining" : reasons.isEmpty() ? "ready" : "notReady",
-                reasons,
+                drains ? "draining" : reasons.isEmpty() && !alone ? "ready" : "notReady",
+                alone ? Stream.concat(reasons.stream(), Stream.of(ALONE)).toList() : reasons,
                 counts(meters),
                 history.newest(),
                 new NodeMemory(
@@ -180,11 +187,11 @@ public final class ClusterRoutes implements Routes {
     }
 
     /** Reports this node to one that has the given summary of its configuration. */
-    private NodeReport report(String otherSummary) {
+    private NodeReport report(String otherSummary, boolean alone) {
         ConfigurationDigests.Snapshot own = digests.snapshot();
         String summary = own.summary().isEmpty() ? null : own.summary();
         return new NodeReport(
-                describe(),
+                describe(alone),
                 health.stopBlocker(),
                 summary,
                 summary == null || summary.equals(otherSummary) ? null : own.byKey());
@@ -210,17 +217,12 @@ public final class ClusterRoutes implements Routes {
 
     private void nodes(Reply<ClusterStatus> reply) {
         ConfigurationDigests.Snapshot own = digests.snapshot();
-        clusterRpc.ask("nodes", new JsonObject().put(SUMMARY, own.summary()), answers -> {
-            List<NodeReport> all = new ArrayList<>(
-                    answers.all().stream().map(ClusterRoutes::read).toList());
-            Set<String> present = new HashSet<>(answers.silent());
-            all.forEach(report -> present.add(report.status().name()));
-            answers.silent().forEach(name -> all.add(NodeReport.unreachable(name, "notReady", "not responding")));
+        clusterRpc.query("nodes", new JsonObject().put(SUMMARY, own.summary()), answers -> {
+            List<String> silent = answers.silent().stream()
+                    .filter(name -> !name.equals(clusterRpc.nodeName()))
+                    .toList();
             Node node = broker.serving();
-            gone(node, present)
-                    .forEach(name ->
-                            all.add(NodeReport.unreachable(name, "gone", "down, but still counts toward the quorum")));
-            all.sort(Comparator.comparing(each -> each.status().name()));
+            List<NodeReport> all = reports(answers, silent, node, own);
             int needed = node == null ? 0 : node.state().membersNeeded();
             List<String> blockers = stopBlockers(all, needed);
             reply.send(new ClusterStatus(
@@ -231,8 +233,45 @@ public final class ClusterRoutes implements Routes {
                     blockers.isEmpty(),
                     blockers,
                     needed,
-                    NodeReplies.missing(answers, 0)));
+                    isQuorumLost(all, silent, needed, metrics.meters().sum(Metric.LEASE_HELD) > 0),
+                    Missing.ofNodes(silent)));
         });
+    }
+
+    /** Returns a report for every node of the cluster, sorted by name. */
+    private List<NodeReport> reports(
+            RpcResult answers, List<String> silent, @Nullable Node node, ConfigurationDigests.Snapshot own) {
+        List<NodeReport> all =
+                new ArrayList<>(answers.all().stream().map(ClusterRoutes::read).toList());
+        if (all.stream().noneMatch(report -> report.status().name().equals(clusterRpc.nodeName()))) {
+            // A node that is starting or stopping can still say why it is not ready.
+            all.add(report(own.summary(), all.isEmpty() && answers.silent().isEmpty()));
+        }
+        Set<String> present = new HashSet<>(answers.silent());
+        all.forEach(report -> present.add(report.status().name()));
+
+        silent.forEach(name -> all.add(NodeReport.unreachable(name, "notReady", "not responding")));
+
+        gone(node, present)
+                .forEach(name ->
+                        all.add(NodeReport.unreachable(name, "gone", "down, but still counts toward the quorum")));
+        all.sort(Comparator.comparing(each -> each.status().name()));
+        return all;
+    }
+
+    /**
+     * Returns whether the cluster is known to have no quorum. A node that has not responded in time may only be busy,
+     * and this node's lease proves that a quorum has existed within the last seconds.
+     */
+    static boolean isQuorumLost(List<NodeReport> nodes, List<String> silent, int quorum, boolean leaseHeld) {
+        List<NodeStatus> members = nodes.stream()
+                .map(NodeReport::status)
+                .filter(node -> !node.state().equals("gone"))
+                .toList();
+        long mayServe = members.stream()
+                .filter(node -> !node.state().equals("notReady") || silent.contains(node.name()))
+                .count();
+        return members.size() < quorum || !leaseHeld && mayServe < quorum;
     }
 
     /** Reads a report, and supplies the fields that a node of release 0.1 does not send. */

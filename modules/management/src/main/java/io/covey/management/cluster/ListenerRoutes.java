@@ -64,7 +64,7 @@ public final class ListenerRoutes implements Routes {
     }
 
     private void list(Reply<ListenerList> reply) {
-        clusterRpc.ask(
+        clusterRpc.query(
                 LISTENERS, new JsonObject(), NodeReplies.merging(reply, NodeListeners.class, ListenerRoutes::merge));
     }
 

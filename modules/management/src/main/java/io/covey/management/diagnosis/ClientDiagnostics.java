@@ -5,6 +5,7 @@ import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SessionReport;
 import io.covey.protocol.Message;
+import io.covey.rpc.QueryDeadline;
 import io.covey.validation.Validations;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,9 @@ final class ClientDiagnostics {
     Message retained;
 
     final Set<String> silentNodes = new TreeSet<>();
-    int partitionsMissing;
+    final Set<Integer> missingPartitions = new TreeSet<>();
+
+    final QueryDeadline deadline = new QueryDeadline();
 
     ClientDiagnostics(String client, @Nullable String topic) {
         this.client = client;

@@ -72,13 +72,13 @@ final class Diagnosis {
         if (!facts.sinks.isEmpty()) {
             add(Finding.SINKS, "sinks", String.join(", ", facts.sinks));
         }
-        if (!facts.silentNodes.isEmpty() || facts.partitionsMissing > 0) {
+        if (!facts.silentNodes.isEmpty() || !facts.missingPartitions.isEmpty()) {
             add(
                     Finding.MISSING,
                     "nodes",
                     facts.silentNodes.isEmpty() ? NO_NODES : String.join(", ", facts.silentNodes),
                     "partitions",
-                    Integer.toString(facts.partitionsMissing));
+                    Integer.toString(facts.missingPartitions.size()));
         }
         AppliedFinding verdict = verdict();
         return new Explanation(
@@ -87,7 +87,7 @@ final class Diagnosis {
                 verdict.finding.step(verdict.values),
                 verdict.finding.advice(verdict.values),
                 all.stream().map(found -> found.finding.step(found.values)).toList(),
-                new Missing(List.copyOf(facts.silentNodes), facts.partitionsMissing));
+                Missing.ofPartitions(List.copyOf(facts.missingPartitions)).withNodes(List.copyOf(facts.silentNodes)));
     }
 
     /**

@@ -106,7 +106,7 @@ public final class ExplainRoutes implements Routes {
         }
         Node node = broker.requireServing();
         FactCollector gathering = new FactCollector(facts, () -> validate(reply, facts));
-        gathering.askSession();
+        gathering.askSession(node.partitionOfClient(facts.client));
         gathering.askHistory();
         gathering.askClues();
         if (facts.topic != null) {
@@ -156,7 +156,7 @@ public final class ExplainRoutes implements Routes {
 
     private void conclude(Reply<Explanation> reply, ClientDiagnostics facts) {
         if (facts.session == null && facts.sessionTrouble.isEmpty() && facts.events.isEmpty()) {
-            near.find(facts.client, found -> {
+            near.find(facts.client, facts.deadline, found -> {
                 facts.near = found;
                 respond(reply, facts);
             });
@@ -201,7 +201,7 @@ public final class ExplainRoutes implements Routes {
             facts.silentNodes.addAll(answers.silent());
         }
 
-        void askSession() {
+        void askSession(int partition) {
             open++;
             sessions.describe(facts.client, new SessionCallback() {
                 @Override
@@ -223,7 +223,7 @@ public final class ExplainRoutes implements Routes {
                 public void unavailable(String reason) {
                     answered(() -> {
                         facts.sessionTrouble = reason;
-                        facts.partitionsMissing = Math.max(1, facts.partitionsMissing);
+                        facts.missingPartitions.add(partition);
                     });
                 }
             });
@@ -246,7 +246,7 @@ public final class ExplainRoutes implements Routes {
                     .onComplete(read -> answered(() -> {
                         if (read.succeeded()
                                 && read.result().home() != null
-                                && read.result().partitionsMissing() == 0) {
+                                && read.result().missing().isEmpty()) {
                             facts.groups.put(query.filter(), read.result());
                         } else {
                             facts.unknownGroups.add(query.filter());
@@ -256,7 +256,7 @@ public final class ExplainRoutes implements Routes {
 
         void askHistory() {
             open++;
-            histories.of(facts.client, (events, answers) -> {
+            histories.of(facts.client, facts.deadline, (events, answers) -> {
                 facts.events = events;
                 noteSilent(answers);
                 asked();
@@ -266,7 +266,7 @@ public final class ExplainRoutes implements Routes {
         void askClues() {
             open++;
             JsonObject question = new JsonObject().put("client", facts.client).put("topic", facts.topic);
-            clusterRpc.ask(CLUES, question, answers -> {
+            clusterRpc.query(CLUES, question, answers -> {
                 noteSilent(answers);
                 answers.all().forEach(this::take);
                 asked();
@@ -290,7 +290,7 @@ public final class ExplainRoutes implements Routes {
                 @Override
                 public void found(QueryPage<Result.MatchingSubscription> result) {
                     answered(() -> {
-                        facts.partitionsMissing = Math.max(result.partitionsMissing(), facts.partitionsMissing);
+                        facts.missingPartitions.addAll(result.missing());
                         askTransientReceivers(topic, result.first());
                     });
                 }
@@ -305,7 +305,8 @@ public final class ExplainRoutes implements Routes {
         private void askTransientReceivers(String topic, List<Result.MatchingSubscription> durable) {
             open++;
             TopicRoutes.addTransientReceivers(
-                    clusterRpc, new ReceiverQuery(topic, RECEIVERS_MAX), durable, (all, answers) -> {
+                    clusterRpc, new ReceiverQuery(topic, RECEIVERS_MAX), durable, facts.deadline, (all, answers) -> {
+                        noteSilent(answers);
                         facts.receivers = all;
                         asked();
                     });
@@ -320,7 +321,7 @@ public final class ExplainRoutes implements Routes {
                         facts.retainedKnown = result.partitionsMissing() == 0;
                         facts.retained =
                                 result.first().isEmpty() ? null : result.first().get(0);
-                        facts.partitionsMissing = Math.max(result.partitionsMissing(), facts.partitionsMissing);
+                        facts.missingPartitions.addAll(result.missing());
                     });
                 }
 

@@ -9,12 +9,16 @@ import io.covey.config.Spelling;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Sessions;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Suggests a similarly spelled client id for an unknown one. Confined to the management event loop. */
@@ -25,6 +29,9 @@ final class SimilarClientIds {
     private static final int CHANGED_MAX = 2;
 
     private static final int FOUND_MAX = 100;
+
+    /** Lets a search that times out at the deadline deliver what the responding nodes have found. */
+    private static final int GRACE_MILLIS = 100;
 
     private final Vertx vertx;
     private final ClusterRpc clusterRpc;
@@ -40,34 +47,43 @@ final class SimilarClientIds {
     }
 
     /**
-     * Finds the most similar client id.
+     * Finds the most similar client id. The suggestion is optional, so the searches that miss the deadline are left out.
      *
      * @param done receives that client id, or the empty string
      */
-    void find(String clientId, Consumer<String> done) {
-        clusterRpc.ask(KIND, new JsonObject().put("client", clientId), answers -> {
-            List<String> candidates = new ArrayList<>();
-            answers.all().forEach(answer -> answer.getJsonArray("near").forEach(near -> candidates.add((String) near)));
-            // A single typo leaves one half of the id intact. Searching by each half also finds sessions that are in no
-            // node's history.
-            String half = clientId.substring(0, clientId.length() / 2);
-            String rest = clientId.substring(half.length());
-            addSessions(
-                    half + "*",
-                    candidates,
-                    () -> addSessions(
-                            "*" + rest,
-                            candidates,
-                            () -> done.accept(Spelling.nearest(clientId, candidates, CHANGED_MAX))));
-        });
+    void find(String clientId, QueryDeadline deadline, Consumer<String> done) {
+        List<String> candidates = new ArrayList<>();
+        // A single typo leaves one half of the id intact. Searching by each half also finds sessions that are in no
+        // node's history.
+        String half = clientId.substring(0, clientId.length() / 2);
+        Future.all(
+                        searchHistories(clientId, deadline).onSuccess(candidates::addAll),
+                        searchSessions(half + "*").onSuccess(candidates::addAll),
+                        searchSessions("*" + clientId.substring(half.length())).onSuccess(candidates::addAll))
+                .timeout(deadline.stepMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS)
+                .onComplete(finished -> vertx.runOnContext(turn -> done.accept(
+                        Spelling.nearest(clientId, candidates.stream().sorted().toList(), CHANGED_MAX))));
     }
 
-    private void addSessions(String pattern, List<String> candidates, Runnable next) {
+    private Future<List<String>> searchHistories(String clientId, QueryDeadline deadline) {
+        Promise<List<String>> found = Promise.promise();
+        clusterRpc.query(
+                KIND,
+                new JsonObject().put("client", clientId),
+                deadline,
+                answers -> found.complete(answers.all().stream()
+                        .flatMap(answer -> answer.getJsonArray("near").stream())
+                        .map(String.class::cast)
+                        .toList()));
+        return found.future();
+    }
+
+    private Future<List<String>> searchSessions(String pattern) {
         if (pattern.length() == 1) {
-            next.run(); // it would select all sessions
-            return;
+            return Future.succeededFuture(List.of()); // it would select all sessions
         }
         Context back = vertx.getOrCreateContext();
+        Promise<List<String>> found = Promise.promise();
         SessionSelection selection = new SessionSelection(pattern, true, SessionSelection.ALSO_CONNECTED);
         sessions.list(
                 selection,
@@ -76,17 +92,17 @@ final class SimilarClientIds {
                 new QueryCallback<>() {
                     @Override
                     public void found(QueryPage<Result.SessionSummary> result) {
-                        back.runOnContext(turn -> {
-                            result.first().forEach(line -> candidates.add(line.clientId()));
-                            next.run();
-                        });
+                        back.runOnContext(turn -> found.complete(result.first().stream()
+                                .map(Result.SessionSummary::clientId)
+                                .toList()));
                     }
 
                     @Override
                     public void unavailable(String reason) {
-                        back.runOnContext(turn -> next.run()); // the suggestion is optional
+                        back.runOnContext(turn -> found.complete(List.of()));
                     }
                 });
+        return found.future();
     }
 
     /** Searches this node's client history for similar ids, on a worker thread. */

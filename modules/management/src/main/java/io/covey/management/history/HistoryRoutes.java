@@ -134,14 +134,14 @@ public final class HistoryRoutes implements Routes {
                         .map(node -> store.describe(node, end, seconds))
                         .filter(Objects::nonNull)
                         .toList(),
-                NodeReplies.missing(responses, 0))));
+                NodeReplies.missing(responses))));
     }
 
     /** Copies the points that the other nodes have added, and all points of a node that has joined or returned. */
     private void copy(Consumer<RpcResult> done) {
         long startNanos = System.nanoTime();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(startNanos - copiedAtNanos) + LoadHistory.SECONDS_PER_POINT;
-        clusterRpc.ask(HISTORY, new JsonObject().put(SECONDS, seconds), responses -> {
+        clusterRpc.query(HISTORY, new JsonObject().put(SECONDS, seconds), responses -> {
             copiedAtNanos = startNanos;
             List<String> running = merge(responses);
             copied.retainAll(running);

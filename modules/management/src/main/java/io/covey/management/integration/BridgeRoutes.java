@@ -138,7 +138,7 @@ public final class BridgeRoutes implements Routes {
     }
 
     private void list(Consumer<BridgeList> done) {
-        clusterRpc.ask(BRIDGES, new JsonObject(), answers -> {
+        clusterRpc.query(BRIDGES, new JsonObject(), answers -> {
             Map<String, BridgeSummary> all = new TreeMap<>();
             for (NodeBridges node : NodeReplies.read(answers, NodeBridges.class)) {
                 for (BridgeReport report : node.bridges()) {
@@ -149,7 +149,7 @@ public final class BridgeRoutes implements Routes {
                             BridgeRoutes::merge);
                 }
             }
-            done.accept(new BridgeList(List.copyOf(all.values()), NodeReplies.missing(answers, 0)));
+            done.accept(new BridgeList(List.copyOf(all.values()), NodeReplies.missing(answers)));
         });
     }
 

@@ -126,7 +126,7 @@ public final class SinkRoutes implements Routes {
     }
 
     private void query(Reply<?> reply, JsonObject request, Consumer<RpcResult> then) {
-        clusterRpc.ask(SINKS, request, replies -> {
+        clusterRpc.query(SINKS, request, replies -> {
             if (replies.all().isEmpty()) {
                 reply.error(RunningBroker.UNAVAILABLE, "no node responded; retry when the cluster is ready");
             } else {

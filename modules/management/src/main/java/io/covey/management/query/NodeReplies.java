@@ -2,6 +2,7 @@ package io.covey.management.query;
 
 import io.covey.api.Missing;
 import io.covey.api.binding.ApiJson;
+import io.covey.broker.query.QueryPage;
 import io.covey.management.http.Reply;
 import io.covey.rpc.ClusterRpc.RpcResult;
 import java.util.List;
@@ -16,9 +17,14 @@ public final class NodeReplies {
         return replies.all().stream().map(reply -> ApiJson.read(reply, type)).toList();
     }
 
-    /** Returns the nodes that did not reply, with a number of partitions that did not. */
-    public static Missing missing(RpcResult replies, int partitions) {
-        return new Missing(replies.silent(), partitions);
+    /** Returns the nodes that did not reply. */
+    public static Missing missing(RpcResult replies) {
+        return Missing.ofNodes(replies.silent());
+    }
+
+    /** Returns the nodes that did not reply, and the partitions that a page lacks. */
+    public static Missing missing(RpcResult replies, QueryPage<?> page) {
+        return Missing.ofPartitions(page.missing()).withNodes(replies.silent());
     }
 
     /** Returns an RPC callback that responds with the merged replies, or with status 503 if there are none. */
@@ -28,7 +34,7 @@ public final class NodeReplies {
             if (replies.all().isEmpty()) {
                 reply.error(RunningBroker.UNAVAILABLE, "this node is not ready; use another node");
             } else {
-                reply.send(merge.apply(read(replies, type), missing(replies, 0)));
+                reply.send(merge.apply(read(replies, type), missing(replies)));
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.covey.management.query;
 
+import io.covey.api.Missing;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.query.QueryCallback;
@@ -25,7 +26,7 @@ public final class Rankings {
      *
      * @param messages in the order of the topics, without those that were deleted meanwhile
      */
-    public record Retained(List<Message> messages, int partitionsMissing) {}
+    public record Retained(List<Message> messages, Missing missing) {}
 
     public Rankings(Vertx vertx, RunningBroker broker) {
         this.vertx = vertx;
@@ -66,10 +67,7 @@ public final class Rankings {
                         reads.stream()
                                 .flatMap(read -> read.result().messages.stream())
                                 .toList(),
-                        reads.stream()
-                                .mapToInt(read -> read.result().partitionsMissing)
-                                .max()
-                                .orElse(0)));
+                        reads.stream().map(read -> read.result().missing).reduce(Missing.NONE, Missing::plus)));
     }
 
     private Future<Retained> retained(String topic) {
@@ -77,7 +75,8 @@ public final class Rankings {
         broker.requireServing().listRetained(topic, message -> true, "", 1, new QueryCallback<>() {
             @Override
             public void found(QueryPage<Message> result) {
-                vertx.runOnContext(back -> read.complete(new Retained(result.first(), result.partitionsMissing())));
+                vertx.runOnContext(
+                        back -> read.complete(new Retained(result.first(), Missing.ofPartitions(result.missing()))));
             }
 
             @Override

@@ -74,7 +74,7 @@ public final class DelayedRoutes implements Routes {
             List<DelayedEntry> messages = page.first().stream()
                     .map(item -> view(item, port.partitionOf(item.clientId()), now))
                     .toList();
-            reply.send(new DelayedList(messages, page.total(), Missing.ofPartitions(page.partitionsMissing())));
+            reply.send(new DelayedList(messages, page.total(), Missing.ofPartitions(page.missing())));
         });
     }
 
@@ -104,7 +104,7 @@ public final class DelayedRoutes implements Routes {
                         Integer.parseInt(parts.group(1)),
                         key,
                         outcome -> vertx.runOnContext(back -> {
-                            if (outcome.partitionsMissing() > 0) {
+                            if (!outcome.missing().isEmpty()) {
                                 reply.error(
                                         RunningBroker.UNAVAILABLE,
                                         "the partition did not confirm the cancellation; retry");
@@ -135,6 +135,6 @@ public final class DelayedRoutes implements Routes {
     }
 
     private static void respond(Reply<Cancellation> reply, DelayedPort.Cancelled outcome) {
-        reply.send(new Cancellation(outcome.messages(), Missing.ofPartitions(outcome.partitionsMissing())));
+        reply.send(new Cancellation(outcome.messages(), Missing.ofPartitions(outcome.missing())));
     }
 }

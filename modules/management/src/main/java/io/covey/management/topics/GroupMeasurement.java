@@ -61,7 +61,7 @@ record GroupMeasurement(GroupReport before, GroupReport after, long millis) {
                 after.setAside(),
                 members,
                 after.members().size(),
-                Missing.ofPartitions(Math.max(before.partitionsMissing(), after.partitionsMissing())));
+                Missing.ofPartitions(before.missing()).plus(Missing.ofPartitions(after.missing())));
     }
 
     private Set<String> lagging(SharedStrategy strategy) {

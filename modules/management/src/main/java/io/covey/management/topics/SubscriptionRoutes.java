@@ -27,7 +27,9 @@ import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -72,21 +74,21 @@ public final class SubscriptionRoutes implements Routes {
         RankedQuery.Subscriptions query = new RankedQuery.Subscriptions(given.contains(), given.clientId());
         int max = given.limit();
         JsonObject request = ApiJson.toJson(new TransientQuery(query.filterPart(), query.clientIdPart(), max));
-        rankings.rank(query, max)
-                .onSuccess(stored -> clusterRpc.ask(TRANSIENT, request, nodes -> {
-                    List<MatchingSubscription> all = new ArrayList<>(stored.first());
-                    int total = stored.total();
-                    for (NodeSubscriptions node : NodeReplies.read(nodes, NodeSubscriptions.class)) {
-                        total += node.total();
-                        node.subscriptions()
-                                .forEach(each -> all.add(
-                                        new MatchingSubscription(each.clientId(), true, each.filter(), each.qos())));
-                    }
-                    reply.send(new SubscriptionList(
-                            views(query.merge(all, max)),
-                            total,
-                            NodeReplies.missing(nodes, stored.partitionsMissing())));
-                }));
+        // The buckets and the nodes scan concurrently.
+        Promise<RpcResult> transients = Promise.promise();
+        Future<QueryPage<MatchingSubscription>> persistent = rankings.rank(query, max);
+        clusterRpc.query(TRANSIENT, request, transients::complete);
+        persistent.onSuccess(stored -> transients.future().onSuccess(nodes -> {
+            List<MatchingSubscription> all = new ArrayList<>(stored.first());
+            int total = stored.total();
+            for (NodeSubscriptions node : NodeReplies.read(nodes, NodeSubscriptions.class)) {
+                total += node.total();
+                node.subscriptions()
+                        .forEach(each ->
+                                all.add(new MatchingSubscription(each.clientId(), true, each.filter(), each.qos())));
+            }
+            reply.send(new SubscriptionList(views(query.merge(all, max)), total, NodeReplies.missing(nodes, stored)));
+        }));
     }
 
     private static List<Subscriber> views(List<MatchingSubscription> subscriptions) {
@@ -127,7 +129,7 @@ public final class SubscriptionRoutes implements Routes {
             reply.send(new GroupList(
                     page.first().stream().map(group -> view(group, now)).toList(),
                     page.total(),
-                    Missing.ofPartitions(page.partitionsMissing())));
+                    Missing.ofPartitions(page.missing())));
         });
     }
 
@@ -161,7 +163,7 @@ public final class SubscriptionRoutes implements Routes {
             if (report.home() != null) {
                 return report;
             }
-            throw report.partitionsMissing() > 0
+            throw !report.missing().isEmpty()
                     ? new ApiException(RunningBroker.UNAVAILABLE, "a partition of the group is unavailable; retry")
                     : new ApiException(
                             NOT_FOUND, "the group does not exist, or is still being converted from format version 8");

@@ -41,6 +41,7 @@ import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -109,14 +110,17 @@ public final class TopicRoutes implements Routes {
         }
         int max = query.limit();
         Context own = reply.context().vertx().getOrCreateContext();
+        QueryDeadline deadline = new QueryDeadline();
         broker.requireServing().findReceivers(topic, max, new QueryCallback<>() {
             @Override
             public void found(QueryPage<Result.MatchingSubscription> result) {
-                own.runOnContext(back -> addTransientReceivers(clusterRpc, query, result.first(), (all, nodes) -> {
-                    int total = result.total() + all.size() - result.first().size();
-                    Missing missing = NodeReplies.missing(nodes, result.partitionsMissing());
-                    reply.send(new ReceiverList(all.stream().limit(max).toList(), total, missing));
-                }));
+                own.runOnContext(
+                        back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
+                            int total =
+                                    result.total() + all.size() - result.first().size();
+                            Missing missing = NodeReplies.missing(nodes, result);
+                            reply.send(new ReceiverList(all.stream().limit(max).toList(), total, missing));
+                        }));
             }
 
             @Override
@@ -134,8 +138,9 @@ public final class TopicRoutes implements Routes {
             ClusterRpc clusterRpc,
             ReceiverQuery query,
             List<Result.MatchingSubscription> persistent,
+            QueryDeadline deadline,
             BiConsumer<List<Subscriber>, RpcResult> done) {
-        clusterRpc.ask(RECEIVERS, JsonObject.of("topic", query.topic(), "max", query.limit()), answers -> {
+        clusterRpc.query(RECEIVERS, JsonObject.of("topic", query.topic(), "max", query.limit()), deadline, answers -> {
             Set<Subscriber> all = new LinkedHashSet<>();
             persistent.forEach(receiver -> all.add(view(receiver)));
             NodeReplies.read(answers, NodeReceivers.class).forEach(node -> all.addAll(node.receivers()));
@@ -179,36 +184,42 @@ public final class TopicRoutes implements Routes {
         int max = query.limit();
         int payloadBytes = query.payloadBytes();
         String filter = filter(query.filter());
-        Consumer<QueryPage<Message>> respond = page -> {
-            long now = broker.operatorLoop().clusterMillis();
-            List<MessageView> messages = page.first().stream()
-                    .map(message -> MessageViews.of(message, message.qos(), true, payloadBytes, now))
-                    .toList();
-            reply.send(new RetainedList(messages, page.next(), Missing.ofPartitions(page.partitionsMissing())));
-        };
+
         if (query.order().equals("topic")) {
-            list(reply, filter, wanted(query.contains(), query.olderSeconds()), after, max, respond);
+            list(
+                    reply,
+                    filter,
+                    wanted(query.contains(), query.olderSeconds()),
+                    after,
+                    max,
+                    page -> reply.send(new RetainedList(
+                            views(page.first(), payloadBytes), page.next(), Missing.ofPartitions(page.missing()))));
         } else if (after == null) {
             listOldest(
                             new RankedQuery.OldestRetained(
                                     filter, lowerCase(query.contains()), untilMillis(query.olderSeconds())),
                             max)
-                    .onSuccess(respond::accept)
+                    .onSuccess(oldest -> reply.send(
+                            new RetainedList(views(oldest.messages(), payloadBytes), null, oldest.missing())))
                     .onFailure(reply::fail);
         } else {
             throw new ApiException("after cannot be combined with order=oldest; raise limit instead");
         }
     }
 
-    private Future<QueryPage<Message>> listOldest(RankedQuery.OldestRetained query, int max) {
+    private List<MessageView> views(List<Message> retained, int payloadBytes) {
+        long now = broker.operatorLoop().clusterMillis();
+        return retained.stream()
+                .map(message -> MessageViews.of(message, message.qos(), true, payloadBytes, now))
+                .toList();
+    }
+
+    private Future<Rankings.Retained> listOldest(RankedQuery.OldestRetained query, int max) {
         return rankings.rank(query, max).compose(oldest -> rankings.retained(oldest.first().stream()
                         .map(RankedQuery.RetainedTopic::topic)
                         .toList())
-                .map(read -> new QueryPage<>(
-                        read.messages(),
-                        read.messages().size(),
-                        null,
-                        Math.max(oldest.partitionsMissing(), read.partitionsMissing()))));
+                .map(read -> new Rankings.Retained(
+                        read.messages(), read.missing().plus(Missing.ofPartitions(oldest.missing())))));
     }
 
     private static String lowerCase(@Nullable String text) {
@@ -289,7 +300,7 @@ public final class TopicRoutes implements Routes {
                 topics.stream().limit(LISTED).toList(),
                 page.next() != null,
                 dryRun,
-                Missing.ofPartitions(page.partitionsMissing())));
+                Missing.ofPartitions(page.missing())));
     }
 
     // Publishing.

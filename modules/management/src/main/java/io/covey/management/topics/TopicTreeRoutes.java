@@ -86,7 +86,10 @@ public final class TopicTreeRoutes implements Routes {
     private static final long SETTLE_MILLIS = 2_000;
 
     /** Keeps the live tree responsive while partitions fail over. */
-    private static final long STORE_TIMEOUT_MILLIS = 2_000;
+    private static final long STORE_TIMEOUT_MILLIS = 1_500;
+
+    /** The timeout of the comparison if the query has already waited for a node that does not respond. */
+    private static final long LATE_STORE_TIMEOUT_MILLIS = 300;
 
     private static final String SEARCH = "topicSearch";
     private static final String LEVEL = "topicLevel";
@@ -133,7 +136,7 @@ public final class TopicTreeRoutes implements Routes {
      * @param newer the retained messages that were published after the last live value, by topic
      * @param deleted the topics whose last live value is a retained message that the store does not have
      */
-    private record Corrections(Map<String, LiveTopics.Value> newer, Set<String> deleted, int partitionsMissing) {
+    private record Corrections(Map<String, LiveTopics.Value> newer, Set<String> deleted, Missing missing) {
         static Corrections of(Map<String, ValueSample> live, Rankings.Retained store) {
             Map<String, Message> byTopic = new HashMap<>();
             store.messages().forEach(message -> byTopic.put(message.topic(), message));
@@ -152,11 +155,14 @@ public final class TopicTreeRoutes implements Routes {
                                     stored.qos(),
                                     true,
                                     STORE_PUBLISHER));
-                } else if (stored == null && last.retain() && last.bytes() > 0 && store.partitionsMissing() == 0) {
+                } else if (stored == null
+                        && last.retain()
+                        && last.bytes() > 0
+                        && store.missing().partitions() == 0) {
                     deleted.add(topic);
                 }
             });
-            return new Corrections(newer, deleted, store.partitionsMissing());
+            return new Corrections(newer, deleted, store.missing());
         }
 
         @Nullable
@@ -336,7 +342,7 @@ public final class TopicTreeRoutes implements Routes {
 
     private Future<RpcResult> ask(String kind, JsonObject request) {
         Promise<RpcResult> result = Promise.promise();
-        clusterRpc.ask(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), replies -> {
+        clusterRpc.query(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), replies -> {
             if (replies.all().isEmpty()) {
                 result.fail(new ApiException(RunningBroker.UNAVAILABLE, "this node is not ready; use another node"));
             } else {
@@ -347,7 +353,7 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     private Missing missing(RpcResult replies, Corrections corrections) {
-        return NodeReplies.missing(replies, corrections.partitionsMissing()).withNodes(roster.down(replies));
+        return NodeReplies.missing(replies).plus(corrections.missing()).withNodes(roster.down(replies));
     }
 
     private Future<TopicLevel> merge(RpcResult replies, String prefix, Comparator<String> order, int max) {
@@ -362,7 +368,7 @@ public final class TopicTreeRoutes implements Routes {
                 live.put(prefix + branch.name(), branch.last());
             }
         }
-        return compareWithStore(live)
+        return compareWithStore(replies, live)
                 .map(corrections -> new TopicLevel(
                         page.stream()
                                 .map(each -> view(each, corrections.preview(prefix + each.name(), each.last())))
@@ -374,15 +380,18 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     /** Checks the last live value of each topic. A node that stops takes its values with it, which exposes older ones. */
-    private Future<Corrections> compareWithStore(Map<String, ValueSample> live) {
+    private Future<Corrections> compareWithStore(RpcResult replies, Map<String, ValueSample> live) {
         long settled = clusterMillis.getAsLong() - SETTLE_MILLIS;
         Map<String, ValueSample> checked = new HashMap<>(live);
         checked.entrySet()
                 .removeIf(each ->
                         each.getKey().startsWith("$SYS/") || each.getValue().clusterMillis() > settled);
         return rankings.retained(List.copyOf(checked.keySet()))
-                .timeout(STORE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .otherwise(new Rankings.Retained(List.of(), 1)) // the response reports a missing partition
+                .timeout(
+                        replies.silent().isEmpty() ? STORE_TIMEOUT_MILLIS : LATE_STORE_TIMEOUT_MILLIS,
+                        TimeUnit.MILLISECONDS)
+                .otherwise(new Rankings.Retained(
+                        List.of(), new Missing(List.of(), 1, null))) // the response reports a missing partition
                 .map(stored -> Corrections.of(checked, stored));
     }
 
@@ -411,7 +420,7 @@ public final class TopicTreeRoutes implements Routes {
         List<ValueSample> all = new ArrayList<>();
         NodeReplies.read(replies, NodeValues.class).forEach(node -> all.addAll(node.values()));
         all.sort(Comparator.comparingLong(ValueSample::clusterMillis));
-        return compareWithStore(all.isEmpty() ? Map.of() : Map.of(topic, all.get(all.size() - 1)))
+        return compareWithStore(replies, all.isEmpty() ? Map.of() : Map.of(topic, all.get(all.size() - 1)))
                 .map(corrections -> {
                     LiveTopics.Value newer = corrections.newer().get(topic);
                     if (newer != null) {
@@ -455,6 +464,6 @@ public final class TopicTreeRoutes implements Routes {
                 page.first().size() > query.limit()
                         ? page.first().get(query.limit()).name()
                         : null,
-                Missing.ofPartitions(Math.max(page.partitionsMissing(), own.partitionsMissing())));
+                Missing.ofPartitions(page.missing()).plus(own.missing()));
     }
 }

@@ -81,7 +81,7 @@ public final class TrafficRoutes implements Routes {
     }
 
     private void rank(TrafficQuery query, Reply<TrafficRanking> reply) {
-        clusterRpc.ask(
+        clusterRpc.query(
                 TRAFFIC,
                 JsonObject.of("minutes", query.minutes()),
                 NodeReplies.merging(reply, NodeTraffic.class, (nodes, missing) -> merge(query, nodes, missing)));

@@ -56,7 +56,10 @@ class SessionRoutesTest {
             asked.add(new MaintenanceCommand.ListSessions(selection, order, max));
             if (unavailable.isEmpty()) {
                 answer.found(new QueryPage<>(
-                        List.of(new Result.SessionSummary("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)), 7, null, 1));
+                        List.of(new Result.SessionSummary("c", false, 0, 0xFFFF_FFFFL, 1, 2, 300, 4)),
+                        7,
+                        null,
+                        List.of(5)));
             } else {
                 answer.unavailable(unavailable);
             }
@@ -65,7 +68,7 @@ class SessionRoutesTest {
         @Override
         public void end(SessionSelection selection, QueryCallback<Result.SessionSummary> answer) {
             asked.add(selection);
-            answer.found(new QueryPage<>(List.of(), 3, null, 0));
+            answer.found(new QueryPage<>(List.of(), 3, null, List.of()));
         }
     };
 
@@ -129,6 +132,7 @@ class SessionRoutesTest {
                 .isEqualTo(new JsonObject()
                         .put("selected", 7)
                         .put("partitionsMissing", 1)
+                        .put("partitionIds", JsonArray.of(5))
                         .put(
                                 "sessions",
                                 new JsonArray()

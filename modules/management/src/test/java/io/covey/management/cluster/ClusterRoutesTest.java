@@ -7,6 +7,7 @@ import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
+import io.covey.broker.rpc.ScatterGatherResult;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.config.ConfigurationLoader;
@@ -16,6 +17,7 @@ import io.covey.management.TestPort;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.SpillUsage;
+import io.covey.rpc.ClusterRpc;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +52,16 @@ class ClusterRoutesTest {
     }
 
     private JsonObject node(SpillUsage usage) throws Exception {
+        return node(usage, port.clusterRpc);
+    }
+
+    private JsonObject node(SpillUsage usage, ClusterRpc clusterRpc) throws Exception {
         port.open(
                 new NamedOperators(),
                 new ClusterRoutes(
                         "covey",
                         new StartingBroker(),
-                        port.clusterRpc,
+                        clusterRpc,
                         port.metrics,
                         new LoadHistory(port.metrics),
                         new ConfigurationDigests(() -> ConfigurationLoader.load(null, Map.of(), List.of())),
@@ -92,6 +98,26 @@ class ClusterRoutesTest {
         assertThat(stopBlockers("ready", "copying", 2)).containsExactly("copying");
     }
 
+    @Test
+    void nodesThatOnlyTimeOutDoNotCostTheQuorum() {
+        assertThat(isQuorumLost(true, "ready", "silent", "silent")).isFalse();
+        assertThat(isQuorumLost(true, "ready", "silent", "gone")).isFalse();
+        assertThat(isQuorumLost(true, "draining", "notReady", "notReady")).isFalse();
+        assertThat(isQuorumLost(false, "notReady", "ready", "silent")).isFalse();
+
+        assertThat(isQuorumLost(true, "ready", "gone", "gone")).isTrue();
+        assertThat(isQuorumLost(false, "notReady", "notReady", "silent")).isTrue();
+    }
+
+    /** Evaluates a cluster with a quorum of 2, whose nodes are named like their states. */
+    private static boolean isQuorumLost(boolean leaseHeld, String... states) {
+        List<ClusterRoutes.NodeReport> nodes = Stream.of(states)
+                .map(state ->
+                        ClusterRoutes.NodeReport.unreachable(state, state.equals("silent") ? "notReady" : state, ""))
+                .toList();
+        return ClusterRoutes.isQuorumLost(nodes, List.of("silent"), 2, leaseHeld);
+    }
+
     private static List<String> stopBlockers(String stateOfLast, String blocker, int quorum) {
         return ClusterRoutes.stopBlockers(
                 Stream.of(
@@ -108,6 +134,19 @@ class ClusterRoutesTest {
         JsonObject node = node(new SpillUsage(0, 0, 1_000, 666, 0, -1, List.of(), SpillUsage.NONE.copy()));
 
         assertThat(node.getJsonObject("queuesOnDisk").fieldNames()).doesNotContain("secondsUntilFull");
+    }
+
+    @Test
+    void aNodeThatCannotQueryOthersReportsItselfAndSaysSo() throws Exception {
+        ClusterRpc starting = new ClusterRpc(
+                port.vertx,
+                "a",
+                (node, request, millis, done) -> done.accept(new ScatterGatherResult(Map.of(), List.of())));
+
+        JsonObject own = node(SpillUsage.NONE, starting);
+
+        assertThat(own.getString("name")).isEqualTo("a");
+        assertThat(own.getJsonArray("reasons").encode()).contains("shows only this node");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.covey.bucket.command.GroupQueuesQuery.Member;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.SharedStrategy;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +32,8 @@ class GroupFindingsTest {
     void explainsWhyAMemberGetsNothing(SharedStrategy strategy, String owner, Condition condition, String expected) {
         Home home = new Home(strategy, Spreading.DISABLED, strategy, owner);
         Member member = new Member("a", condition.bitIf(true), 0, 0, 0, 0);
-        GroupReport group =
-                new GroupReport(home, GroupSize.EMPTY, 0, Map.of("a", member, "b", new Member("b", 0, 0, 0, 5, 0)), 0);
+        GroupReport group = new GroupReport(
+                home, GroupSize.EMPTY, 0, Map.of("a", member, "b", new Member("b", 0, 0, 0, 5, 0)), List.of());
 
         assertThat(GroupFindings.of(group, home, member, false)).hasToString("[" + expected + "]");
     }

@@ -12,6 +12,7 @@ import io.covey.bucket.command.GroupQueuesQuery.Spreading;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.SharedStrategy;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,11 @@ class GroupMeasurementTest {
         }
         members.put("z", new Member("z", connected, held, 0, rate * second, 0));
         return new GroupReport(
-                new Home(strategy, Spreading.SPREAD, SharedStrategy.ROUND_ROBIN, ""), GroupSize.EMPTY, 0, members, 0);
+                new Home(strategy, Spreading.SPREAD, SharedStrategy.ROUND_ROBIN, ""),
+                GroupSize.EMPTY,
+                0,
+                members,
+                List.of());
     }
 
     @ParameterizedTest

@@ -237,7 +237,7 @@ export function findings(nodes, refusals, bridges, sinks) {
     ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
     ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
-  if (ready < nodes.nodesNeeded) {
+  if (nodes.quorumLost) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),
       text: t('findings.readyNodesRequired', {n: ready, needed: nodes.nodesNeeded})});
   }

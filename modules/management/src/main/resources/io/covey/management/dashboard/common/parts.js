@@ -4,6 +4,7 @@ import {useEffect, useRef, useState} from '../lib/hooks.js';
 import {ago, clock, t} from '../i18n/text.js';
 
 const SHOWN_MAX = 160;
+const LATE_MILLIS = 2000;
 
 /** Characters that nobody sees, or that turn the text around them. */
 const INVISIBLE = /([\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]+)/u;
@@ -58,7 +59,9 @@ export function Missing({missing}) {
   }
   return html`<${Notice} kind="warning" title=${t('common.incompleteResults')}>
     ${missing.nodes.length > 0 && html`<div>${t('common.nodesNotResponding', {n: missing.nodes.length, nodes: missing.nodes.join(', ')})}</div>`}
-    ${missing.partitions > 0 && html`<div>${t('common.partitionsUnavailable', {n: missing.partitions})}</div>`}
+    ${missing.partitions > 0 && html`<div>${missing.partitionIds
+      ? t('common.partitionsNotResponding', {n: missing.partitions, ids: missing.partitionIds.join(', ')})
+      : t('common.partitionsUnavailable', {n: missing.partitions})}</div>`}
   <//>`;
 }
 
@@ -83,10 +86,20 @@ function AppliedOnNodes({result, title, children}) {
   <//>`;
 }
 
+/** Shows that a response is pending, and soon also from where. */
+function Loading() {
+  const [late, setLate] = useState(false);
+  useEffect(() => {
+    const timer = setTimeout(() => setLate(true), LATE_MILLIS);
+    return () => clearTimeout(timer);
+  }, []);
+  return html`<p class="waiting" role="status">${late ? t('common.waitingForNode', {address: location.host}) : t('common.loading')}</p>`;
+}
+
 /** What an answer is shown by, or why there is none. */
 export function Answered({from, children}) {
   if (!from.answer) {
-    return from.failure ? html`<${Failure} failure=${from.failure} again=${from.reload} />` : html`<p class="waiting" role="status">${t('common.loading')}</p>`;
+    return from.failure ? html`<${Failure} failure=${from.failure} again=${from.reload} />` : html`<${Loading} />`;
   }
   return html`${from.failure && html`<${Failure} failure=${from.failure} again=${from.reload} />`}
     <${Missing} missing=${from.answer.missing} />

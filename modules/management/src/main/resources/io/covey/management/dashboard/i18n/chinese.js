@@ -181,6 +181,7 @@ const messages = {
   'common.notAppliedAll': '未在所有节点生效',
   'common.notSupported': '此节点无法提供该信息',
   'common.overview': '集群概览',
+  'common.partitionsNotResponding': '以下 {n} 个分区没有响应：{ids}',
   'common.partitionsUnavailable': '{n} 个分区暂不可用。',
   'common.payload': 'Payload',
   'common.publish': '发布',
@@ -204,6 +205,7 @@ const messages = {
   'common.unsubscribe': '取消订阅',
   'common.user': '用户名',
   'common.users': '用户',
+  'common.waitingForNode': '正在等待 {address} 上的节点响应…',
   'common.what': '事件',
   'common.when': '时间',
 

@@ -182,6 +182,7 @@ const messages = {
   'common.notAppliedAll': 'Not applied on all nodes',
   'common.notSupported': 'Not supported by this node',
   'common.overview': 'Overview',
+  'common.partitionsNotResponding': '{n|Partition|Partitions} not responding: {ids}',
   'common.partitionsUnavailable': '{n} {n|partition is|partitions are} unavailable.',
   'common.payload': 'Payload',
   'common.publish': 'Publish',
@@ -205,6 +206,7 @@ const messages = {
   'common.unsubscribe': 'Unsubscribe',
   'common.user': 'User',
   'common.users': 'Users',
+  'common.waitingForNode': 'Waiting for the node at {address}…',
   'common.what': 'What',
   'common.when': 'When',
 
