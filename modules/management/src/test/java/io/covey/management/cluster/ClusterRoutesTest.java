@@ -147,6 +147,7 @@ class ClusterRoutesTest {
 
         assertThat(own.getString("name")).isEqualTo("a");
         assertThat(own.getJsonArray("reasons").encode()).contains("shows only this node");
+        assertThat(own.getValue("formatVersion")).isNull();
     }
 
     @Test
