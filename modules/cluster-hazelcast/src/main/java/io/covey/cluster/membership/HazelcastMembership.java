@@ -181,6 +181,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
     /** Records that the cluster is formed. Runs on the cluster thread. */
     public void formed() {
         formed = true;
+        poll(); // the node must start with the format version that it has just adopted
     }
 
     /** Removes this drained node from the agreed cluster size. Blocks. */
