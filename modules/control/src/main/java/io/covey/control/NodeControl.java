@@ -294,7 +294,7 @@ public final class NodeControl implements ControlPlane {
     }
 
     private void serveWhenCaughtUp() {
-        if (phase == Phase.CATCHING_UP && routes.isCaughtUp()) {
+        if (phase == Phase.CATCHING_UP && routes.finishCatchUp()) {
             phase = Phase.SERVING;
             comparedMillis = loop.monotonicMillis();
             servingSinceMillis = comparedMillis;

@@ -32,6 +32,7 @@ final class RouteReplication {
     private final RouteLoader loader;
     private final RouteUpdateReceiver receiver;
     private final ShardRouteFeeds feeds;
+    private boolean complete;
     private boolean closed;
 
     /** The callbacks of the control. */
@@ -137,8 +138,11 @@ final class RouteReplication {
         }
     }
 
+    /** Publishes the table once it is complete. Until then the writer changes it in place, which is faster. */
     private void publish() {
-        ports.state().setRoutes(writer.current());
+        if (complete) {
+            ports.state().setRoutes(writer.current());
+        }
     }
 
     /** Loads all routes. Call it when the node has acquired its lease. */
@@ -153,8 +157,11 @@ final class RouteReplication {
         loader.verifyNode(node, nowMillis);
     }
 
-    boolean isCaughtUp() {
-        return receiver.isCaughtUp();
+    /** Publishes the table for the first time if the catch-up has finished, and returns whether it has. */
+    boolean finishCatchUp() {
+        complete = receiver.isCaughtUp();
+        publish();
+        return complete;
     }
 
     void departed(long node, long nowMillis) {

@@ -109,7 +109,7 @@ class RouteLoadingTest {
     void aJoiningNodeDelaysNoSubscription() {
         startWithFleet(SLICE);
         nodes.crash(nodes.machines.get(2));
-        nodes.runUntil(() -> process(2).state.routes().filters() > 0);
+        nodes.runUntil(() -> process(2).table.current().filters() > 0);
         nodes.run(6_000); // until the lease of the crashed process has expired
 
         nodes.subscribePersistent(process(0), "new", 1, true);

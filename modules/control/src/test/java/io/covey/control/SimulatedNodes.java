@@ -214,6 +214,9 @@ final class SimulatedNodes {
         final List<EventLoop> loops = new ArrayList<>();
         final long[] shardVersions = new long[SHARDS];
         final List<Long> reportedDepartures = new ArrayList<>();
+        /** The routes that the control has loaded, whether or not it has published them. */
+        final RouteTableWriter table;
+
         NodeControl control;
         boolean started;
         boolean dead;
@@ -228,7 +231,7 @@ final class SimulatedNodes {
             for (int i = 0; i < SHARDS; i++) {
                 loops.add(new Loop(this));
             }
-            state.setRoutes(machine.keptRoutes.current()); // so that kept routes are not charged as new ones
+            table = machine.keptRoutes;
             control = new NodeControl(new ControlPlane.Dependencies(
                     settings,
                     TICK_MILLIS,
@@ -272,10 +275,10 @@ final class SimulatedNodes {
                 } else if (busyUntilMicros > nowMicros) {
                     execute(busyUntilMicros, task);
                 } else {
-                    int before = state.routes().filters();
+                    int before = table.current().filters();
                     task.run();
                     busyUntilMicros =
-                            nowMicros + microsPerRoute * Math.abs(state.routes().filters() - before);
+                            nowMicros + microsPerRoute * Math.abs(table.current().filters() - before);
                 }
             });
         }
