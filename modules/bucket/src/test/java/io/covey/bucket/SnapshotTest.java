@@ -1,6 +1,5 @@
 package io.covey.bucket;
 
-import io.covey.bucket.model.FormatVersion;
 import static io.covey.bucket.TestBucket.NEVER_EXPIRES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -130,7 +130,9 @@ class SnapshotTest {
 
         assertThatThrownBy(() -> Bucket.restore(new ByteReader(bytes), BucketLimits.DEFAULT))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("a bucket's snapshot has format %d, this release reads up to %d", FormatVersion.NEWEST + 1, FormatVersion.NEWEST);
+                .hasMessage(
+                        "a bucket's snapshot has format %d, this release reads up to %d",
+                        FormatVersion.NEWEST + 1, FormatVersion.NEWEST);
     }
 
     @Test

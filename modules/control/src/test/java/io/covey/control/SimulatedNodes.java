@@ -277,8 +277,8 @@ final class SimulatedNodes {
                 } else {
                     int before = table.current().filters();
                     task.run();
-                    busyUntilMicros =
-                            nowMicros + microsPerRoute * Math.abs(table.current().filters() - before);
+                    busyUntilMicros = nowMicros
+                            + microsPerRoute * Math.abs(table.current().filters() - before);
                 }
             });
         }
