@@ -334,6 +334,9 @@ public final class NodeControl implements ControlPlane {
                 routes.departed(node, now);
             }
         }
+        if (!newest.nodes().containsAll(before.nodes())) {
+            routes.viewShrank(now);
+        }
         newest.departed().forEach(this::departed);
         for (long node : newest.nodes()) {
             if (phase == Phase.CATCHING_UP && !before.nodes().contains(node)) {

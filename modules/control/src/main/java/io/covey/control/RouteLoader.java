@@ -102,6 +102,20 @@ final class RouteLoader {
         nodes.forEach(node -> verifyNode(node, nowMillis));
     }
 
+    /**
+     * Compares the routes of all partitions with their buckets, after a node has left. A partition that has lost all its
+     * replicas responds once it is recovered. If it was salvaged from an older disk, it reuses versions that this table
+     * already has, so its changes would be ignored as duplicates.
+     */
+    void verifyPartitions(long nowMillis) {
+        if (output.isPaged()) {
+            for (RouteOrigin origin : partitions) {
+                origin.probe();
+                request(origin, nowMillis);
+            }
+        }
+    }
+
     /** Compares the routes of a node's shards with their origins. */
     void verifyNode(long node, long nowMillis) {
         uncounted.add(node);

@@ -48,12 +48,26 @@ final class RouteOrigin {
     /** Whether the copy must be compared with the origin. It may be from another life of the cluster. */
     private boolean unverified;
 
+    private Probe probe = Probe.NONE;
+
     /** Whether the copy needs a listing, or one is being applied. */
     private boolean full;
 
     private boolean hasMoreChanges;
     private long listing;
     private int offset;
+
+    /**
+     * The steps of a comparison while the node serves. Announced changes are still applied until the partition responds,
+     * because it may be unavailable for long.
+     */
+    private enum Probe {
+        NONE,
+        DUE,
+        SENT,
+        /** The partition is available, but its response did not prove the copy equal. */
+        INCONCLUSIVE
+    }
 
     RouteOrigin(int partition, @Nullable ShardAddress shard, RouteTableWriter writer) {
         this.partition = partition;
@@ -104,6 +118,16 @@ final class RouteOrigin {
         unverified = true;
     }
 
+    /** Requires a comparison with a partition while the node serves. */
+    void probe() {
+        probe = Probe.DUE;
+    }
+
+    /** Returns whether the copy may have versions that the origin has lost, and now uses for other changes. */
+    boolean mayBeAhead() {
+        return probe != Probe.NONE || unverified;
+    }
+
     /** Requires a listing, because the copy differs from another node's. */
     void reload() {
         full = true;
@@ -119,11 +143,18 @@ final class RouteOrigin {
         return request == null
                 && pages.isEmpty()
                 && (isLoading()
+                        || probe != Probe.NONE
                         || source.version() < required
                                 && (hasMoreChanges || nowMillis - gapSinceMillis >= gapWaitMillis));
     }
 
     RouteRequest newRequest(long id, int routesMax, long nowMillis) {
+        if (probe == Probe.DUE) {
+            probe = Probe.SENT;
+        } else if (probe == Probe.INCONCLUSIVE && offset == 0) {
+            probe = Probe.NONE;
+            unverified = true; // from this request on, so that no announced change overtakes its response
+        }
         RouteRequest next = new RouteRequest(id, source.version(), full, listing, offset, routesMax);
         request = next;
         announcedSinceRequest = 0;
@@ -144,6 +175,13 @@ final class RouteOrigin {
             // A bucket's response overrides earlier announcements: it is behind them only if it was salvaged. A shard's
             // announcement can reach other nodes before its own.
             required = Math.max(page.latest(), shard == null ? announcedSinceRequest : required);
+            if (probe == Probe.SENT) {
+                boolean equal = page.kind() == RoutePage.Kind.CHANGES
+                        && page.version() == source.version()
+                        && !hasMoreChanges
+                        && !full;
+                probe = equal ? Probe.NONE : Probe.INCONCLUSIVE;
+            }
         }
         drain(nowMillis);
         return page.routes().size();

@@ -164,6 +164,10 @@ final class RouteReplication {
         return complete;
     }
 
+    void viewShrank(long nowMillis) {
+        receiver.viewShrank(nowMillis);
+    }
+
     void departed(long node, long nowMillis) {
         receiver.departed(node, nowMillis);
         publish();

@@ -56,9 +56,10 @@ final class RouteUpdateReceiver {
 
     private record BatchId(long from, long number) {}
 
-    private record RequiredVersion(RouteOrigin origin, long version) {
+    /** @param reused whether a salvaged partition may have given the version to another change than the table has */
+    private record RequiredVersion(RouteOrigin origin, long version, boolean reused) {
         boolean isReached() {
-            return origin.hasReached(version);
+            return origin.hasReached(version) && !(reused && origin.mayBeAhead());
         }
     }
 
@@ -85,10 +86,17 @@ final class RouteUpdateReceiver {
         if (owed == null) {
             owed = new ArrayList<>();
             for (RouteOrigin origin : loader.origins()) {
-                owed.add(new RequiredVersion(origin, origin.required()));
+                owed.add(new RequiredVersion(origin, origin.required(), false));
             }
         }
         return areReached(owed);
+    }
+
+    /** Compares the routes of the partitions again, because the view has lost nodes that may have held them. */
+    void viewShrank(long nowMillis) {
+        if (catchingUp) {
+            loader.verifyPartitions(nowMillis);
+        }
     }
 
     /** Removes the routes of a node that has left the cluster. */
@@ -107,11 +115,14 @@ final class RouteUpdateReceiver {
     void batch(ControlMessage.RouteBatch batch, long nowMillis) {
         List<RequiredVersion> versions = new ArrayList<>();
         for (PartitionDelta delta : batch.partitions()) {
-            versions.add(new RequiredVersion(take(delta, nowMillis), delta.version()));
+            RouteOrigin origin = loader.origin(delta.partition());
+            boolean reused =
+                    origin.mayBeAhead() && !delta.added().isEmpty() && delta.version() <= origin.source.version();
+            versions.add(new RequiredVersion(take(delta, nowMillis), delta.version(), reused));
         }
         for (ShardDelta delta : batch.shards()) {
             if (delta.shard().node() == batch.from()) {
-                versions.add(new RequiredVersion(take(delta, nowMillis), delta.version()));
+                versions.add(new RequiredVersion(take(delta, nowMillis), delta.version(), false));
             }
         }
         if (owed == null) {
