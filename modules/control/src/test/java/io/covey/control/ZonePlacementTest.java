@@ -100,6 +100,18 @@ class ZonePlacementTest {
         assertThat(range(nodes, node -> ownedBy(node, table))).isLessThanOrEqualTo(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"6,10,11", "7,8,9", "8,7,8", "9,6,7"})
+    void nodesWithoutZonesDifferByOneReplicaWithTheDefaultPartitions(int count, int least, int most) {
+        List<Node<Integer>> nodes = nodes("-".repeat(count));
+
+        List<List<Integer>> table = grow(nodes, 31, 2);
+
+        assertThat(nodes).allSatisfy(node -> assertThat(heldBy(node.id(), table).cardinality())
+                .isBetween(least, most));
+        assertThat(range(nodes, node -> ownedBy(node, table))).isLessThanOrEqualTo(1);
+    }
+
     @Test
     void separationTakesPrecedenceOverBalance() {
         List<Node<Integer>> nodes = nodes("aaab");

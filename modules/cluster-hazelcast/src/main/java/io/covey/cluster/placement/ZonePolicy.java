@@ -9,12 +9,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places the replicas of each partition in different zones. If the zones impose no constraint, it keeps Hazelcast's
- * placement and applies {@link ReplicaAffinity}.
+ * Places the replicas of each partition in different zones. If the zones impose no constraint and the cluster is small,
+ * it keeps Hazelcast's placement and applies {@link ReplicaAffinity}.
  */
 public final class ZonePolicy implements PlacementPolicy {
     /** Member attribute: the member's {@code cluster.zone}. */
     public static final String ATTRIBUTE = "covey.zone";
+
+    /**
+     * Hazelcast balances owners and backups separately, so one node may get the remainder of both. In a larger cluster
+     * that is a large part of its share: with nine nodes and 31 partitions, it has 8 replicas and another one has 6.
+     */
+    private static final int SMALL_CLUSTER_MAX = 5;
 
     private final int replicas;
     private final ReplicaAffinity affinity;
@@ -46,7 +52,8 @@ public final class ZonePolicy implements PlacementPolicy {
                 .map(member ->
                         new ZonePlacement.Node<>(member.getUuid(), zoneOf(member), ReplicaAffinity.onDisk(member)))
                 .toList();
-        return ZonePlacement.isConstrained(nodes) ? ZonePlacement.place(nodes, current, replicas) : null;
+        boolean placed = nodes.size() > SMALL_CLUSTER_MAX || ZonePlacement.isConstrained(nodes);
+        return placed ? ZonePlacement.place(nodes, current, replicas) : null;
     }
 
     @Override

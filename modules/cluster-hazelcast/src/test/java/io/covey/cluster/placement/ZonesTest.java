@@ -51,6 +51,35 @@ class ZonesTest {
         }
     }
 
+    private void assertBalanced() {
+        List<Long> held = members.stream()
+                .map(member -> IntStream.range(0, TestMember.PARTITIONS)
+                        .filter(partition ->
+                                Replicas.isReplica(member, partition, 0) || Replicas.isReplica(member, partition, 1))
+                        .count())
+                .toList();
+        long least = 2L * TestMember.PARTITIONS / members.size();
+        assertThat(held).allSatisfy(count -> assertThat(count).isBetween(least, least + 1));
+    }
+
+    @Test
+    void theNodesOfALargeClusterWithoutZonesDifferByOneReplica() {
+        List<ClusterSettings> settings = TestMember.settings(7, 5, 1);
+        members.addAll(TestMember.startAll(settings.subList(0, 5)));
+        start(settings.get(5), "");
+        assertBalanced();
+        start(settings.get(6), "");
+        assertBalanced();
+
+        members.remove(0).crash();
+        TestMember.atRest(members);
+
+        assertBalanced();
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            members.get(0).confirm(partition, TestCluster.append("t", partition));
+        }
+    }
+
     @Test
     void replicasFollowTheZonesAsNodesJoinAndLeave() throws InterruptedException {
         List<ClusterSettings> settings = TestMember.settings(5, 2, 1);
