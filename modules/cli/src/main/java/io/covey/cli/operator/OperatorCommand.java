@@ -35,6 +35,11 @@ public abstract class OperatorCommand implements Callable<Integer> {
         return json;
     }
 
+    /** Returns whether the command line has the option, as opposed to its default. */
+    boolean hasOption(String name) {
+        return node.hasOption(name);
+    }
+
     /** Returns how long this command waits for each response. */
     Duration timeout() {
         return ManagementClient.TIMEOUT;

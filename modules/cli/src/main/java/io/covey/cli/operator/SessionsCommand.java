@@ -83,6 +83,9 @@ public final class SessionsCommand implements Callable<Integer> {
             throw new ConfigurationException(
                     "--delete requires a client id, --offline or both; '*' selects all sessions");
         }
+        if (delete && node.hasOption("--max")) {
+            throw new ConfigurationException("--delete and --max cannot be combined; it deletes all selected sessions");
+        }
         Long offlineSeconds = offline == null ? null : TimeArgument.seconds("--offline", offline);
         ManagementClient client = node.client(ManagementClient.TIMEOUT);
         ApiResponse<SessionList> response = delete

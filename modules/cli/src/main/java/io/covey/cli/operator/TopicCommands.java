@@ -122,6 +122,9 @@ public final class TopicCommands {
             if (after != null) {
                 throw new ConfigurationException("--delete and --after cannot be combined");
             }
+            if (hasOption("--limit")) {
+                throw new ConfigurationException("--delete and --limit cannot be combined; preview with --dry-run");
+            }
             long selected = 0;
             long deleted = 0;
             ApiResponse<RetainedDeleted> response;

@@ -56,6 +56,11 @@ public final class ManagementAddress {
     @Mixin
     ConfigurationOptions options = new ConfigurationOptions();
 
+    /** Returns whether the command line has the option, as opposed to its default. */
+    public boolean hasOption(String name) {
+        return command != null && command.commandLine().getParseResult().hasMatchedOption(name);
+    }
+
     /** Returns the URL of the management port, without a trailing slash. */
     public String base() {
         String address = given == null ? own(options.load()) : checked(given);

@@ -47,6 +47,12 @@ class OperatorOutputTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"retained a/# --delete --limit 1", "sessions a* --delete --max 1"})
+    void aDeletionRejectsARowLimitThatWouldNotLimitIt(String command) throws IOException {
+        assertThat(run(command, 500, "{}", 2)).contains("cannot be combined");
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '"',
