@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class ClusterRpc implements RpcHandler {
     private final Transport cluster;
     private final Map<String, BiConsumer<JsonObject, Consumer<JsonObject>>> handlers = new ConcurrentHashMap<>();
     private final Map<Long, String> names = new ConcurrentHashMap<>();
+    private volatile LongFunction<String> memberName = Long::toString;
 
     /** The transport that carries requests to the nodes. */
     public interface Transport {
@@ -71,8 +73,10 @@ public final class ClusterRpc implements RpcHandler {
      * Starts fetching the name of each node that joins, so that results can name a node that later stops responding.
      *
      * @param present returns the incarnations of the current members
+     * @param memberName names a node that has not responded yet, such as a starting one
      */
-    public void learnNames(Supplier<List<Long>> present) {
+    public void learnNames(Supplier<List<Long>> present, LongFunction<String> memberName) {
+        this.memberName = memberName;
         on(NAMES, (request, answer) -> answer.accept(new JsonObject())); // every response includes the node name
         vertx.setPeriodic(NAMES_MILLIS, timer -> {
             if (!names.keySet().containsAll(present.get())) {
@@ -141,7 +145,8 @@ public final class ClusterRpc implements RpcHandler {
 
     /** Returns the name of the node with the given incarnation, or the incarnation number if the name is unknown. */
     public String name(long node) {
-        return names.getOrDefault(node, Long.toString(node));
+        String name = names.get(node);
+        return name == null ? memberName.apply(node) : name;
     }
 
     @Override

@@ -538,6 +538,11 @@ public final class ClusterNode {
         return replicas.behindHere() + host.spill().statistics().incompletePartitions();
     }
 
+    /** Returns the name of a member, or its incarnation number if it is unknown. Thread-safe. */
+    public String nameOf(long incarnation) {
+        return membership.nameOf(incarnation);
+    }
+
     /** Returns how often this member has received a replica in the given way. Thread-safe. */
     public long replicasReceived(ReplicaTransfers.Kind kind) {
         return host.replicas().received(kind);

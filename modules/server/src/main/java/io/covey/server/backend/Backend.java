@@ -59,6 +59,11 @@ public interface Backend {
     /** Returns the format version that this node writes. Thread-safe. */
     FormatStatus format();
 
+    /** Returns the name of a member, or its incarnation number if the name is unknown. Thread-safe. */
+    default String nameOf(long incarnation) {
+        return Long.toString(incarnation);
+    }
+
     /** Returns the number of partitions that this node owns. Thread-safe. */
     int ownedPartitions();
 

@@ -187,6 +187,12 @@ public final class ClusterBackend implements Backend {
     }
 
     @Override
+    public String nameOf(long incarnation) {
+        ClusterNode running = member;
+        return running == null ? Long.toString(incarnation) : running.nameOf(incarnation);
+    }
+
+    @Override
     public int underReplicatedPartitions() {
         ClusterNode running = member;
         return running == null ? 0 : running.underReplicatedPartitions();

@@ -310,7 +310,7 @@ public final class ManagementPort {
     private ClusterRpc rpc(RunningNode node) {
         ClusterRpc rpc = new ClusterRpc(vertx, settings.nodeName(), node::ask);
         node.setRpcHandler(rpc);
-        rpc.learnNames(node::nodes);
+        rpc.learnNames(node::nodes, backend::nameOf);
         if (passwords.areShared()) {
             new AuthCacheSync(passwords, rpc, node::nodes).start(vertx);
         }
