@@ -12,6 +12,7 @@ import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ClusterFormat;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.HeartbeatTime;
 import io.covey.cluster.ReplicaDivergedException;
 import io.covey.control.SteadyClock;
 import io.covey.grid.GridMember;

@@ -7,6 +7,7 @@ import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.DaemonThreads;
+import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
 import io.covey.cluster.UnloggedReplica;
 import io.covey.grid.GridMember;

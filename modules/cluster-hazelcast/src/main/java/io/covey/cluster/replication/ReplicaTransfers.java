@@ -8,6 +8,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
+import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
 import io.covey.grid.GridMember;
 import io.covey.protocol.SplicedBytes;

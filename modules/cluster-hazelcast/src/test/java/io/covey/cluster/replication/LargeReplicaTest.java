@@ -11,6 +11,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
+import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;

@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster;
 
 import java.util.Arrays;
 import java.util.UUID;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * socket of a paused node. A node that started serving at that moment would stay behind, and its messages would expire
  * early on the others. Delay only lowers a sample, so the highest recent sample is the most accurate.
  */
-final class HeartbeatTime {
+public final class HeartbeatTime {
     /** The window counts samples instead of time, so that those from before a pause outlast it. */
     static final int SAMPLES = 10;
 
@@ -30,7 +30,7 @@ final class HeartbeatTime {
     private int next;
     private long sampledAtMillis;
 
-    HeartbeatTime(LongSupplier nanos) {
+    public HeartbeatTime(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
@@ -40,7 +40,7 @@ final class HeartbeatTime {
      * @param oldestMember the source of the time; a new source discards the samples
      * @param clusterMillis Hazelcast's cluster time
      */
-    synchronized long correct(UUID oldestMember, long clusterMillis) {
+    public synchronized long correct(UUID oldestMember, long clusterMillis) {
         long now = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
         long offset = clusterMillis - now;
         if (!oldestMember.equals(source) || highestOffset() - offset > DELAY_MILLIS_MAX) {

@@ -1,13 +1,10 @@
-package io.covey.cluster.replication;
+package io.covey.cluster;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.cluster.BucketHolder;
-import io.covey.cluster.PendingReplica;
-import io.covey.cluster.UnloggedReplica;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.PayloadReferences;
@@ -18,26 +15,26 @@ import java.util.List;
 
 /**
  * Encodes the two forms in which a large replica travels: a snapshot with its position, and a tail. Their first byte
- * distinguishes them from the forms of {@link BucketTransfer}.
+ * distinguishes them from the forms of {@code BucketTransfer}.
  */
-final class ReplicaCodec {
+public final class ReplicaCodec {
     private static final int WITH_POSITION = 0x7E;
     private static final int TAIL = 0x7D;
     private static final int HEAD_CAPACITY = 4 << 10;
 
     /** The batches that bring a copy of a partition to the state {@code end}. */
-    record Tail(int partition, ReplicaVersion end, List<AppliedBatch> batches) {}
+    public record Tail(int partition, ReplicaVersion end, List<AppliedBatch> batches) {}
 
     /** A snapshot, and what a backup needs to confirm the batches that follow it. */
-    record Positioned(ReplicaPosition position, EncodedSnapshot snapshot) {
-        Bucket decode(BucketLimits limits) {
+    public record Positioned(ReplicaPosition position, EncodedSnapshot snapshot) {
+        public Bucket decode(BucketLimits limits) {
             return Bucket.restore(
                     new ByteReader(snapshot.array(), snapshot.offset(), snapshot.length())
                             .with(PayloadPool.payloadReader()),
                     limits);
         }
 
-        BucketHolder toPending(BucketLimits limits) {
+        public BucketHolder toPending(BucketLimits limits) {
             return new BucketHolder(
                     null, new PendingReplica(position, () -> decode(limits)), new UnloggedReplica(snapshot, List.of()));
         }
@@ -45,22 +42,22 @@ final class ReplicaCodec {
 
     private ReplicaCodec() {}
 
-    static boolean isPositioned(byte[] bytes) {
+    public static boolean isPositioned(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == WITH_POSITION;
     }
 
-    static boolean isTail(byte[] bytes) {
+    public static boolean isTail(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == TAIL;
     }
 
-    static SplicedBytes positioned(Bucket bucket) {
+    public static SplicedBytes positioned(Bucket bucket) {
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY + bucket.snapshotCapacity(), new PayloadReferences());
         bucket.position().write(bytes.writer().u8(WITH_POSITION).varLong(bucket.distinctBytes()));
         bucket.write(bytes.writer());
         return bytes;
     }
 
-    static Positioned readPositioned(byte[] bytes) {
+    public static Positioned readPositioned(byte[] bytes) {
         ByteReader in = new ByteReader(bytes, 1, bytes.length - 1);
         long bucketBytes = in.varLong();
         ReplicaPosition position = ReplicaPosition.read(in);
@@ -68,14 +65,14 @@ final class ReplicaCodec {
                 position, new EncodedSnapshot(position.version(), bytes, bytes.length - in.remaining(), bucketBytes));
     }
 
-    static SplicedBytes tail(Tail tail) {
+    public static SplicedBytes tail(Tail tail) {
         SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY);
         tail.end.write(bytes.writer().u8(TAIL).varInt(tail.partition));
         ListCodec.write(tail.batches, (to, batch) -> batch.write(to), bytes.writer());
         return bytes;
     }
 
-    static Tail readTail(byte[] bytes) {
+    public static Tail readTail(byte[] bytes) {
         ByteReader in = new ByteReader(bytes, 1, bytes.length - 1).with(PayloadPool.payloadReader());
         return new Tail(in.varInt(), ReplicaVersion.read(in), ListCodec.read(in, AppliedBatch::read));
     }

@@ -1,11 +1,8 @@
-package io.covey.cluster.replication;
+package io.covey.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hazelcast.internal.cluster.impl.ClusterClockImpl;
-import io.covey.cluster.Replicas;
-import io.covey.cluster.TestCluster;
-import io.covey.cluster.TestMember;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
