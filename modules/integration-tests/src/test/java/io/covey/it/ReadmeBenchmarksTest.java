@@ -26,7 +26,9 @@ class ReadmeBenchmarksTest {
             "| transient, QoS 0 | 1 |",
             "| transient, QoS 1 | 1 |",
             "| transient, QoS 2 | 1 |",
-            "| dense | 3,");
+            "| dense | 3,",
+            "| dense, 64 KiB payloads,",
+            "| dense, 900 KB payloads,");
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A few Topic Filters that together match a set of topics, whatever its size. A level keeps its names while they are
  * few, and otherwise becomes {@code +}: the retained messages of a fleet have shapes such as {@code device/+/status}.
- * From these, a subscriber to {@code device/7/#} can tell which topics may exist, and so which partitions to read.
+ * From these, a subscriber to {@code device/7/#} can derive which topics may exist, and so which partitions to read.
  *
  * <p>Shapes are replicated state. No release may change how a topic is added without a new format version.
  */
