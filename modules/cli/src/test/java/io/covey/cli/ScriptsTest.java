@@ -334,7 +334,7 @@ class ScriptsTest {
         Path script = checkout.resolve("scripts/cluster");
         script(checkout.resolve("scripts/covey"), "echo \"$@\"; echo covey ready; exec sleep 5");
         assertThat(run(script, "create", "3", "--set", "a=b")).isEqualTo(new Ended(0, ""));
-        assertThat(run(script, "status").told()).isEmpty();
+        assertThat(run(script, "status")).isEqualTo(new Ended(0, ""));
         Path node = Files.createDirectory(checkout.resolve(".cluster/4"));
         Files.writeString(node.resolve("log"), "before\n");
 
