@@ -15,41 +15,33 @@
   </licenses>
 
   <modules>
-    <module>modules/protocol</module>
-    <module>modules/routing</module>
-    <module>modules/bucket</module>
-    <module>modules/storage</module>
-    <module>modules/connection</module>
-    <module>modules/control</module>
-    <module>modules/broker</module>
-    <module>modules/testkit</module>
-    <module>modules/wire-vertx</module>
-    <module>modules/local</module>
-    <module>modules/grid</module>
-    <module>modules/cluster-hazelcast</module>
-    <module>modules/outbound</module>
-    <module>modules/access</module>
-    <module>modules/auth</module>
-    <module>modules/admin</module>
-    <module>modules/observability</module>
-    <module>modules/rpc</module>
-    <module>modules/api</module>
-    <module>modules/management</module>
-    <module>modules/config</module>
-    <module>modules/tls</module>
-    <module>modules/bridge</module>
-    <module>modules/plugin-api</module>
-    <module>modules/rules</module>
-    <module>modules/validation</module>
-    <module>modules/targets</module>
-    <module>modules/sink</module>
-    <module>modules/plugin-host</module>
-    <module>modules/server</module>
-    <module>modules/cli</module>
-    <module>modules/embedded</module>
-    <module>modules/integration-tests</module>
-    <module>modules/helm-tests</module>
-    <module>modules/benchmarks</module>
+    <module>modules/core/protocol</module>
+    <module>modules/core/routing</module>
+    <module>modules/core/bucket</module>
+    <module>modules/core/connection</module>
+    <module>modules/core/control</module>
+    <module>modules/core/broker</module>
+    <module>modules/node/config</module>
+    <module>modules/node/net</module>
+    <module>modules/node/wire</module>
+    <module>modules/node/storage</module>
+    <module>modules/node/cluster</module>
+    <module>modules/node/security</module>
+    <module>modules/node/observability</module>
+    <module>modules/node/server</module>
+    <module>modules/features/bridge</module>
+    <module>modules/features/rules</module>
+    <module>modules/features/sink</module>
+    <module>modules/features/validation</module>
+    <module>modules/features/plugin-host</module>
+    <module>modules/operations/api</module>
+    <module>modules/operations/management</module>
+    <module>modules/operations/cli</module>
+    <module>modules/public/plugin-api</module>
+    <module>modules/public/embedded</module>
+    <module>modules/testing/testkit</module>
+    <module>modules/testing/integration-tests</module>
+    <module>modules/testing/benchmarks</module>
   </modules>
 
   <properties>
@@ -394,7 +386,7 @@
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-tls</artifactId>
+        <artifactId>covey-net</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -414,27 +406,12 @@
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-wire-vertx</artifactId>
+        <artifactId>covey-wire</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-local</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-grid</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-cluster-hazelcast</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-outbound</artifactId>
+        <artifactId>covey-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -445,11 +422,6 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-rules</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-targets</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -469,7 +441,7 @@
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-access</artifactId>
+        <artifactId>covey-security</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -479,32 +451,17 @@
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-auth</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
         <artifactId>covey-observability</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
-        <artifactId>covey-admin</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-rpc</artifactId>
+        <artifactId>covey-management</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-api</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.covey</groupId>
-        <artifactId>covey-management</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -721,7 +678,7 @@
 
   <profiles>
     <profile>
-      <!-- All tests. The modules integration-tests and helm-tests add theirs in profiles of the same name. -->
+      <!-- All tests. The module integration-tests adds its own in a profile of the same name. -->
       <id>full</id>
       <properties>
         <test.excluded.tags />

@@ -6,7 +6,7 @@ updates:
       interval: weekly
     groups:
       libraries:
-        # Covey uses Hazelcast internals, so each Hazelcast upgrade needs its own review: see the module `grid`.
+        # Covey uses Hazelcast internals, so each Hazelcast upgrade needs its own review: see the package `io.covey.grid`.
         exclude-patterns: ["com.hazelcast:*"]
         update-types: [minor, patch]
   - package-ecosystem: github-actions

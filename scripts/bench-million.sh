@@ -116,7 +116,7 @@ fi
 if [[ "$brokers" == *covey* && -z "${COVEY_DIST:-}" ]]; then
   # Otherwise, editing a source file during the run would cause a build within a step.
   "$root/scripts/covey" build --if-needed
-  export COVEY_DIST=$root/modules/cli/target/dist
+  export COVEY_DIST=$root/modules/operations/cli/target/dist
 fi
 
 if [ -f "$kept/devices" ]; then

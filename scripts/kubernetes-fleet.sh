@@ -15,7 +15,7 @@ start_fleet() {
     echo \$? >status
     exec sleep 86400" >&2
   kubectl -n "$namespace" wait --for=condition=Ready pod/fleet --timeout=300s >&2
-  tar -c -C "$root/modules/benchmarks/target" classes lib | in_fleet tar -x -C /tmp
+  tar -c -C "$root/modules/testing/benchmarks/target" classes lib | in_fleet tar -x -C /tmp
   in_fleet touch /tmp/complete </dev/null
 }
 

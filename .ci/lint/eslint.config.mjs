@@ -3,6 +3,6 @@ import globals from 'globals';
 
 export default [
   js.configs.recommended,
-  { files: ['modules/*/src/main/resources/**'], languageOptions: { globals: globals.browser } },
-  { ignores: ['modules/*/src/main/resources/**'], languageOptions: { globals: globals.node } },
+  { files: ['modules/*/*/src/main/resources/**'], languageOptions: { globals: globals.browser } },
+  { ignores: ['modules/*/*/src/main/resources/**'], languageOptions: { globals: globals.node } },
 ];

@@ -54,6 +54,6 @@ jobs:
         with:
           name: test-logs
           path: |
-            modules/*/target/surefire-reports
-            modules/integration-tests/target/nodes/*.log
-            modules/integration-tests/target/nodes/*-state.txt
+            modules/*/*/target/surefire-reports
+            modules/testing/integration-tests/target/nodes/*.log
+            modules/testing/integration-tests/target/nodes/*-state.txt

@@ -1,0 +1,106 @@
+package io.covey.management;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Checks that docs/rest-api.md matches the OpenAPI document, and regenerates it on request. */
+class RestApiReferenceTest {
+    private static final Path FILE = Path.of("..", "..", "..", "docs", "rest-api.md");
+    private static final String HEAD =
+            """
+            # REST API
+
+            <!-- Generated from modules/operations/api by RestApiReferenceTest. Do not edit. -->
+
+            Every node serves the REST API on its management port and responds for the whole cluster:
+
+            ```
+            curl 'localhost:8080/api/v1/clients?state=connected&limit=10'
+            ```
+
+            [Management](management.md) explains credentials and roles; `operate` includes `read`. Request bodies are
+            JSON. Required parameters are in bold, and unknown ones are rejected. The OpenAPI document at
+            `/api/v1/openapi.json` describes every parameter and response.
+
+            A value of the wrong type gets status 400 with the name of the field, unless its meaning is unambiguous:
+            `"true"` is read as a boolean, and `"1"` or `1.0` in a body as a whole number. A field that is `null` counts as
+            absent, but `null` as the value of a configuration key is rejected.
+
+            | Route | Role | Description | Query parameters | Body fields |
+            |---|---|---|---|---|
+            """;
+
+    private final JsonObject document = OpenApiRoutes.document().toJsonObject();
+
+    @Test
+    void theReferenceMatchesTheOpenApiDocument() throws IOException {
+        if (Boolean.getBoolean("covey.write.reference")) {
+            Files.writeString(FILE, reference());
+        }
+        assertThat(Files.readString(FILE))
+                .as("docs/rest-api.md is stale; regenerate it with: mvn -pl modules/operations/management -am"
+                        + " -Dtest=RestApiReferenceTest -Dsurefire.failIfNoSpecifiedTests=false"
+                        + " -Dcovey.write.reference=true verify")
+                .isEqualTo(reference());
+    }
+
+    private String reference() {
+        StringBuilder text = new StringBuilder(HEAD);
+        JsonObject paths = document.getJsonObject("paths");
+        for (String path : paths.fieldNames()) {
+            JsonObject operations = paths.getJsonObject(path);
+            for (String method : operations.fieldNames()) {
+                text.append(row(method.toUpperCase(Locale.ROOT), path, operations.getJsonObject(method)));
+            }
+        }
+        return text.toString();
+    }
+
+    private String row(String method, String path, JsonObject operation) {
+        String role = operation.getString("x-role", method.equals("GET") ? "read" : "operate");
+        return "| `%s %s` | %s | %s | %s | %s |\n"
+                .formatted(method, path, role, operation.getString("summary"), query(operation), body(operation));
+    }
+
+    private static String query(JsonObject operation) {
+        return operation.getJsonArray("parameters", new JsonArray()).stream()
+                .map(JsonObject.class::cast)
+                .filter(each -> each.getString("in").equals("query"))
+                .map(each -> name(each.getString("name"), each.getBoolean("required", false)))
+                .collect(Collectors.joining(", "));
+    }
+
+    private String body(JsonObject operation) {
+        if (!operation.containsKey("requestBody")) {
+            return "";
+        }
+        JsonObject schema = at(operation, "/requestBody/content/application~1json/schema");
+        if (schema.containsKey("$ref")) {
+            schema = at(document, schema.getString("$ref").substring(1));
+        }
+        if (!schema.containsKey("properties")) {
+            return schema.getString("description");
+        }
+        JsonArray required = schema.getJsonArray("required", new JsonArray());
+        return schema.getJsonObject("properties").fieldNames().stream()
+                .map(field -> name(field, required.contains(field)))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static JsonObject at(JsonObject json, String pointer) {
+        return (JsonObject) JsonPointer.from(pointer).queryJson(json);
+    }
+
+    private static String name(String name, boolean required) {
+        return required ? "**`" + name + "`**" : "`" + name + "`";
+    }
+}
