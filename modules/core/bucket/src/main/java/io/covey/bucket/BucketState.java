@@ -1,5 +1,10 @@
 package io.covey.bucket;
 
+import io.covey.bucket.legacy.Format8Groups;
+import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.group.LegacyGroups;
+import io.covey.bucket.group.SharedMessageTransfer;
+import io.covey.bucket.group.Groups;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.BatchRetryCache;
 import io.covey.bucket.batch.ReplicationStep;
@@ -35,8 +40,6 @@ import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.SessionCommands;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.SubscriptionIndex;
-import io.covey.bucket.shared.GroupTable;
-import io.covey.bucket.shared.SharedMessageTransfer;
 import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
 import java.util.List;
@@ -93,7 +96,9 @@ public final class BucketState {
         sessions = new SessionTable(memoryAccount, spillIndex, index, outbox, eventLog);
         events = sessions.events();
         memoryAccount.drops().reportTo(events::dropped);
-        groups = new GroupTable(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins);
+        Groups current = new Groups(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins);
+        LegacyGroups legacy = new Format8Groups(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins, current);
+        groups = new GroupTable(memoryAccount, outbox, appendOrigins, current, legacy);
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
         connections = new SessionCommands(memoryAccount, index, sessions);
@@ -198,14 +203,9 @@ public final class BucketState {
             case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);
             case CANCEL_DELAYED -> delayed.cancel(((DelayedCommand.Cancel) command).key());
             case CANCEL_MATCHING_DELAYED -> delayed.cancel(((DelayedCommand.CancelMatching) command).query());
-            case JOIN -> groups.join((SharedCommand.Join) command, nowMillis);
-            case LEAVE -> groups.leave((SharedCommand.Leave) command, nowMillis);
-            case MEMBER_OFFLINE -> groups.markOffline((SharedCommand.MemberOffline) command, nowMillis);
-            case REPORT_PROGRESS -> groups.legacy().progress((SharedCommand.ReportProgress) command, nowMillis);
-            case SETTLE_OFFERS -> groups.legacy().settle((SharedCommand.SettleOffers) command, nowMillis);
+            case JOIN, LEAVE, MEMBER_OFFLINE, REPORT_PROGRESS, SETTLE_OFFERS, DECLINE_TRANSFER, RETURN_TO_GROUP ->
+                groups.apply((SharedCommand) command, nowMillis);
             case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.TransferToSession) command, nowMillis);
-            case DECLINE_TRANSFER -> groups.decline((SharedCommand.DeclineTransfer) command, nowMillis);
-            case RETURN_TO_GROUP -> groups.giveBack((SharedCommand.ReturnToGroup) command, nowMillis);
             case APPEND_TO_GROUP -> appendToGroup((GroupCommand.Append) command, nowMillis);
             case ATTACH_TO_GROUP -> groups.attach((GroupCommand.Attach) command);
             case SETTLE_LEASES -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);

@@ -13,8 +13,6 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.session.SessionRedistribution;
 import io.covey.bucket.session.SessionState;
-import io.covey.bucket.shared.GroupRedistribution;
-import io.covey.bucket.shared.GroupSnapshot;
 import io.covey.bucket.spill.ChunkRouter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.PayloadReferences;
@@ -65,8 +63,7 @@ public final class Redistribution {
         lastEpoch = Math.max(lastEpoch, state.sessions().lastEpoch());
         routesVersion = Math.max(routesVersion, state.index().routes().version());
         retainedVersion = Math.max(retainedVersion, state.retained().version());
-        lastEpoch =
-                Math.max(lastEpoch, GroupRedistribution.lastEpoch(state.groups().legacy()));
+        lastEpoch = Math.max(lastEpoch, state.groups().legacy().lastEpoch());
         if (!change.isUnchanged()) {
             GroupSections.disconnect(state.groups().current(), state.timeMillis());
         }
@@ -106,7 +103,7 @@ public final class Redistribution {
         GroupSections.renumberTransfers(state.groups().current(), number -> outboxes.newNumber(partition, number));
         List<FragmentSection<?>> sections = List.of(
                 SessionRedistribution.split(state.sessions(), change),
-                GroupRedistribution.split(state.groups().legacy(), change),
+                state.groups().legacy().split(change),
                 GroupSections.splitHomes(state.groups().current(), change),
                 GroupSections.splitParts(state.groups().current(), change),
                 state.retained().split(change.after()),
@@ -139,7 +136,7 @@ public final class Redistribution {
         for (ByteReader in : fragments) {
             QueueDecoder decoder = new QueueDecoder(in, FormatVersion.NEWEST, messages::intern);
             sessions.addAll(SessionRedistribution.read(state.sessions(), state.index(), decoder));
-            GroupSnapshot.read(state.groups().legacy(), decoder);
+            state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
             state.retained().readValues(in);
             state.eventLog().readSnapshot(in);

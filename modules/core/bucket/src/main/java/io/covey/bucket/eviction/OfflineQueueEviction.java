@@ -1,12 +1,12 @@
 package io.covey.bucket.eviction;
 
 import io.covey.bucket.group.GroupBacklog;
+import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
-import io.covey.bucket.shared.GroupTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

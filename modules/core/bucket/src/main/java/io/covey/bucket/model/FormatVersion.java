@@ -5,8 +5,11 @@ package io.covey.bucket.model;
  * its nodes support the next, unless the operator holds it back. The version never decreases.
  *
  * <p>A release that adds a command, a message or a stored field raises {@link #NEWEST}, names the new version with a
- * constant here, and uses the addition only from that version on. The constant and its checks are deleted when
- * {@link #OLDEST} reaches it. Readers are never deleted.
+ * constant here, and uses the addition only from that version on.
+ *
+ * <p>Every release must open what an earlier one stored, so all readers stay. The behaviour of buckets at earlier
+ * versions stays too, because recovery applies the logged commands again and must reach the state that clients saw.
+ * Only a check that chooses what a node <em>sends</em> may be deleted, once {@link #OLDEST} has reached its constant.
  */
 public final class FormatVersion {
     /** The oldest version that this release writes, and can share a cluster with. Covey 0.1 uses it. */

@@ -1,5 +1,6 @@
 package io.covey.bucket.query;
 
+import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -19,7 +20,6 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
-import io.covey.bucket.shared.GroupTable;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.MatchSample;

@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.SharedCommand;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * assigned messages by each member's window. Messages that a member returns are requeued even if the queue is full,
  * since their publisher has already been acknowledged.
  */
-public final class SharedGroup implements GroupHome, GroupBacklog.Owner {
+final class SharedGroup implements GroupHome, GroupBacklog.Owner {
     private static final int GROUP_BYTES = 512;
 
     /** How many messages to load from disk at a time when a member is ready. */

@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.queue.QueueDecoder;
@@ -12,13 +12,13 @@ import java.util.Collection;
 import java.util.Objects;
 
 /** Writes and reads the Shared Subscription groups in a snapshot. */
-public final class GroupSnapshot {
+final class GroupSnapshot {
     /** The first format with strategies, and with the packet sizes of members. */
     private static final int WITH_STRATEGIES = 8;
 
     private GroupSnapshot() {}
 
-    public static void write(Collection<SharedGroup> groups, QueueEncoder snapshot) {
+    static void write(Collection<SharedGroup> groups, QueueEncoder snapshot) {
         snapshot.out().varInt(groups.size());
         groups.forEach(group -> writeGroup(group, snapshot));
     }
@@ -56,7 +56,7 @@ public final class GroupSnapshot {
         snapshot.entry(offer.entry());
     }
 
-    public static void read(SharedGroups groups, QueueDecoder snapshot) {
+    static void read(SharedGroups groups, QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
         for (int i = ListCodec.count(in); i > 0; i--) {
             SharedGroup group = groups.restore(in.string());

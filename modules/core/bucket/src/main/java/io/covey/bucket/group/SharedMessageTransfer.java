@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.group;
 
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;

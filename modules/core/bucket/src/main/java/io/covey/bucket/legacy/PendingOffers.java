@@ -1,8 +1,8 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.legacy.SharedGroup.PendingOffer;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.shared.SharedGroup.PendingOffer;
 import io.covey.protocol.QoS;
 import java.util.List;
 import java.util.Map;

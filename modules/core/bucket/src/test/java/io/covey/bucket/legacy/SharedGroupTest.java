@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import static io.covey.bucket.TestBucket.NEVER_EXPIRES;
 import static io.covey.bucket.TestBucket.NODE_A;

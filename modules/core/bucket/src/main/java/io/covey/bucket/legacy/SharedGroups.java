@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * This bucket's groups of format version 8, oldest first. A group is created when its first member joins and
  * deleted when its last member leaves.
  */
-public final class SharedGroups {
+final class SharedGroups {
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -39,7 +39,7 @@ public final class SharedGroups {
     /** Whether some member may be {@link SharedMember#stalled}. */
     private boolean stalled;
 
-    public SharedGroups(
+    SharedGroups(
             MemoryAccount memoryAccount,
             SpillIndex spillIndex,
             RouteCounts routes,
@@ -52,7 +52,7 @@ public final class SharedGroups {
         this.origins = origins;
     }
 
-    public Result settle(SharedCommand.SettleOffers settle, long nowMillis) {
+    Result settle(SharedCommand.SettleOffers settle, long nowMillis) {
         SharedGroup group = groups.get(settle.filter());
         if (group != null) {
             group.settle(settle);
@@ -63,7 +63,7 @@ public final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    public Result markOffline(SharedCommand.MemberOffline offline, long nowMillis) {
+    Result markOffline(SharedCommand.MemberOffline offline, long nowMillis) {
         SharedGroup group = groups.get(offline.filter());
         SharedMember member = group == null ? null : group.member(offline.clientId());
         if (group != null && member != null && member.epoch == offline.epoch()) {
@@ -75,7 +75,7 @@ public final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    public Result join(SharedCommand.Join join, long nowMillis) {
+    Result join(SharedCommand.Join join, long nowMillis) {
         SharedGroup group = groups.get(join.filter());
         boolean isNew = group == null || group.member(join.clientId()) == null;
         long bytes = SharedGroup.baseBytes(join.filter()) + 2L * join.clientId().length();
@@ -94,7 +94,7 @@ public final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    public Result leave(SharedCommand.Leave leave, long nowMillis) {
+    Result leave(SharedCommand.Leave leave, long nowMillis) {
         SharedGroup group = groups.get(leave.filter());
         SharedMember member = group == null ? null : group.member(leave.clientId());
         if (group != null
@@ -129,7 +129,7 @@ public final class SharedGroups {
         }
     }
 
-    public Result progress(SharedCommand.ReportProgress progress, long nowMillis) {
+    Result progress(SharedCommand.ReportProgress progress, long nowMillis) {
         SharedGroup group = groups.get(progress.filter());
         SharedMember member = group == null ? null : group.member(progress.clientId());
         if (group == null) {
@@ -151,7 +151,7 @@ public final class SharedGroups {
         return EmptyResults.DONE;
     }
 
-    public Result decline(SharedCommand.DeclineTransfer decline, long nowMillis) {
+    Result decline(SharedCommand.DeclineTransfer decline, long nowMillis) {
         if (!(outbox.find(decline.number()) instanceof OutboxEffect.TransferToSession over)) {
             return EmptyResults.DONE; // duplicate command
         }
@@ -193,7 +193,7 @@ public final class SharedGroups {
         }
     }
 
-    public Result giveBack(SharedCommand.ReturnToGroup back, long nowMillis) {
+    Result giveBack(SharedCommand.ReturnToGroup back, long nowMillis) {
         DeduplicationId origin = back.origin();
         if (origin != null) {
             if (origins.isDuplicate(origin)) {
@@ -243,17 +243,18 @@ public final class SharedGroups {
     }
 
     /** Returns the group with this filter, or null. */
-    public @Nullable SharedGroup find(String filter) {
+    @Nullable
+    SharedGroup find(String filter) {
         return groups.get(filter);
     }
 
     /** Assigns the group's waiting messages to members that have window space. */
-    public void assign(SharedGroup group, long nowMillis) {
+    void assign(SharedGroup group, long nowMillis) {
         blockedByOutbox |= !group.assign(nowMillis);
     }
 
     /** Resumes assigning messages to members once the outbox has capacity again. */
-    public void resume(long nowMillis) {
+    void resume(long nowMillis) {
         if (blockedByOutbox && outbox.admitsShared()) {
             blockedByOutbox = false;
             for (SharedGroup group : groups.values()) {
@@ -265,7 +266,7 @@ public final class SharedGroups {
     }
 
     /** Removes the connections of a departed node from all groups. */
-    public void removeNode(long node, long nowMillis) {
+    void removeNode(long node, long nowMillis) {
         for (SharedGroup group : List.copyOf(groups.values())) {
             boolean routed = group.isRouted();
             group.removeNode(node);
@@ -275,7 +276,7 @@ public final class SharedGroups {
     }
 
     /** Drops expired messages, and retries members that were stalled by a full bucket. */
-    public void tick(long nowMillis) {
+    void tick(long nowMillis) {
         boolean retrying = stalled;
         stalled = false;
         for (SharedGroup group : groups.values()) {
@@ -294,7 +295,7 @@ public final class SharedGroups {
     }
 
     /** Returns all groups, oldest first. */
-    public Collection<SharedGroup> groups() {
+    Collection<SharedGroup> groups() {
         return groups.values();
     }
 

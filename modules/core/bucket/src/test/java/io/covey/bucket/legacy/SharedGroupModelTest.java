@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

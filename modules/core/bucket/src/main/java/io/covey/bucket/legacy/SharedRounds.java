@@ -1,4 +1,4 @@
-package io.covey.bucket.shared;
+package io.covey.bucket.legacy;
 
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.QueueDecoder;
