@@ -5,7 +5,7 @@ import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.shared.SharedOffers;
+import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.will.WillDelivery;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
@@ -36,7 +36,7 @@ final class OutboxDelivery {
     private final NodeState state;
     private final Lanes lanes;
     private final HintRouter hints;
-    private final SharedOffers loans;
+    private final LegacyGroups legacy;
     private final WillDelivery wills;
     private final DelayedPublisher delayed;
     private final EventPublisher.Factory eventPages;
@@ -56,7 +56,7 @@ final class OutboxDelivery {
             NodeState state,
             Lanes lanes,
             HintRouter hints,
-            SharedOffers loans,
+            LegacyGroups legacy,
             WillDelivery wills,
             DelayedPublisher delayed,
             EventPublisher.Factory eventPages) {
@@ -64,7 +64,7 @@ final class OutboxDelivery {
         this.state = state;
         this.lanes = lanes;
         this.hints = hints;
-        this.loans = loans;
+        this.legacy = legacy;
         this.wills = wills;
         this.delayed = delayed;
         this.eventPages = eventPages;
@@ -113,7 +113,7 @@ final class OutboxDelivery {
         } else if (entry.effect() instanceof OutboxEffect.TransferToSession over) {
             handOver(partition, entry.number(), origin, over);
         } else if (entry.effect() instanceof OutboxEffect.OfferToConnection offer) {
-            loans.lend(partition, entry, offer, () -> done(key));
+            legacy.lend(partition, entry, offer, () -> done(key));
         } else if (entry.effect() instanceof OutboxEffect.ReturnToGroup back) {
             Command command = new SharedCommand.ReturnToGroup(
                     back.filter(), back.clientId(), back.incarnation(), back.messages(), back.left(), origin);

@@ -1,5 +1,11 @@
 package io.covey.broker;
 
+import io.covey.broker.session.ClientPublisher;
+import io.covey.broker.session.ClientReceiver;
+import io.covey.broker.legacy.Format8Groups;
+import io.covey.broker.shared.LegacyGroups;
+import io.covey.broker.session.NetworkInput;
+import org.jspecify.annotations.Nullable;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPublisher;
 import io.covey.broker.delivery.DeliveryMonitor;
@@ -53,9 +59,7 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.session.ClientEffects;
 import io.covey.broker.session.ConnectionParts;
 import io.covey.broker.session.ConnectionTeardown;
-import io.covey.broker.session.EffectTarget;
 import io.covey.broker.session.SessionOpener;
-import io.covey.broker.session.SessionQueue;
 import io.covey.broker.session.ShardConnection;
 import io.covey.broker.session.WireOutput;
 import io.covey.broker.shared.GroupCommands;
@@ -63,7 +67,6 @@ import io.covey.broker.shared.GroupConsumers;
 import io.covey.broker.shared.GroupMember;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.shared.SharedMemberships;
-import io.covey.broker.shared.SharedOffers;
 import io.covey.broker.sink.RepublishBatch;
 import io.covey.broker.sink.SinkAppends;
 import io.covey.broker.sink.SinkPort;
@@ -132,7 +135,7 @@ final class Shard implements ShardLifecycle {
     private final Reconciler reconciler;
     private final RetainedReads retainedReads;
     private final RetainedWrites retainedWrites;
-    private final SharedOffers loans;
+    private final LegacyGroups legacy;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
     private final FanOut fanOut;
@@ -194,13 +197,13 @@ final class Shard implements ShardLifecycle {
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);
         this.consumers = new GroupConsumers(self, loop, clock, status, state, link, lanes, hints, settings.shared());
-        this.loans = new SharedOffers(self, loop, lanes, channels, registry, subscriptions);
+        this.legacy = new Format8Groups(self, loop, lanes, channels, this::receiverOf, subscriptions);
         SharedFanOut shared = new SharedFanOut(
                 self,
                 loop,
                 events,
                 tracing,
-                lanes,
+                legacy,
                 channels,
                 subscriptions,
                 settings.shared(),
@@ -213,6 +216,7 @@ final class Shard implements ShardLifecycle {
                 channels,
                 local,
                 shared,
+                legacy,
                 spread,
                 hints,
                 sinkAppends,
@@ -230,7 +234,7 @@ final class Shard implements ShardLifecycle {
                 state,
                 lanes,
                 hints,
-                loans,
+                legacy,
                 new WillDelivery(loop, events, tracing, admission, fanOut, wills, willQueues),
                 new DelayedPublisher(loop, clock, limits, events, tracing, admission, fanOut, certificates),
                 this::eventPublisher);
@@ -239,7 +243,7 @@ final class Shard implements ShardLifecycle {
         this.sessionLookup = new SessionLookup(self, loop, status, link, lanes, registry);
         this.scatterGather = new ScatterGather(self, loop, status, link, state);
         this.statistics = new StatisticsExchange(link, state);
-        IncomingPublishes incoming = new IncomingPublishes(clock, channels, local, shared, loans);
+        IncomingPublishes incoming = new IncomingPublishes(clock, channels, local, shared, legacy);
         this.inbox = new ShardInbox(
                 status, hints, consumers, incoming, channels, ownership, sessionLookup, scatterGather, statistics);
         this.buckets = new ControlCommands(lanes, ports.gateway, outbox, status);
@@ -281,10 +285,10 @@ final class Shard implements ShardLifecycle {
     /** Accepts a client connection. */
     ClientInput connect(ClientConnection wire) {
         ShardConnection connection =
-                new ShardConnection(clock, wheel, status, tracing, lanes, ownership, eventReports, parts, events, wire);
+                new ShardConnection(clock, tracing, lanes, ownership, eventReports, parts, events, wire);
         registry.add(connection);
         shutdown.refuseIfStopping(connection);
-        return connection;
+        return connection.input();
     }
 
     // Components without state of their own, which any thread may create.
@@ -345,6 +349,11 @@ final class Shard implements ShardLifecycle {
                 loop, clock, status, events, eventInterest, admission, fanOut, partition, number, page, done);
     }
 
+    private @Nullable Receiver receiverOf(String clientId) {
+        ShardConnection connection = registry.current(clientId);
+        return connection == null ? null : connection.receiver();
+    }
+
     private boolean hasEarlierConnection(String clientId) {
         return ownership.hasEarlierConnection(clientId);
     }
@@ -384,7 +393,7 @@ final class Shard implements ShardLifecycle {
             this.monitor =
                     new DeliveryMonitor(clock, events, settings.maintenance().stuckMillis());
             this.unread = new UnreadMemoryBudget(settings.waiting().unreadBytesMax());
-            this.groups = new GroupCommands(self, lanes, settings.shared(), limits, loans);
+            this.groups = new GroupCommands(self, lanes, settings.shared(), limits, legacy);
             this.table = new ShardSubscriptions(
                     self, loop, status, ports.announcer, events, subscriptions, local, eventReports);
             this.flows = new SubscribeFlows(clock, wheel, table, lanes, limits, retainedReads, systemTopics);
@@ -396,9 +405,15 @@ final class Shard implements ShardLifecycle {
         }
 
         @Override
-        public PublishPipeline pipeline(Publisher client, ClientConnection wire) {
+        public NetworkInput input(ShardConnection client, WireOutput output, ClientReceiver receiver) {
+            return new NetworkInput(client, clock, wheel, status, output, receiver);
+        }
+
+        @Override
+        public PublishPipeline pipeline(ShardConnection client, WireOutput output, ClientConnection wire) {
+            Publisher publisher = new ClientPublisher(client, clock, status, eventReports, output);
             return new PublishPipeline(
-                    client, clock, wheel, status, wire, admission, limits, lanes, fanOut, certificates, willQueues);
+                    client, publisher, clock, wheel, status, wire, admission, limits, lanes, fanOut, certificates, willQueues);
         }
 
         @Override
@@ -413,8 +428,8 @@ final class Shard implements ShardLifecycle {
         }
 
         @Override
-        public ClientEffects effects(EffectTarget client, WireOutput output, ConnectionSubscriptions own) {
-            return new ClientEffects(client, clock, unread, eventReports, output, own);
+        public ClientEffects effects(ShardConnection client, WireOutput output, ClientReceiver receiver) {
+            return new ClientEffects(client, clock, unread, eventReports, output, receiver);
         }
 
         @Override
@@ -425,30 +440,15 @@ final class Shard implements ShardLifecycle {
         }
 
         @Override
-        public SessionOpener<?> opener(ShardConnection client, WireOutput output, Connection protocol) {
-            return new SessionOpener<>(
+        public SessionOpener opener(ShardConnection client, WireOutput output, Connection protocol) {
+            return new SessionOpener(
                     client, self, loop, clock, status, lanes, ownership, authenticator, output, protocol);
         }
 
-        @Override
-        public SessionQueue queue(
-                SessionHandle client,
-                ConnectionSubscriptions own,
-                SharedMemberships memberships,
-                Connection protocol,
-                DeliveryProgress progress) {
-            return new SessionQueue(client, clock, events, own, memberships, protocol, progress);
-        }
 
         @Override
-        public ConnectionTeardown<?> teardown(
-                ShardConnection client,
-                ConnectionSubscriptions own,
-                SharedMemberships memberships,
-                SessionQueue queue,
-                PublishPipeline pipeline) {
-            return new ConnectionTeardown<>(
-                    client, loop, channels, ownership, eventReports, leaseMillis, own, memberships, queue, pipeline);
+        public ConnectionTeardown teardown(ShardConnection client, ClientReceiver receiver, PublishPipeline pipeline) {
+            return new ConnectionTeardown(client, loop, channels, ownership, eventReports, leaseMillis, receiver, pipeline);
         }
     }
 }

@@ -499,58 +499,17 @@ public final class Connection {
         }
     }
 
-    /**
-     * Delivers a Shared Subscription message that bypasses the bucket's queue: any message for a transient session, or
-     * QoS 0 for any session.
-     *
-     * @return false if the client has no capacity, in which case the receipt is unused and another member must get the
-     *     message
-     */
-    public boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        return phase == ConnectionPhase.CONNECTED && live().deliveries.deliverShared(receipt, delivery, nowMillis);
+    /** Returns the sender of messages, for Shared Subscriptions, or null unless the client is connected. */
+    public @Nullable OutboundDeliveries deliveries() {
+        return phase == ConnectionPhase.CONNECTED ? live().deliveries : null;
     }
 
-    /**
-     * Like {@link #deliverShared}, but ignores the queue limits, because the group already bounds its offers. Returns
-     * false only if the connection is closed.
-     */
-    public boolean deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        if (phase != ConnectionPhase.CONNECTED) {
-            return false;
-        }
-        live().deliveries.deliverOffered(receipt, delivery, nowMillis);
-        return true;
-    }
 
-    /** Returns the sender of the messages that groups lease to this connection, or null unless it is connected. */
-    public @Nullable LeasedDeliveries leased() {
-        return phase == ConnectionPhase.CONNECTED ? live().deliveries.leased() : null;
-    }
 
-    /** Returns the client's Maximum Packet Size. */
-    public long clientPacketBytesMax() {
-        return phase == ConnectionPhase.CONNECTED ? live().deliveries.packetBytesMax() : Long.MAX_VALUE;
-    }
 
-    /** Returns whether the client is connected and accepts a message of this size. */
-    public boolean acceptsShared(Message message) {
-        return phase == ConnectionPhase.CONNECTED && live().deliveries.acceptsShared(message);
-    }
 
-    /** Returns whether Shared Subscription messages have recently waited too long for the client. */
-    public boolean isSlowMember(long nowMillis) {
-        return phase == ConnectionPhase.CONNECTED && live().deliveries.shared().isSlow(nowMillis);
-    }
 
-    /** Returns whether Shared Subscription messages wait for the client's window. */
-    public boolean hasWaitingShared() {
-        return phase == ConnectionPhase.CONNECTED && live().deliveries.shared().hasWaiting();
-    }
 
-    /** Removes the Shared Subscription messages that other members should get. Call it periodically while any wait. */
-    public List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
-        return phase == ConnectionPhase.CONNECTED ? live().deliveries.takeDelayedShared(nowMillis) : List.of();
-    }
 
     /** Returns whether a message could be sent immediately. Shared Subscriptions prefer such members. */
     public boolean canSendNow() {

@@ -1,10 +1,7 @@
 package io.covey.cli;
 
-import java.util.stream.Stream;
-import java.util.List;
-import com.tngtech.archunit.lang.CompositeArchRule;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -19,12 +16,15 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import io.covey.config.Key;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** Rules about the use of modules and libraries that Maven's scopes cannot express. */
 @AnalyzeClasses(packages = "io.covey", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -183,7 +183,7 @@ class ArchitectureTest {
             .haveNameMatching("io\\.covey\\.broker\\.(\\w+\\.)?Shard(Connection)?")
             .should()
             .onlyHaveDependentClassesThat()
-            .haveNameMatching(".*\\.(Node|Shard|ShardConnection|ConnectionParts)(\\$.*)?");
+            .haveNameMatching(".*\\.(Node|Shard|broker\\.session\\.\\w+)(\\$.*)?");
 
     /** Two swapped numbers would compile. Such settings have a builder or {@code with} methods. */
     @ArchTest
@@ -219,7 +219,8 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(packages(name))
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.covey..").and(resideOutsideOfPackages(packages(name, others))));
+                .dependOnClassesThat(
+                        resideInAPackage("io.covey..").and(resideOutsideOfPackages(packages(name, others))));
     }
 
     private static ArchRule isUsedOnlyBy(String name, String... others) {

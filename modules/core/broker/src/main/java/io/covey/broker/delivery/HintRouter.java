@@ -17,7 +17,7 @@ public final class HintRouter {
 
     private final ShardAddress self;
     private final Hints hints;
-    private final ConnectionRegistry<? extends QueueConsumer> registry;
+    private final ConnectionRegistry<? extends QueueConsumer.Session> registry;
     /** The open queues of sinks, by client id. */
     private final Map<String, Reader> sinkReaders = new HashMap<>();
 
@@ -33,7 +33,7 @@ public final class HintRouter {
         void fence();
     }
 
-    public HintRouter(ShardAddress self, Hints hints, ConnectionRegistry<? extends QueueConsumer> registry) {
+    public HintRouter(ShardAddress self, Hints hints, ConnectionRegistry<? extends QueueConsumer.Session> registry) {
         this.self = self;
         this.hints = hints;
         this.registry = registry;
@@ -67,25 +67,27 @@ public final class HintRouter {
     }
 
     private void hinted(Message message, Result.Recipient recipient) {
-        QueueConsumer connection = registry.current(recipient.clientId());
+        QueueConsumer.Session connection = registry.current(recipient.clientId());
         if (connection != null && connection.epoch() == recipient.epoch()) {
-            connection.hinted(recipient.sequence(), recipient.delivery(message));
+            connection.consumer().hinted(recipient.sequence(), recipient.delivery(message));
         } else if (sinkReaders.containsKey(recipient.clientId())) {
             sinkReaders.get(recipient.clientId()).hinted(recipient.epoch(), recipient.sequence(), message);
         } else {
-            registry.unsettled(recipient.clientId()).forEach(QueueConsumer::hintMissed);
+            registry.unsettled(recipient.clientId())
+                    .forEach(each -> each.consumer().hintMissed());
         }
     }
 
     /** Makes a consumer fetch the messages that were loaded from disk for it. */
     public void queueLoaded(ShardMessage.QueueLoaded loaded) {
-        QueueConsumer connection = registry.current(loaded.clientId());
+        QueueConsumer.Session connection = registry.current(loaded.clientId());
         if (connection != null && connection.epoch() == loaded.epoch() && connection.isOpen()) {
-            connection.fetchLoaded();
+            connection.consumer().fetchLoaded();
         } else if (sinkReaders.containsKey(loaded.clientId())) {
             sinkReaders.get(loaded.clientId()).fetch();
         } else {
-            registry.unsettled(loaded.clientId()).forEach(QueueConsumer::hintMissed);
+            registry.unsettled(loaded.clientId())
+                    .forEach(each -> each.consumer().hintMissed());
         }
     }
 

@@ -4,7 +4,12 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.protocol.Delivery;
 
 /** A connection as the consumer of its session's queue. */
-public interface QueueConsumer extends SessionHandle {
+public interface QueueConsumer {
+    /** A session that may have a queue. */
+    interface Session extends SessionHandle {
+        QueueConsumer consumer();
+    }
+
     /**
      * Returns the next sequence number that a persistent session expects, or {@link Long#MAX_VALUE} for a transient
      * one.

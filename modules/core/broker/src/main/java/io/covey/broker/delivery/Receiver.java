@@ -1,13 +1,16 @@
 package io.covey.broker.delivery;
 
 import io.covey.broker.registry.SessionHandle;
-import io.covey.connection.spi.SharedDeliveryCallback;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
-import java.util.List;
+import io.covey.routing.Subscriber;
+import org.jspecify.annotations.Nullable;
 
 /** A connection as the target of messages that are not in its session's queue. */
-public interface Receiver extends SessionHandle {
+public interface Receiver extends Subscriber {
+    SessionHandle session();
+
     /** Returns whether the client's socket is writable. */
     boolean canSendNow();
 
@@ -20,22 +23,7 @@ public interface Receiver extends SessionHandle {
     /** Sends a message that is not in the session's queue. */
     void deliver(Delivery delivery, long nowMillis);
 
-    /**
-     * Sends a Shared Subscription message that is not in the session's queue. Returns false if there is no capacity.
-     */
-    boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis);
-
-    /** Sends a message that a group's bucket has lent. Returns false if the connection has closed. */
-    boolean deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis);
-
-    boolean acceptsShared(Message message);
-
-    boolean isSlowMember(long nowMillis);
-
-    boolean hasWaitingShared();
-
-    List<SharedDeliveryCallback> takeDelayedShared(long nowMillis);
-
-    /** Returns whether a Shared Subscription message would be sent immediately. */
-    boolean canSendSharedNow();
+    /** Returns the sender of messages, for Shared Subscriptions, or null unless the connection is open. */
+    @Nullable
+    OutboundDeliveries deliveries();
 }

@@ -33,7 +33,7 @@ public final class Reconciler {
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
-    private final ConnectionRegistry<? extends QueueConsumer> registry;
+    private final ConnectionRegistry<? extends QueueConsumer.Session> registry;
     private final int periodMillis;
     private int nextPartition;
 
@@ -42,7 +42,7 @@ public final class Reconciler {
             EventLoop loop,
             ShardStatus status,
             Lanes lanes,
-            ConnectionRegistry<? extends QueueConsumer> registry,
+            ConnectionRegistry<? extends QueueConsumer.Session> registry,
             int periodMillis) {
         this.self = self;
         this.loop = loop;
@@ -85,7 +85,7 @@ public final class Reconciler {
     }
 
     private void listed(int partition, Result result) {
-        Collection<? extends QueueConsumer> all = registry.ofPartition(partition);
+        Collection<? extends QueueConsumer.Session> all = registry.ofPartition(partition);
         // With fewer connections in the bucket than here, one has lost its session.
         if (result instanceof Result.PendingSessions pending
                 && pending.connected() >= all.size()
@@ -101,12 +101,14 @@ public final class Reconciler {
         }
     }
 
-    private void reconcile(int partition, Collection<? extends QueueConsumer> connections) {
+    private void reconcile(int partition, Collection<? extends QueueConsumer.Session> connections) {
         List<Command.Reconcile.ConnectionProgress> sessions = new ArrayList<>();
-        for (QueueConsumer connection : connections) {
+        for (QueueConsumer.Session connection : connections) {
             if (connection.isOpen()) {
                 sessions.add(new Command.Reconcile.ConnectionProgress(
-                        connection.clientId(), connection.epoch(), connection.nextSequence()));
+                        connection.clientId(),
+                        connection.epoch(),
+                        connection.consumer().nextSequence()));
                 if (sessions.size() == SESSIONS_MAX) {
                     ask(partition, sessions);
                     sessions = new ArrayList<>();
@@ -133,22 +135,22 @@ public final class Reconciler {
         Map<String, Command.Reconcile.ConnectionProgress> progress = new HashMap<>();
         asked.forEach(each -> progress.put(each.clientId(), each));
         for (String clientId : reconciled.fenced()) {
-            QueueConsumer connection = registry.current(clientId);
+            QueueConsumer.Session connection = registry.current(clientId);
             Command.Reconcile.ConnectionProgress then = progress.get(clientId);
             if (connection != null && then != null && connection.epoch() == then.epoch()) {
                 connection.superseded();
             }
         }
         for (String clientId : reconciled.behind()) {
-            QueueConsumer connection = registry.current(clientId);
+            QueueConsumer.Session connection = registry.current(clientId);
             Command.Reconcile.ConnectionProgress then = progress.get(clientId);
             // A connection that has received messages meanwhile was only busy. If it is stuck, the next round finds it.
             if (connection != null
                     && then != null
                     && connection.isOpen()
                     && connection.epoch() == then.epoch()
-                    && connection.nextSequence() == then.nextSequence()) {
-                connection.fetchMissing();
+                    && connection.consumer().nextSequence() == then.nextSequence()) {
+                connection.consumer().fetchMissing();
             }
         }
     }

@@ -17,17 +17,17 @@ final class ConnectionScan implements Runnable {
     static final int STEPS_MAX = 2_048;
 
     private final EventLoop loop;
-    private final ConnectionRegistry<? extends ManagedClient> registry;
-    private final ToIntFunction<ManagedClient> visit;
+    private final ConnectionRegistry<? extends ManagedClient.Session> registry;
+    private final ToIntFunction<ManagedClient.Session> visit;
     private final Runnable done;
-    private Iterator<? extends ManagedClient> remaining = Collections.emptyIterator();
+    private Iterator<? extends ManagedClient.Session> remaining = Collections.emptyIterator();
     private int nextPartition;
 
     /** @param visit handles a connection, and returns the number of steps that this took, at least 1 */
     ConnectionScan(
             EventLoop loop,
-            ConnectionRegistry<? extends ManagedClient> registry,
-            ToIntFunction<ManagedClient> visit,
+            ConnectionRegistry<? extends ManagedClient.Session> registry,
+            ToIntFunction<ManagedClient.Session> visit,
             Runnable done) {
         this.loop = loop;
         this.registry = registry;

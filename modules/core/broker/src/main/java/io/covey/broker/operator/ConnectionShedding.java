@@ -52,12 +52,12 @@ public final class ConnectionShedding {
         }
     }
 
-    private Stream<? extends ManagedClient> preferred(Stream<? extends ManagedClient> oldestFirst) {
-        return oldestFirst.filter(ManagedClient::persistent).takeWhile(this::predatesRebalance);
+    private Stream<? extends ManagedClient.Session> preferred(Stream<? extends ManagedClient.Session> oldestFirst) {
+        return oldestFirst.filter(ManagedClient.Session::persistent).takeWhile(this::predatesRebalance);
     }
 
-    private boolean predatesRebalance(ManagedClient connection) {
-        LiveConnection live = connection.live();
+    private boolean predatesRebalance(ManagedClient.Session connection) {
+        LiveConnection live = connection.managed().live();
         return live != null && live.view().connectedAtMillis() < startedAtMillis;
     }
 }

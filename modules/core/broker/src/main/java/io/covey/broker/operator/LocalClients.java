@@ -31,14 +31,14 @@ public final class LocalClients {
 
     private final EventLoop loop;
     private final ShardStatus status;
-    private final ConnectionRegistry<? extends ManagedClient> registry;
+    private final ConnectionRegistry<? extends ManagedClient.Session> registry;
     private final LocalSubscriptions<Receiver> subscriptions;
     private final RouteCache routes;
 
     public LocalClients(
             EventLoop loop,
             ShardStatus status,
-            ConnectionRegistry<? extends ManagedClient> registry,
+            ConnectionRegistry<? extends ManagedClient.Session> registry,
             LocalSubscriptions<Receiver> subscriptions,
             RouteCache routes) {
         this.loop = loop;
@@ -75,9 +75,11 @@ public final class LocalClients {
     public void countSubscriptions(List<String> clientIds, Consumer<Map<String, Integer>> answer) {
         Map<String, Integer> counts = new HashMap<>();
         for (String clientId : clientIds) {
-            ManagedClient connection = registry.current(clientId);
+            ManagedClient.Session connection = registry.current(clientId);
             if (connection != null && !connection.persistent()) {
-                counts.put(clientId, subscriptions.subscriptions(connection).size());
+                counts.put(
+                        clientId,
+                        subscriptions.subscriptions(connection.receiver()).size());
             }
         }
         answer.accept(counts);
@@ -85,14 +87,17 @@ public final class LocalClients {
 
     /** Returns the message counts of a client if it is connected to this shard. */
     public Optional<ManagedClient.MessageCounts> messageCounts(String clientId) {
-        ManagedClient connection = registry.current(clientId);
-        return connection != null && connection.isOpen() ? Optional.of(connection.messageCounts()) : Optional.empty();
+        ManagedClient.Session connection = registry.current(clientId);
+        return connection != null && connection.isOpen()
+                ? Optional.of(connection.managed().messageCounts())
+                : Optional.empty();
     }
 
     /** Reports this shard's diagnostics for a client and a topic. */
     public void diagnose(String clientId, String topic, Consumer<TopicDiagnostics> answer) {
-        ManagedClient connection = registry.current(clientId);
-        Permissions permissions = connection == null ? null : connection.permissions();
+        ManagedClient.Session connection = registry.current(clientId);
+        Permissions permissions =
+                connection == null ? null : connection.managed().permissions();
         answer.accept(new TopicDiagnostics(
                 permissions != null,
                 connection == null ? "" : connection.name().verifiedUser(),
@@ -107,17 +112,17 @@ public final class LocalClients {
      * and nothing if it disconnects meanwhile.
      */
     public void subscription(String clientId, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
-        ManagedClient connection = status.mayServe() ? registry.current(clientId) : null;
+        ManagedClient.Session connection = status.mayServe() ? registry.current(clientId) : null;
         if (connection == null || !connection.isOpen()) {
             done.accept(null);
         } else {
-            connection.change(change, reason -> done.accept(reason));
+            connection.managed().change(change, reason -> done.accept(reason));
         }
     }
 
     /** Disconnects a client at an operator's request. */
     public void disconnectClient(String clientId) {
-        ManagedClient connection = registry.current(clientId);
+        ManagedClient.Session connection = registry.current(clientId);
         if (connection != null && status.mayServe()) {
             connection.shutDown(ReasonCode.ADMINISTRATIVE_ACTION);
         }
@@ -129,10 +134,11 @@ public final class LocalClients {
     }
 
     /** Closes the connections that {@code choice} selects with 0x9C, and reports their number. Thread-safe. */
-    void shed(UnaryOperator<Stream<? extends ManagedClient>> choice, IntConsumer done) {
+    void shed(UnaryOperator<Stream<? extends ManagedClient.Session>> choice, IntConsumer done) {
         loop.submit(() -> {
-            List<? extends ManagedClient> chosen = status.mayServe()
-                    ? choice.apply(registry.stream().filter(ManagedClient::isMovable))
+            List<? extends ManagedClient.Session> chosen = status.mayServe()
+                    ? choice.apply(registry.stream()
+                                    .filter(each -> each.managed().isMovable()))
                             .toList()
                     : List.of();
             chosen.forEach(connection -> connection.shutDown(ReasonCode.USE_ANOTHER_SERVER));
@@ -157,8 +163,11 @@ public final class LocalClients {
 
     /** Adds the selected subscriptions of a transient session, and returns how many it has examined. */
     private int addTransient(
-            RankedQuery.Subscriptions query, ManagedClient connection, Ranking<Result.MatchingSubscription> found) {
-        List<Subscription> all = connection.persistent() ? List.of() : subscriptions.subscriptions(connection);
+            RankedQuery.Subscriptions query,
+            ManagedClient.Session connection,
+            Ranking<Result.MatchingSubscription> found) {
+        List<Subscription> all =
+                connection.persistent() ? List.of() : subscriptions.subscriptions(connection.receiver());
         for (Subscription each : all) {
             if (query.includes(connection.clientId(), each.filter())) {
                 found.add(new Result.MatchingSubscription(

@@ -2,7 +2,7 @@ package io.covey.broker.operator;
 
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.link.LiveConnection;
-import io.covey.broker.registry.ObservedClient;
+import io.covey.broker.registry.SessionHandle;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.protocol.ReasonCode;
@@ -10,7 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connection as an operator sees and changes it. */
-public interface ManagedClient extends Receiver, ObservedClient {
+public interface ManagedClient {
+    /** A session that an operator can manage. */
+    interface Session extends SessionHandle {
+        ManagedClient managed();
+
+        /** Returns the key of the connection's subscriptions. */
+        Receiver receiver();
+    }
+
     /** The numbers of PUBLISH packets that the broker has received and sent on one connection. */
     record MessageCounts(long received, long sent) {}
 

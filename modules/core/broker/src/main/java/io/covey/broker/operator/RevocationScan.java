@@ -11,9 +11,9 @@ final class RevocationScan implements Runnable {
 
     private final EventLoop loop;
     private final ShardStatus status;
-    private final Iterator<? extends ManagedClient> remaining;
+    private final Iterator<? extends ManagedClient.Session> remaining;
 
-    RevocationScan(EventLoop loop, ShardStatus status, Iterator<? extends ManagedClient> connections) {
+    RevocationScan(EventLoop loop, ShardStatus status, Iterator<? extends ManagedClient.Session> connections) {
         this.loop = loop;
         this.status = status;
         this.remaining = connections;
@@ -25,7 +25,7 @@ final class RevocationScan implements Runnable {
             return; // the node has lost its lease and closes all connections
         }
         for (int i = 0; i < CONNECTIONS_PER_STEP && remaining.hasNext(); i++) {
-            remaining.next().closeIfRevoked();
+            remaining.next().managed().closeIfRevoked();
         }
         if (remaining.hasNext()) {
             loop.submit(this);

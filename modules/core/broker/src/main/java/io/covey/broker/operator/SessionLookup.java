@@ -38,7 +38,7 @@ public final class SessionLookup {
     private final ShardStatus status;
     private final NodeLink link;
     private final Lanes lanes;
-    private final ConnectionRegistry<? extends ManagedClient> registry;
+    private final ConnectionRegistry<? extends ManagedClient.Session> registry;
     private final Map<Long, PendingLookup> pending = new LinkedHashMap<>();
     private long lastNumber;
 
@@ -60,7 +60,7 @@ public final class SessionLookup {
             ShardStatus status,
             NodeLink link,
             Lanes lanes,
-            ConnectionRegistry<? extends ManagedClient> registry) {
+            ConnectionRegistry<? extends ManagedClient.Session> registry) {
         this.self = self;
         this.loop = loop;
         this.status = status;
@@ -132,9 +132,10 @@ public final class SessionLookup {
 
     /** Responds to another shard's query for a connection on this one. */
     public void answer(ShardMessage.ConnectionQuery query) {
-        ManagedClient connection = registry.current(query.clientId());
+        ManagedClient.Session connection = registry.current(query.clientId());
         boolean isMeant = connection != null && connection.epoch() == query.epoch();
-        LiveConnection live = connection != null && isMeant ? connection.live() : null;
+        LiveConnection live =
+                connection != null && isMeant ? connection.managed().live() : null;
         link.send(query.replyTo(), new ShardMessage.ConnectionReply(query.number(), live));
     }
 

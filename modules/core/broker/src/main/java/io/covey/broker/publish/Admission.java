@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
@@ -71,7 +72,7 @@ public final class Admission {
      */
     Publication admit(
             MessageSource source,
-            Publisher connection,
+            SessionHandle connection,
             Publication.Owner owner,
             Message message,
             long token,
@@ -103,7 +104,7 @@ public final class Admission {
 
     /** Rejects a connection's publish without validating it. */
     static Publication reject(
-            Publisher connection,
+            SessionHandle connection,
             Publication.Owner owner,
             Message message,
             long token,

@@ -1,6 +1,7 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.runtime.TimerWheel;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 
@@ -10,7 +11,11 @@ import io.covey.bucket.command.DeduplicationId;
  * the buckets then expire the numbers after an hour. Confined to the shard's event loop.
  */
 final class DeduplicationWatermarks {
+    private static final int FLUSH_MILLIS = 1_000;
+
     private final Lanes lanes;
+    private final TimerWheel wheel;
+    private final TimerWheel.Timer timer = new TimerWheel.Timer(this::flush);
     private final String source;
     private final long incarnation;
     /** Per partition: the highest number that its bucket may still store, or 0. */
@@ -18,8 +23,9 @@ final class DeduplicationWatermarks {
 
     private long floor;
 
-    DeduplicationWatermarks(Lanes lanes, String clientId, long incarnation) {
+    DeduplicationWatermarks(Lanes lanes, TimerWheel wheel, String clientId, long incarnation) {
         this.lanes = lanes;
+        this.wheel = wheel;
         this.source = DeduplicationId.ofClient(clientId, incarnation, 1, 1).source();
         this.incarnation = incarnation;
         this.highest = new long[lanes.count()];
@@ -35,12 +41,19 @@ final class DeduplicationWatermarks {
         highest[partition] = Math.max(highest[partition], number);
     }
 
-    void raise(long newFloor) {
+    void raise(long newFloor, long nowMillis) {
         floor = Math.max(floor, newFloor);
+        wheel.atLatest(timer, nowMillis + FLUSH_MILLIS);
+    }
+
+    /** Sends the final watermark, after the connection has closed. */
+    void close() {
+        flush();
+        wheel.clear(timer);
     }
 
     /** Sends the watermark to the buckets whose numbers are all below it. */
-    void flush() {
+    private void flush() {
         for (int partition = 0; partition < highest.length; partition++) {
             if (highest[partition] > 0 && highest[partition] < floor) {
                 highest[partition] = 0;

@@ -8,6 +8,7 @@ import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.bucket.command.Command;
@@ -33,6 +34,7 @@ public final class FanOut {
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
+    private final LegacyGroups legacy;
     private final SpreadAppends spread;
     private final HintRouter hints;
     private final Sinks sinks;
@@ -56,6 +58,7 @@ public final class FanOut {
             Channels channels,
             LocalDelivery local,
             SharedFanOut shared,
+            LegacyGroups legacy,
             SpreadAppends spread,
             HintRouter hints,
             Sinks sinks,
@@ -66,6 +69,7 @@ public final class FanOut {
         this.channels = channels;
         this.local = local;
         this.shared = shared;
+        this.legacy = legacy;
         this.spread = spread;
         this.hints = hints;
         this.sinks = sinks;
@@ -208,7 +212,7 @@ public final class FanOut {
         for (int i = 0; i < to.shared().size(); i++) {
             BackPressureSource full = to.appends().isThroughBucket(i)
                     ? null
-                    : shared.blocked(to.shared().get(i));
+                    : legacy.blocked(to.shared().get(i));
             if (full != null) {
                 return full;
             }

@@ -4,8 +4,8 @@ import io.covey.broker.delivery.LocalDelivery;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
-import io.covey.broker.shared.SharedOffers;
 import java.util.function.Consumer;
 
 /** Delivers the publishes that other shards send through channels. Confined to the shard's event loop. */
@@ -15,16 +15,16 @@ public final class IncomingPublishes {
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
-    private final SharedOffers loans;
+    private final LegacyGroups legacy;
     private final Consumer<ShardMessage.Publishes.PublishItem> deliver = this::deliver;
 
     public IncomingPublishes(
-            ShardClock clock, Channels channels, LocalDelivery local, SharedFanOut shared, SharedOffers loans) {
+            ShardClock clock, Channels channels, LocalDelivery local, SharedFanOut shared, LegacyGroups legacy) {
         this.clock = clock;
         this.channels = channels;
         this.local = local;
         this.shared = shared;
-        this.loans = loans;
+        this.legacy = legacy;
     }
 
     public void arrived(ShardMessage.Publishes publishes) {
@@ -40,7 +40,7 @@ public final class IncomingPublishes {
         } else if (share.loan() == null) {
             shared.arrived(item, share);
         } else {
-            loans.lent(share.filter(), share.loan(), item.message());
+            legacy.lent(share.filter(), share.loan(), item.message());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
@@ -8,19 +9,15 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
-import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
-import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
@@ -36,16 +33,16 @@ import org.jspecify.annotations.Nullable;
  * subscriptions. A SUBSCRIBE or UNSUBSCRIBE waits for earlier publishes, but not for other requests.
  *
  * <p>A publish is dispatched when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's
- * bucket has stored it (RETAIN), and the lanes have capacity. It is acknowledged when every bucket has confirmed it and
- * the node still holds its lease [durable before ack].
+ * bucket has stored it (RETAIN), and the lanes have capacity. {@link PublishResponses} acknowledges it when every
+ * bucket has confirmed it.
  */
 public final class PublishPipeline implements PublishHandler, Publication.Owner { // [MQTT-4.6.0-5..6]
-    private static final int RAISE_FLOORS_MILLIS = 1_000;
 
+    private final SessionHandle session;
     private final Publisher connection;
+    private final PublishResponses responses;
     private final ShardClock clock;
     private final TimerWheel wheel;
-    private final ShardStatus status;
     private final ClientConnection wire;
     private final Admission admission;
     private final ShardLimits limits;
@@ -57,11 +54,10 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     /** Created when a retained message is queued behind other packets, and cleared when the queue is empty. */
     private @Nullable PipelinedRetainedWrites ahead;
 
-    /** Null until the first QoS 2 publish is released. */
-    private TimerWheel.@Nullable Timer floors;
-
     private @Nullable DeduplicationWatermarks numbers;
-    private int inFlight;
+
+    /** The SUBSCRIBEs, UNSUBSCRIBEs and steps of {@link #holdBackAll} that are queued or running. */
+    private int requests;
     /** The steps that publishes wait for, or null if there are none. */
     private @Nullable OrderingBarrier before;
 
@@ -80,6 +76,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private @Nullable Violation awaitingResend;
 
     public PublishPipeline(
+            SessionHandle session,
             Publisher connection,
             ShardClock clock,
             TimerWheel wheel,
@@ -91,10 +88,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             FanOut fanOut,
             SparkplugCertificates certificates,
             PendingWills wills) {
+        this.session = session;
         this.connection = connection;
+        this.responses = new PublishResponses(session, connection, clock, status, wire);
         this.clock = clock;
         this.wheel = wheel;
-        this.status = status;
         this.wire = wire;
         this.admission = admission;
         this.limits = limits;
@@ -109,7 +107,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (waiting.isEmpty() && !alone) {
             begin.run();
         } else {
-            inFlight++;
+            requests++;
             add(new QueuedPacket.Request(begin));
         }
     }
@@ -130,12 +128,12 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     public Runnable holdBackAll() {
         Runnable step = holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
         alone = true;
-        inFlight++;
+        requests++;
         return () -> {
             alone = false;
-            inFlight--;
+            requests--;
             step.run();
-            connection.settle();
+            session.settle();
         };
     }
 
@@ -145,12 +143,12 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
      * yet [message ordering].
      */
     public void holdBackForWills() {
-        if (!wills.isComing(connection.clientId())) {
+        if (!wills.isComing(session.clientId())) {
             return;
         }
         behindWills = true;
         Runnable step = holdBack(OrderingBarrier.WILLS_MILLIS_MAX);
-        wills.precede(connection.clientId(), () -> {
+        wills.precede(session.clientId(), () -> {
             behindWills = false;
             step.run();
         });
@@ -160,7 +158,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         before = null;
         if (!waiting.isEmpty()) {
             clock.nowMillis();
-            connection.settle();
+            session.settle();
         }
     }
 
@@ -174,46 +172,32 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     public void publishDelayed(long token, Message message, int packetId, int delaySeconds) {
         Publication publication = admit(token, message, packetId, delaySeconds);
         publication.startedMicros = message.qos() == QoS.AT_MOST_ONCE ? 0 : clock.monotonicMicros();
-        connection.countInFlight(message, true);
-        inFlight++;
+        responses.expect(publication);
         add(publication);
         if (packetId != 0 && publication.refused == null && publication.violation == null) {
             publication.numbering = true;
-            connection
-                    .lane()
-                    .submit(
-                            new Command.ReceiveQos2(connection.clientId(), connection.epoch(), packetId),
-                            true,
-                            publication);
+            session.lane()
+                    .submit(new Command.ReceiveQos2(session.clientId(), session.epoch(), packetId), true, publication);
         }
     }
 
     private Publication admit(long token, Message message, int packetId, int delaySeconds) {
         boolean resendable = message.qos() != QoS.AT_MOST_ONCE;
         if (awaitingResend != null && resendable) { // [MQTT-4.6.0-6] it would overtake the rejected message
-            return Admission.reject(connection, this, message, token, packetId, awaitingResend);
+            return Admission.reject(session, this, message, token, packetId, awaitingResend);
         }
-        Publication publication =
-                admission.admit(wire.source(), connection, this, message, token, packetId, delaySeconds);
+        Publication publication = admission.admit(wire.source(), session, this, message, token, packetId, delaySeconds);
         Violation violation = publication.violation;
-        if (violation != null && violation.isRetryable() && resendable && reconnectsToRetry()) {
+        if (violation != null && violation.isRetryable() && resendable && responses.reconnectsToRetry()) {
             awaitingResend = violation;
         }
         return publication;
     }
 
-    /**
-     * Returns whether a temporary rejection ends the connection instead of reaching the message's sender. MQTT 3 has no
-     * reason codes, and a bridge withholds them so that its remote broker keeps the message.
-     */
-    private boolean reconnectsToRetry() {
-        return wire.source() == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5;
-    }
-
     @Override
     public @Nullable WillRejection validateWill(String clientId, Message will) {
         // A bridge's will is its own state notification, and a refusal would stop the bridge.
-        Violation violation = wire.isInternal() ? null : admission.validateWill(clientId, connection.name(), will);
+        Violation violation = wire.isInternal() ? null : admission.validateWill(clientId, session.name(), will);
         return violation == null
                 ? null
                 : new WillRejection(violation.detail(), violation.disconnectsV3(), violation.isRetryable());
@@ -268,7 +252,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             return false;
         }
         remove(request);
-        inFlight--;
+        requests--;
         request.begin().run();
         return true;
     }
@@ -282,7 +266,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (publication.numbering || publication.retaining) {
             return false;
         }
-        if (behindWills && wills.blocks(connection, publication.message.topic())) {
+        if (behindWills && wills.blocks(session, publication.message.topic())) {
             return false;
         }
         if (publication.refused == null && publication.awaitsRetaining()) {
@@ -319,25 +303,23 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private void storeDelayed(Publication publication) {
         DeduplicationId origin = publication.origin;
         if (origin != null) {
-            watermarks().sent(origin.number(), lanes.partitionOfClient(connection.clientId()));
+            watermarks().sent(origin.number(), lanes.partitionOfClient(session.clientId()));
         }
-        ClientName client = connection.name();
+        ClientName client = session.name();
         Command store = new DelayedCommand.Store(
-                new DelayedMessage(
-                        connection.clientId(), client.userName(), client.remoteAddress(), publication.message),
+                new DelayedMessage(session.clientId(), client.userName(), client.remoteAddress(), publication.message),
                 publication.delaySeconds,
                 limits.sessionSettings().extensions().delayed().partitionMessagesMax(),
                 origin);
         publication.outstanding++;
         publication.matched++; // the subscribers are not known yet, so 0x10 would be a guess
-        connection
-                .lane()
+        session.lane()
                 .submit(
                         store,
                         true,
                         result -> publication.confirmed(
                                 result instanceof Result.QuotaExceeded exceeded ? exceeded.quotaReason() : null));
-        BackPressureSource congested = connection.lane().congestion();
+        BackPressureSource congested = session.lane().congestion();
         if (congested != null) {
             connection.pause(congested);
         }
@@ -345,7 +327,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     private DeduplicationWatermarks watermarks() {
         if (numbers == null) {
-            numbers = new DeduplicationWatermarks(lanes, connection.clientId(), connection.incarnation());
+            numbers = new DeduplicationWatermarks(lanes, wheel, session.clientId(), session.incarnation());
         }
         return numbers;
     }
@@ -364,14 +346,14 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public SinkInput validationInput(Publication publication) {
-        ClientName client = connection.name();
+        ClientName client = session.name();
         return new SinkInput(
                 publication.message, publication.publisher, client.verifiedUser(), client.remoteAddress(), List.of());
     }
 
     @Override
     public SinkInput sinkInput(Publication publication) {
-        ClientName client = connection.name();
+        ClientName client = session.name();
         return new SinkInput(
                 publication.message, publication.publisher, client.userName(), client.remoteAddress(), List.of());
     }
@@ -387,7 +369,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     @Override
     public void numbered(Publication publication, Result.Qos2Received number) {
         publication.origin = DeduplicationId.ofClient(
-                connection.clientId(), connection.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
+                session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
         publication.resent = number.repeated();
         clock.nowMillis();
         run();
@@ -395,9 +377,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void retained(Publication publication) {
-        Tracer tracer = connection.tracer();
+        Tracer tracer = session.tracer();
         if (tracer != null) {
-            tracer.retained(connection.clientId(), publication.message, publication.refused);
+            tracer.retained(session.clientId(), publication.message, publication.refused);
         }
         clock.nowMillis();
         run();
@@ -405,78 +387,16 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void appended(Publication publication, Result.Appended appended) {
-        Tracer tracer = connection.tracer();
+        Tracer tracer = session.tracer();
         if (tracer != null) {
-            tracer.stored(connection.clientId(), publication.message, appended.matched(), appended.refused());
+            tracer.stored(session.clientId(), publication.message, appended.matched(), appended.refused());
         }
         fanOut.sendHints(publication, appended);
     }
 
     @Override
     public void finished(Publication publication) {
-        boolean rejected = publication.refused != null || publication.violation != null;
-        ReasonCode rejection =
-                publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
-        if (rejected && publication.packetId != 0 && reachesSender(rejection)) {
-            // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
-            // first. A client that is not notified resends this message, and the bucket must then assign the same
-            // number, so that buckets that already have the message drop it. An invalid message has a number if an
-            // earlier transmission passed the validations of that time.
-            connection
-                    .lane()
-                    .submit(
-                            new Command.ReleaseQos2(connection.clientId(), connection.epoch(), publication.packetId),
-                            true,
-                            released -> answer(publication, rejection));
-            return;
-        }
-        if (rejected) {
-            answer(publication, rejection);
-        } else {
-            // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
-            boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
-            if (unmatched && !publication.returned) {
-                connection.unrouted(publication.message);
-            }
-            answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
-        }
-    }
-
-    private boolean reachesSender(ReasonCode rejection) {
-        return connection.reportsRejections() && !(rejection == ReasonCode.QUOTA_EXCEEDED && reconnectsToRetry());
-    }
-
-    private void answer(Publication publication, ReasonCode reason) {
-        QuotaReason refused = publication.refused;
-        if (publication.message.qos() == QoS.AT_MOST_ONCE) {
-            if (refused != null) {
-                connection.events().dropped(DropReason.of(refused), 1);
-            } else if (publication.violation != null) {
-                connection.events().dropped(DropReason.INVALID, 1);
-            }
-        } else {
-            long nowMicros = clock.monotonicMicros();
-            if (!status.mayAct()) {
-                // [lease required to serve] The node that confirmed may not belong to the cluster any more.
-                return;
-            }
-            if (reason.isError()) {
-                connection.events().publishRefused(reason, refused);
-            } else {
-                connection.events().publishAcknowledged(nowMicros - publication.startedMicros);
-            }
-        }
-        Tracer tracer = connection.tracer();
-        if (tracer != null) {
-            tracer.done(connection.name(), publication.message, reason);
-        }
-        connection.countInFlight(publication.message, false);
-        inFlight--;
-        if (publication.violation == null) {
-            connection.published(publication.token, reason);
-        } else {
-            reject(publication, publication.violation);
-        }
+        responses.finished(publication);
     }
 
     @Override
@@ -484,52 +404,31 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         wire.completedAtQos0(reason, detail);
     }
 
-    private void reject(Publication publication, Violation violation) {
-        if (connection.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
-            connection.explainRejection(publication.token, violation.detail());
-            connection.published(publication.token, violation.reason());
-            return;
-        }
-        if (publication.message.qos() != QoS.AT_MOST_ONCE) {
-            connection.events().dropped(DropReason.INVALID, 1);
-        }
-        connection.published(publication.token, ReasonCode.SUCCESS); // MQTT 3 has no negative acknowledgement
-    }
-
     @Override
     public void fenced(Publication publication) {
         dropWaiting();
-        connection.fenced();
+        session.fenced();
     }
 
     @Override
     public void release(int packetId) {
-        Command release = new Command.ReleaseQos2(connection.clientId(), connection.epoch(), packetId);
-        connection.lane().submit(release, true, result -> {
+        Command release = new Command.ReleaseQos2(session.clientId(), session.epoch(), packetId);
+        session.lane().submit(release, true, result -> {
             if (result instanceof Result.Qos2Released released) {
                 if (numbers != null) {
-                    numbers.raise(released.floor());
-                    floors = floors == null ? new TimerWheel.Timer(this::raiseFloors) : floors;
-                    wheel.atLatest(floors, clock.nowMillis() + RAISE_FLOORS_MILLIS);
+                    numbers.raise(released.floor(), clock.nowMillis());
                 }
                 connection.released(packetId, released.found());
             } else {
-                connection.superseded();
+                session.superseded();
             }
         });
     }
 
-    private void raiseFloors() {
-        if (numbers != null) {
-            numbers.flush();
-        }
-    }
-
     /** Sends the final deduplication watermarks after the connection has closed. */
     public void close() {
-        raiseFloors();
-        if (floors != null) {
-            wheel.clear(floors);
+        if (numbers != null) {
+            numbers.close();
         }
     }
 
@@ -540,10 +439,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private void dropWaiting() {
         for (QueuedPacket turn : waiting) {
             if (turn instanceof Publication publication) {
-                connection.countInFlight(publication.message, false);
+                responses.discard(publication);
+            } else {
+                requests--;
             }
         }
-        inFlight -= waiting.size();
         waiting.clear();
         ahead = null;
     }
@@ -555,6 +455,6 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     /** Returns whether all publishes and requests are complete. */
     public boolean isIdle() {
-        return inFlight == 0;
+        return requests == 0 && responses.isIdle();
     }
 }

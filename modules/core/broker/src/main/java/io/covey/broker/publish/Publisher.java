@@ -1,13 +1,11 @@
 package io.covey.broker.publish;
 
-import io.covey.broker.registry.ObservedClient;
-import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 
 /** A connection as the source of publishes. */
-public interface Publisher extends SessionHandle, ObservedClient {
+public interface Publisher {
     /** Returns whether the client is notified of a rejected publish. If not, it keeps the message and resends it. */
     boolean reportsRejections();
 
@@ -28,7 +26,4 @@ public interface Publisher extends SessionHandle, ObservedClient {
 
     /** Stops reading from the client, because a lane or channel is overloaded. */
     void pause(BackPressureSource congestion);
-
-    /** Handles a command that the bucket rejected because another connection owns the session. */
-    void fenced();
 }

@@ -5,10 +5,9 @@ import io.covey.protocol.ReasonCode;
 import io.covey.routing.Subscriber;
 
 /**
- * A connection's claim on its session: its identity, its phase and the ways to close it. Each feature extends this
- * with what it needs from a connection. Confined to the shard's event loop.
+ * A connection's claim on its session: its identity, its phase and the ways to close it. Confined to the shard's event loop.
  */
-public interface SessionHandle extends Subscriber {
+public interface SessionHandle extends Subscriber, ObservedClient {
     /**
      * The timeout for opening the session, after which the client gets 0x88. It is longer than the 12 s that it takes
      * to expel a stalled node, so that a client connecting meanwhile is delayed rather than refused.
@@ -36,6 +35,9 @@ public interface SessionHandle extends Subscriber {
 
     /** Closes this connection without reporting to the bucket, because another connection owns the session. */
     void superseded();
+
+    /** Handles a publish that the bucket rejected because another connection owns the session. */
+    void fenced();
 
     /** Closes the connection for this reason. */
     void shutDown(ReasonCode reason);

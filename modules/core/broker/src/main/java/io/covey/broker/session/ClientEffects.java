@@ -6,7 +6,6 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
-import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SelfTestClient;
@@ -33,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * the messages that the connection drops. Confined to the shard's event loop.
  */
 public final class ClientEffects implements ConnectionEffects, ClientName {
-    private final EffectTarget client;
+    private final ShardConnection client;
     private final ShardClock clock;
     private final UnreadMemoryBudget unread;
     private final EventReports eventReports;
     private final WireOutput output;
-    private final ConnectionSubscriptions subscriptions;
+    private final ClientReceiver receiver;
     private String clientId = "";
     private String userName = "";
     private @Nullable ProtocolVersion version;
@@ -53,18 +52,18 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     private boolean identified;
 
     public ClientEffects(
-            EffectTarget client,
+            ShardConnection client,
             ShardClock clock,
             UnreadMemoryBudget unread,
             EventReports eventReports,
             WireOutput output,
-            ConnectionSubscriptions subscriptions) {
+            ClientReceiver receiver) {
         this.client = client;
         this.clock = clock;
         this.unread = unread;
         this.eventReports = eventReports;
         this.output = output;
-        this.subscriptions = subscriptions;
+        this.receiver = receiver;
     }
 
     // Opening and closing.
@@ -119,39 +118,39 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void wakeAt(long millis) {
-        client.wakeAt(millis);
+        client.input().wakeAt(millis);
     }
 
     // Commands for the session's bucket.
 
     @Override
     public void subscribe(int packetId, List<Subscription> wanted) {
-        subscriptions.subscribe(packetId, wanted);
+        receiver.subscriptions.subscribe(packetId, wanted);
     }
 
     @Override
     public boolean isDuplicateRetained(Message message) {
-        return subscriptions.isDuplicateRetained(message);
+        return receiver.subscriptions.isDuplicateRetained(message);
     }
 
     @Override
     public void unsubscribe(int packetId, List<String> filters) {
-        subscriptions.unsubscribe(packetId, filters);
+        receiver.subscriptions.unsubscribe(packetId, filters);
     }
 
     @Override
     public void acknowledged(long sequence) {
-        client.queue().acknowledgements().released(sequence, client.nextSequence() - 1 - sequence);
+        receiver.queue.acknowledgements().released(sequence, receiver.queue.nextSequence() - 1 - sequence);
     }
 
     @Override
     public void received(long sequence) {
-        client.queue().acknowledgements().received(sequence);
+        receiver.queue.acknowledgements().received(sequence);
     }
 
     @Override
     public void fetch(long fromSequence) {
-        client.queue().fetch(fromSequence);
+        receiver.queue.fetch(fromSequence);
     }
 
     @Override

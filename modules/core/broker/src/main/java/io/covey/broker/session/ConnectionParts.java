@@ -2,8 +2,6 @@ package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.publish.PublishPipeline;
-import io.covey.broker.publish.Publisher;
-import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.shared.GroupMember;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.spi.ClientConnection;
@@ -13,32 +11,22 @@ import io.covey.connection.Connection;
 
 /** Creates the parts of one connection, each with the collaborators that it needs from the shard. */
 public interface ConnectionParts {
+    NetworkInput input(ShardConnection client, WireOutput output, ClientReceiver receiver);
+
     DeliveryProgress progress();
 
-    PublishPipeline pipeline(Publisher client, ClientConnection wire);
+    PublishPipeline pipeline(ShardConnection client, WireOutput output, ClientConnection wire);
 
     SharedMemberships memberships(GroupMember client);
 
     ConnectionSubscriptions subscriptions(
             SubscribingClient client, PublishPipeline pipeline, SharedMemberships memberships);
 
-    ClientEffects effects(EffectTarget client, WireOutput output, ConnectionSubscriptions own);
+    ClientEffects effects(ShardConnection client, WireOutput output, ClientReceiver receiver);
 
     Connection protocol(ClientConnection wire, WireOutput output, PublishPipeline pipeline, ClientEffects effects);
 
-    SessionOpener<?> opener(ShardConnection client, WireOutput output, Connection protocol);
+    SessionOpener opener(ShardConnection client, WireOutput output, Connection protocol);
 
-    SessionQueue queue(
-            SessionHandle client,
-            ConnectionSubscriptions own,
-            SharedMemberships memberships,
-            Connection protocol,
-            DeliveryProgress progress);
-
-    ConnectionTeardown<?> teardown(
-            ShardConnection client,
-            ConnectionSubscriptions own,
-            SharedMemberships memberships,
-            SessionQueue queue,
-            PublishPipeline pipeline);
+    ConnectionTeardown teardown(ShardConnection client, ClientReceiver receiver, PublishPipeline pipeline);
 }

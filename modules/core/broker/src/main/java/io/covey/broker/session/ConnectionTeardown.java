@@ -3,8 +3,6 @@ package io.covey.broker.session;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.link.Channels;
 import io.covey.broker.publish.PublishPipeline;
-import io.covey.broker.shared.SharedMemberships;
-import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Command;
 import io.covey.connection.spi.DisconnectInfo;
@@ -18,19 +16,17 @@ import org.jspecify.annotations.Nullable;
  * the session are notified. No publish of the next connection can therefore overtake one of this connection
  * [message ordering]. Confined to the shard's event loop.
  */
-public final class ConnectionTeardown<C extends ClosingClient> {
+public final class ConnectionTeardown {
     /** Added to the channel timeout, for an acknowledgement that the receiver sends just before its lease expires. */
     private static final int CHANNELS_MARGIN_MILLIS = 500;
 
-    private final C connection;
+    private final ShardConnection connection;
     private final EventLoop loop;
     private final Channels channels;
-    private final SessionOwnership<C> ownership;
+    private final SessionOwnership<ShardConnection> ownership;
     private final EventReports eventReports;
     private final int leaseMillis;
-    private final ConnectionSubscriptions subscriptions;
-    private final SharedMemberships memberships;
-    private final SessionQueue queue;
+    private final ClientReceiver receiver;
     private final PublishPipeline pipeline;
     private @Nullable DisconnectInfo closing;
     private ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
@@ -47,15 +43,13 @@ public final class ConnectionTeardown<C extends ClosingClient> {
     }
 
     public ConnectionTeardown(
-            C connection,
+            ShardConnection connection,
             EventLoop loop,
             Channels channels,
-            SessionOwnership<C> ownership,
+            SessionOwnership<ShardConnection> ownership,
             EventReports eventReports,
             int leaseMillis,
-            ConnectionSubscriptions subscriptions,
-            SharedMemberships memberships,
-            SessionQueue queue,
+            ClientReceiver receiver,
             PublishPipeline pipeline) {
         this.connection = connection;
         this.loop = loop;
@@ -63,24 +57,22 @@ public final class ConnectionTeardown<C extends ClosingClient> {
         this.ownership = ownership;
         this.eventReports = eventReports;
         this.leaseMillis = leaseMillis;
-        this.subscriptions = subscriptions;
-        this.memberships = memberships;
-        this.queue = queue;
+        this.receiver = receiver;
         this.pipeline = pipeline;
     }
 
     /** Removes the connection from routes, subscriptions and groups, and starts waiting for its publishes. */
     void begin() {
         ownership.closing(connection);
-        subscriptions.close();
+        receiver.subscriptions.close();
         loop.atEndOfTurn(connection::drain); // not from inside the connection's call
         loop.atEndOfTurn(this::leaveGroups);
     }
 
     /** Returns lent messages before the groups learn that the connection has closed. */
     private void leaveGroups() {
-        connection.takeUncompletedShared().forEach(SharedDeliveryCallback::returned);
-        memberships.end();
+        connection.protocol().takeUncompletedShared().forEach(SharedDeliveryCallback::returned);
+        receiver.memberships.end();
     }
 
     /** Reports the closed connection to its bucket. */
@@ -106,7 +98,7 @@ public final class ConnectionTeardown<C extends ClosingClient> {
                     eventReports.disconnecting(connection, reason));
             closing = null;
             reporting = true;
-            queue.flushAcknowledgements(); // they must reach the bucket before the close
+            receiver.queue.flushAcknowledgements(); // they must reach the bucket before the close
             connection.lane().submit(command, true, result -> {
                 reporting = false;
                 finish();

@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  * Takes a connection from CONNECT to an open session: the client is authenticated, the bucket opens the session, and
  * earlier connections of the client id are closed. Confined to the shard's event loop.
  */
-public final class SessionOpener<C extends OpeningClient> {
+public final class SessionOpener {
     /** The authentication timeout, after which the client gets 0x88. */
     static final int AUTHENTICATED_MILLIS_MAX = 10_000;
 
     /** The timeout for opening the session. */
     public static final int MILLIS_MAX = SessionHandle.OPEN_MILLIS_MAX;
 
-    private final C client;
+    private final ShardConnection client;
     private final ShardAddress self;
     private final EventLoop loop;
     private final ShardClock clock;
     private final ShardStatus status;
     private final Lanes lanes;
-    private final SessionOwnership<C> ownership;
+    private final SessionOwnership<ShardConnection> ownership;
     private final WireOutput output;
     private final Connection connection;
     /** Null once the client is authenticated, unless it may send AUTH, which most never do. */
@@ -62,13 +62,13 @@ public final class SessionOpener<C extends OpeningClient> {
 
     /** @param connection the protocol state machine */
     public SessionOpener(
-            C client,
+            ShardConnection client,
             ShardAddress self,
             EventLoop loop,
             ShardClock clock,
             ShardStatus status,
             Lanes lanes,
-            SessionOwnership<C> ownership,
+            SessionOwnership<ShardConnection> ownership,
             Authenticator authenticator,
             WireOutput output,
             Connection connection) {
@@ -98,7 +98,7 @@ public final class SessionOpener<C extends OpeningClient> {
 
     private void answerWithin(int millis) {
         untilMillis = clock.lastMillis() + millis;
-        client.wakeAt(untilMillis);
+        client.input().wakeAt(untilMillis);
     }
 
     // Authentication.

@@ -1,16 +1,15 @@
 package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
+import io.covey.broker.delivery.QueueConsumer;
 import io.covey.broker.lane.AckBatcher;
-import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.shared.SharedMemberships;
-import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.connection.Connection;
+import io.covey.protocol.Delivery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +17,11 @@ import org.jspecify.annotations.Nullable;
  * A connection's access to its session's queue in the bucket: sends acknowledgements and receives the messages that the
  * bucket hands out. Confined to the shard's event loop.
  */
-public final class SessionQueue {
-    private final SessionHandle client;
+final class SessionQueue implements QueueConsumer {
+    private final ShardConnection client;
     private final ShardClock clock;
-    private final BrokerEvents events;
     private final ConnectionSubscriptions subscriptions;
     private final SharedMemberships memberships;
-    private final Connection connection;
     private final DeliveryProgress progress;
     /** Created on first use, so it stays null for a transient session. */
     private @Nullable AckBatcher acknowledgements;
@@ -34,22 +31,47 @@ public final class SessionQueue {
 
     private boolean fetchAgain;
 
-    /** @param client a connection whose session is open */
-    public SessionQueue(
-            SessionHandle client,
+    private boolean hintMissed;
+
+    SessionQueue(
+            ShardConnection client,
             ShardClock clock,
-            BrokerEvents events,
             ConnectionSubscriptions subscriptions,
             SharedMemberships memberships,
-            Connection connection,
             DeliveryProgress progress) {
         this.client = client;
         this.clock = clock;
-        this.events = events;
         this.subscriptions = subscriptions;
         this.memberships = memberships;
-        this.connection = connection;
         this.progress = progress;
+    }
+
+    /** Fetches the messages whose hints arrived before CONNACK. */
+    void opened() {
+        if (hintMissed && client.isOpen()) {
+            fetch(client.protocol().nextSequence());
+        }
+    }
+
+    @Override
+    public long nextSequence() {
+        return client.persistent() ? client.protocol().nextSequence() : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void hinted(long sequence, Delivery delivery) {
+        if (client.isOpen()) {
+            subscriptions.delivered(delivery.message());
+            client.protocol().hinted(sequence, delivery, clock.nowMillis());
+            memberships.pump();
+        } else {
+            hintMissed();
+        }
+    }
+
+    @Override
+    public void hintMissed() {
+        hintMissed = true;
     }
 
     AckBatcher acknowledgements() {
@@ -71,7 +93,7 @@ public final class SessionQueue {
     private void acknowledged(long[] received, Result result) {
         if (!(result instanceof Result.Fenced)) {
             for (int i = 0; i < received.length && client.isOpen(); i++) {
-                connection.receivedRecorded(received[i], clock.lastMillis()); // sends PUBREL
+                client.protocol().receivedRecorded(received[i], clock.lastMillis()); // sends PUBREL
             }
         }
         handed(result);
@@ -97,27 +119,27 @@ public final class SessionQueue {
     }
 
     private void handed(List<QueueEntry> entries) {
-        connection.dispatched(entries, clock.nowMillis());
+        client.protocol().dispatched(entries, clock.nowMillis());
         memberships.pump();
         client.settle();
     }
 
-    /** Fetches messages that the bucket has handed out but that have not arrived [persist before delivery]. */
-    void behind() {
-        progress.behind(connection.canSendNow(), clock.nowMillis());
-        fetch(connection.nextSequence());
+    @Override
+    public void fetchMissing() { // [persist before delivery]
+        progress.behind(client.protocol().canSendNow(), clock.nowMillis());
+        fetch(client.protocol().nextSequence());
     }
 
     /** Fetches the handed-out messages from this sequence number on. */
     void fetch(long fromSequence) {
-        events.hintsLost();
+        client.events().hintsLost();
         submitFetch(fromSequence, true);
     }
 
-    /** Fetches the messages that the bucket has dispatched after loading them from disk. */
-    void fetchLoaded() {
+    @Override
+    public void fetchLoaded() {
         flushAcknowledgements();
-        submitFetch(connection.nextSequence(), false);
+        submitFetch(client.protocol().nextSequence(), false);
     }
 
     private void submitFetch(long fromSequence, boolean hintsLost) {
@@ -143,8 +165,8 @@ public final class SessionQueue {
             handed(entries); // the connection also needs an empty response
             return;
         }
-        events.hintsReconciled(entries.size());
+        client.events().hintsReconciled(entries.size());
         long firstPublishedAtMillis = entries.get(0).message().publishedAtMillis();
-        progress.fetched(connection.canSendNow(), firstPublishedAtMillis, clock.nowMillis());
+        progress.fetched(client.protocol().canSendNow(), firstPublishedAtMillis, clock.nowMillis());
     }
 }

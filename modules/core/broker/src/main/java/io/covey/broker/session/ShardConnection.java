@@ -1,5 +1,8 @@
 package io.covey.broker.session;
 
+import io.covey.broker.takeover.Contender;
+import io.covey.broker.event.EventSource;
+import io.covey.broker.delivery.Receiver;
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.QueueConsumer;
 import io.covey.broker.event.EventReports;
@@ -50,8 +53,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection as its shard sees it: whether it owns its client id, and its interface to the rest of the
- * shard. {@link Connection} implements the protocol. Confined to the shard's event loop.
+ * The lifecycle of one client's connection: whether it owns its client id. {@link Connection} implements the protocol;
+ * {@link NetworkInput}, {@link ClientPublisher} and {@link ClientReceiver} connect that to the socket and the shard.
+ * Confined to the shard's event loop.
  *
  * <table><caption>Phases</caption>
  * <tr><td>NEW</td><td>the client is not authenticated yet</td></tr>
@@ -63,20 +67,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>REPORTING</td><td>the close is being reported to the bucket</td></tr>
  * <tr><td>OVER</td><td>nothing is left to do</td></tr></table>
  */
-public final class ShardConnection
-        implements ClientInput,
-                OpeningClient,
-                Publisher,
-                BackPressureSource.Paused,
-                SubscribingClient,
-                GroupMember,
-                QueueConsumer,
-                ClosingClient,
-                EffectTarget,
-                ManagedClient {
+public final class ShardConnection implements Contender, EventSource, QueueConsumer.Session, ManagedClient.Session {
     private final ShardClock clock;
-    private final TimerWheel wheel;
-    private final ShardStatus status;
     private final ActiveTracer tracing;
     private final Lanes lanes;
     private final SessionOwnership<ShardConnection> ownership;
@@ -87,28 +79,20 @@ public final class ShardConnection
     private final ClientEffects effects;
     private final Connection connection;
     private final PublishPipeline pipeline;
-    private final TimerWheel.Timer tick = new TimerWheel.Timer(this::tick);
-    private final ConnectionSubscriptions subscriptions;
-    private final SharedMemberships memberships;
-    private final SessionOpener<?> opening;
-    private final DeliveryProgress progress;
+    private final ClientReceiver receiver;
+    private final NetworkInput input;
+    private final SessionOpener opening;
 
     private Phase phase = Phase.NEW;
     private String clientId = "";
     private boolean persistent;
-    private long publishesReceived;
     private boolean hasWill;
-    private boolean isV5;
     private int receiveMaximum;
     private int partition;
     private long epoch = -1;
     private long incarnation;
-    private boolean hintMissed;
-    /** When this connection resumed an existing session. */
-    private long continuedMillis = Long.MIN_VALUE;
 
-    private @Nullable SessionQueue queue;
-    private @Nullable ConnectionTeardown<?> departure;
+    private @Nullable ConnectionTeardown departure;
 
     private enum Phase {
         NEW,
@@ -117,17 +101,12 @@ public final class ShardConnection
         OPEN,
         DRAINING,
         REPORTING,
-        OVER;
+        OVER
 
-        private boolean isBeforeOpen() {
-            return this == NEW || this == OPENING || this == WAITING;
-        }
     }
 
     public ShardConnection(
             ShardClock clock,
-            TimerWheel wheel,
-            ShardStatus status,
             ActiveTracer tracing,
             Lanes lanes,
             SessionOwnership<ShardConnection> ownership,
@@ -136,23 +115,50 @@ public final class ShardConnection
             BrokerEvents shardEvents,
             ClientConnection wire) {
         this.clock = clock;
-        this.wheel = wheel;
-        this.status = status;
         this.tracing = tracing;
         this.lanes = lanes;
         this.ownership = ownership;
         this.eventReports = eventReports;
         this.parts = parts;
         this.events = wire.isOwn() ? new NoOpEvents() : shardEvents;
-        this.progress = parts.progress();
+        DeliveryProgress progress = parts.progress();
         this.output = new WireOutput(this, wire, events, progress);
-        this.pipeline = parts.pipeline(this, wire);
-        this.memberships = parts.memberships(this);
-        this.subscriptions = parts.subscriptions(this, pipeline, memberships);
-        this.effects = parts.effects(this, output, subscriptions);
+        this.pipeline = parts.pipeline(this, output, wire);
+        this.receiver = new ClientReceiver(this, clock, output, progress, pipeline, parts);
+        this.input = parts.input(this, output, receiver);
+        this.effects = parts.effects(this, output, receiver);
         this.connection = parts.protocol(wire, output, pipeline, effects);
         this.opening = parts.opener(this, output, connection);
-        wakeAt(connection.nextDeadlineMillis());
+        input.wakeAt(connection.nextDeadlineMillis());
+    }
+
+    // The parts.
+
+    public NetworkInput input() {
+        return input;
+    }
+
+    @Override
+    public Receiver receiver() {
+        return receiver;
+    }
+
+    @Override
+    public QueueConsumer consumer() {
+        return receiver.queue;
+    }
+
+    @Override
+    public ManagedClient managed() {
+        return new ManagedConnection(this, input, output, effects, receiver);
+    }
+
+    Connection protocol() {
+        return connection;
+    }
+
+    SessionOpener opening() {
+        return opening;
     }
 
     // Identity and state.
@@ -182,10 +188,6 @@ public final class ShardConnection
         return epoch;
     }
 
-    @Override
-    public SessionOpener<?> opening() {
-        return opening;
-    }
 
     @Override
     public @Nullable Tracer tracer() {
@@ -208,8 +210,7 @@ public final class ShardConnection
         return incarnation;
     }
 
-    @Override
-    public int receiveMaximum() {
+    int receiveMaximum() {
         return receiveMaximum;
     }
 
@@ -228,86 +229,18 @@ public final class ShardConnection
         return phase == Phase.DRAINING || phase == Phase.REPORTING;
     }
 
-    @Override
-    public long nextSequence() {
-        return persistent ? connection.nextSequence() : Long.MAX_VALUE;
+
+
+
+
+
+    boolean isBeforeOpen() {
+        return phase == Phase.NEW || phase == Phase.OPENING || phase == Phase.WAITING;
     }
 
-    @Override
-    public boolean reportsRejections() {
-        return isV5 && phase == Phase.OPEN;
-    }
 
-    @Override
-    public boolean canSendNow() {
-        return output.isWritable();
-    }
 
-    @Override
-    public boolean canSendNow(QoS qos) {
-        return qos == QoS.AT_MOST_ONCE ? output.isWritable() : connection.canSendNow();
-    }
 
-    @Override
-    public void countInFlight(Message message, boolean inFlight) {
-        byte[] payload = message.payload();
-        if (Message.isLarge(payload)) {
-            output.addPublishBytes(inFlight ? payload.length : -payload.length);
-        }
-    }
-
-    // Network events.
-
-    @Override
-    public void packet(ControlPacket packet) {
-        if (status.mayServe()) {
-            Tracer tracer = tracer();
-            if (tracer != null && phase == Phase.OPEN) {
-                tracer.packetReceived(effects, packet);
-            }
-            if (packet instanceof Publish) {
-                publishesReceived++;
-            }
-            connection.packet(packet, clock.nowMillis());
-            subscriptions.canSendNow(); // the packet may have been an acknowledgement
-            memberships.pump();
-            settle();
-        }
-    }
-
-    @Override
-    public void violated(ProtocolViolation violation, @Nullable ProtocolVersion version) {
-        if (status.mayServe()) {
-            connection.violated(violation, version, clock.nowMillis());
-            settle();
-        }
-    }
-
-    @Override
-    public void writable(boolean writable) {
-        if (!writable) {
-            connection.writable(false, clock.nowMillis()); // may be called while the connection is sending
-        } else if (status.mayServe()) {
-            connection.writable(true, clock.nowMillis());
-            memberships.pump();
-            subscriptions.canSendNow();
-            settle();
-        }
-    }
-
-    @Override
-    public void lost() {
-        output.lost();
-        if (status.mayServe()) {
-            connection.lost(clock.nowMillis());
-            if (!connection.wantsSession() && ownership.withdraw(this)) {
-                overtaken();
-            }
-            settle();
-        }
-        ownership.forget(this);
-        wheel.clear(tick);
-    }
 
     @Override
     public void settle() {
@@ -315,47 +248,26 @@ public final class ShardConnection
         drain();
     }
 
-    private void tick() {
-        if (status.mayServe() && !output.isClosed()) {
-            long now = clock.nowMillis();
-            boolean opens = phase.isBeforeOpen();
-            if (opens && now >= opening.untilMillis()) {
-                shutDown(ReasonCode.SERVER_UNAVAILABLE);
-                return;
-            }
-            connection.receiving(output.partialPacketBytes(), now);
-            connection.tick(now);
-            long next = connection.nextDeadlineMillis();
-            wakeAt(Math.max(now + 1, opens ? Math.min(next, opening.untilMillis()) : next));
-            settle();
-        }
-    }
 
-    @Override
-    public void wakeAt(long millis) {
-        wheel.shortlyBefore(tick, millis);
-    }
 
     // Opening.
 
-    @Override
-    public void open(OpenRequest request) {
+    /** Requests the session for a CONNECT that has passed all checks. */
+    void open(OpenRequest request) {
         clientId = request.clientId();
         persistent = request.persistent();
-        isV5 = request.connect().version().isV5();
         hasWill = request.will() != null;
         receiveMaximum = request.receiveMaximum();
         partition = lanes.partitionOfClient(clientId);
         opening.begin(request);
     }
 
-    @Override
-    public void beginOpening() {
+    void beginOpening() {
         phase = Phase.OPENING;
     }
 
-    @Override
-    public void finish() {
+    /** Ends the lifecycle, because the session was refused or the close has been reported. */
+    void finish() {
         phase = Phase.OVER;
     }
 
@@ -366,13 +278,12 @@ public final class ShardConnection
         output.close();
     }
 
-    @Override
-    public void beginWaiting(Result.SessionOpened opened) {
+    /** Records the open session. CONNACK waits until earlier connections have closed. */
+    void beginWaiting(Result.SessionOpened opened) {
         phase = Phase.WAITING;
         persistent = persistent || opened.sessionPresent(); // a durable session stays durable until it ends
         epoch = opened.epoch();
         incarnation = opened.incarnation();
-        queue = parts.queue(this, subscriptions, memberships, connection, progress);
         eventReports.opened(this, opened.sessionPresent());
     }
 
@@ -388,17 +299,10 @@ public final class ShardConnection
         }
         phase = Phase.OPEN;
         eventReports.identify(this);
-        progress.opened(clock.nowMillis());
-        continuedMillis = opened.sessionPresent() ? clock.notBeforeArrivedMillis() : Long.MIN_VALUE;
-        if (persistent && !output.isClosed()) {
-            subscriptions.present(opened.subscriptions());
-            memberships.present(opened.subscriptions(), opened.shares());
-        }
+        receiver.opened(opened);
         pipeline.holdBackForWills();
         connection.opened(opened, clock.nowMillis()); // even if the client has left, since it may have published
-        if (hintMissed && phase == Phase.OPEN) {
-            queue().fetch(connection.nextSequence());
-        }
+        receiver.queue.opened();
         settle();
     }
 
@@ -416,10 +320,6 @@ public final class ShardConnection
         }
     }
 
-    @Override
-    public void hintMissed() {
-        hintMissed = true;
-    }
 
     @Override
     public long openingNumber() {
@@ -436,188 +336,58 @@ public final class ShardConnection
         opening.beginWaiting();
     }
 
-    @Override
-    public void closeIfRevoked() {
-        opening.closeIfRevoked();
-    }
 
     @Override
     public @Nullable ClientDetails takeDetails() {
         return effects.takeDetails();
     }
 
-    // Publishing.
 
-    @Override
-    public void unrouted(Message message) {
-        eventReports.unrouted(this, message);
-    }
 
-    @Override
-    public void explainRejection(long token, String detail) {
-        connection.explainRejection(token, detail);
-    }
 
-    @Override
-    public void published(long token, ReasonCode reason) {
-        if (phase == Phase.OPEN) {
-            connection.published(token, reason, clock.lastMillis());
-        }
-        settle();
-    }
 
-    @Override
-    public void released(int packetId, boolean found) {
-        if (phase == Phase.OPEN) {
-            connection.released(packetId, found, clock.lastMillis());
-            settle();
-        }
-    }
 
-    @Override
-    public void pause(BackPressureSource congestion) {
-        if (output.pause()) {
-            congestion.resumeLater(this);
-        }
-    }
 
-    @Override
-    public void resume() {
-        output.resume();
-        if (status.mayServe()) {
-            clock.nowMillis();
-            settle();
-        }
-    }
 
-    // Subscribing.
 
-    @Override
-    public void subscribed(int packetId, List<ReasonCode> reasons) {
-        connection.subscribed(packetId, reasons, clock.lastMillis());
-        settle();
-    }
 
-    @Override
-    public void unsubscribed(int packetId, List<ReasonCode> reasons) {
-        connection.unsubscribed(packetId, reasons, clock.lastMillis());
-        settle();
-    }
 
-    @Override
-    public void change(SubscriptionChange change, Consumer<ReasonCode> done) {
-        connection.change(change, done);
-        settle();
-    }
 
-    // Delivering.
 
-    @Override
-    public boolean mayHaveHad(Message message) {
-        return message.publishedAtMillis() < continuedMillis;
-    }
 
-    @Override
-    public void deliver(Delivery delivery, long nowMillis) {
-        if (phase == Phase.OPEN) {
-            subscriptions.delivered(delivery.message());
-            connection.deliver(delivery, nowMillis);
-        }
-    }
 
-    @Override
-    public void deliverRetained(Delivery delivery) {
-        if (phase == Phase.OPEN) {
-            subscriptions.sent(delivery.message());
-            connection.deliver(delivery, clock.nowMillis());
-        }
-    }
 
-    @Override
-    public boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        return phase == Phase.OPEN && connection.deliverShared(receipt, delivery, nowMillis);
-    }
 
-    @Override
-    public boolean deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        return phase == Phase.OPEN && connection.deliverOffered(receipt, delivery, nowMillis);
-    }
 
-    @Override
-    public @Nullable LeasedDeliveries leased() {
-        return phase == Phase.OPEN ? connection.leased() : null;
-    }
 
-    @Override
-    public void groupBehind() {
-        progress.behind(connection.canSendNow(), clock.nowMillis());
-    }
 
-    @Override
-    public long clientPacketBytesMax() {
-        return connection.clientPacketBytesMax();
-    }
 
-    @Override
-    public boolean acceptsShared(Message message) {
-        return phase == Phase.OPEN && connection.acceptsShared(message);
-    }
 
-    @Override
-    public boolean isSlowMember(long nowMillis) {
-        return connection.isSlowMember(nowMillis);
-    }
 
-    @Override
-    public boolean hasWaitingShared() {
-        return connection.hasWaitingShared();
-    }
 
-    @Override
-    public List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
-        return connection.takeDelayedShared(nowMillis);
-    }
 
-    @Override
-    public boolean canSendSharedNow() {
-        return phase == Phase.OPEN && connection.canSendNow();
-    }
 
-    @Override
-    public void hinted(long sequence, Delivery delivery) {
-        if (phase == Phase.OPEN) {
-            subscriptions.delivered(delivery.message());
-            connection.hinted(sequence, delivery, clock.nowMillis());
-            memberships.pump();
-        } else if (phase == Phase.WAITING) {
-            hintMissed = true;
-        }
-    }
 
-    @Override
-    public SessionQueue queue() {
-        return Objects.requireNonNull(queue, "the session is not open");
-    }
 
-    @Override
-    public void fetchLoaded() {
-        queue().fetchLoaded();
-    }
 
-    @Override
-    public void fetchMissing() {
-        queue().behind();
-    }
 
-    @Override
-    public void enqueued(Result result) {
-        queue().handed(result);
-    }
 
     // Closing.
 
-    @Override
-    public void ended(DisconnectInfo end) {
+    /** Handles the closed socket. */
+    void lost(boolean mayServe) {
+        if (mayServe) {
+            connection.lost(clock.nowMillis());
+            if (!connection.wantsSession() && ownership.withdraw(this)) {
+                overtaken();
+            }
+            settle();
+        }
+        ownership.forget(this);
+    }
+
+    /** Starts the teardown after the connection has closed. */
+    void ended(DisconnectInfo end) {
         if (phase == Phase.OPEN) {
             leave().close(end, connection.closeReason(), hasWill); // [MQTT311-3.1.2-12]
         }
@@ -639,23 +409,19 @@ public final class ShardConnection
         }
     }
 
-    private ConnectionTeardown<?> leave() {
-        ConnectionTeardown<?> leaving = parts.teardown(this, subscriptions, memberships, queue(), pipeline);
+    private ConnectionTeardown leave() {
+        ConnectionTeardown leaving = parts.teardown(this, receiver, pipeline);
         departure = leaving;
         phase = Phase.DRAINING;
-        progress.moved();
+        receiver.progress.moved();
         leaving.begin();
         return leaving;
     }
 
-    @Override
-    public List<SharedDeliveryCallback> takeUncompletedShared() {
-        return connection.takeUncompletedShared();
-    }
 
-    @Override
-    public void drain() {
-        ConnectionTeardown<?> leaving = departure;
+    /** Reports the close once all publishes are complete. */
+    void drain() {
+        ConnectionTeardown leaving = departure;
         if (leaving == null || phase != Phase.DRAINING || !leaving.isComplete()) {
             return;
         }
@@ -676,41 +442,13 @@ public final class ShardConnection
     @Override
     public void abandon() {
         phase = Phase.OVER;
-        progress.moved();
+        receiver.progress.moved();
         connection.abandon();
         output.close();
-        wheel.clear(tick);
+        input.stopTimer();
     }
 
-    @Override
-    public @Nullable Permissions permissions() {
-        return phase == Phase.OPEN ? connection.permissions() : null;
-    }
 
-    @Override
-    public boolean isMovable() {
-        return phase == Phase.OPEN && !output.isInProcess();
-    }
 
-    @Override
-    public @Nullable LiveConnection live() {
-        ConnectionSnapshot view = connection.view();
-        if (view == null || phase != Phase.OPEN) {
-            return null;
-        }
-        List<Subscription> own = persistent ? List.of() : subscriptions.list();
-        return new LiveConnection(
-                view,
-                output.listener(),
-                output.remoteAddress(),
-                own,
-                effects.drops(),
-                progress.sentAtMillis(),
-                progress.stuck());
-    }
 
-    @Override
-    public MessageCounts messageCounts() {
-        return new MessageCounts(publishesReceived, output.publishesSent());
-    }
 }

@@ -112,13 +112,13 @@ final class BoundLeases {
         Command transfer = new SharedCommand.TransferToSession(
                 queue.name(),
                 connection.clientId(),
-                connection.incarnation(),
+                connection.session().incarnation(),
                 leased.message,
                 origin,
                 outcome.orderedEpoch());
-        connection.lane().submit(transfer, true, response -> {
+        connection.session().lane().submit(transfer, true, response -> {
             Result.TransferResult result = (Result.TransferResult) response;
-            if (result.taken() && result.nextSequence() < 0 && connection.isOpen()) {
+            if (result.taken() && result.nextSequence() < 0 && connection.session().isOpen()) {
                 // The session's node has not learned of the new format version. Without the sequence, the key would be
                 // unlocked too early. The retry is deduplicated.
                 shard.hints.appended(leased.message, result.recipients());
@@ -126,7 +126,7 @@ final class BoundLeases {
             } else if (result.taken()) {
                 shard.lanes
                         .lane(partition)
-                        .submit(new Command.FinishOutbox(new long[] {number}), !connection.isOpen(), done -> {});
+                        .submit(new Command.FinishOutbox(new long[] {number}), !connection.session().isOpen(), done -> {});
                 transferred(leased, result);
                 consumer.pumpAll();
             } else {
@@ -153,8 +153,8 @@ final class BoundLeases {
         leased.sessionFrom =
                 result.recipients().isEmpty() ? 0 : result.recipients().get(0).sequence();
         shard.hints.appended(leased.message, result.recipients());
-        if (result.recipients().isEmpty() && connection.isOpen()) {
-            connection.fetchLoaded(); // another shard may have executed the outbox entry first
+        if (result.recipients().isEmpty() && connection.session().isOpen()) {
+            connection.queue().fetchLoaded(); // another shard may have executed the outbox entry first
         }
     }
 
@@ -173,7 +173,7 @@ final class BoundLeases {
     private boolean isSent(LeasedMessage message, LeasedDeliveries client) {
         return message.bound
                 && message.isTransferred()
-                && connection.nextSequence() >= message.sessionTo
+                && connection.queue().nextSequence() >= message.sessionTo
                 && client.hasSentBelow(message.sessionTo);
     }
 }

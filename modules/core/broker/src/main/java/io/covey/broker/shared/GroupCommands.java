@@ -6,6 +6,7 @@ import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.SharedPolicy;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.function.Consumer;
@@ -25,15 +26,15 @@ public final class GroupCommands {
     private final Lanes lanes;
     private final SharedPolicies policies;
     private final ShardLimits limits;
-    private final SharedOffers loans;
+    final LegacyGroups legacy;
 
     public GroupCommands(
-            ShardAddress self, Lanes lanes, SharedPolicies policies, ShardLimits limits, SharedOffers loans) {
+            ShardAddress self, Lanes lanes, SharedPolicies policies, ShardLimits limits, LegacyGroups legacy) {
         this.self = self;
         this.lanes = lanes;
         this.policies = policies;
         this.limits = limits;
-        this.loans = loans;
+        this.legacy = legacy;
     }
 
     /** Adds a member to a group, or marks it as online. */
@@ -45,8 +46,8 @@ public final class GroupCommands {
                 new SharedCommand.Join(
                         filter,
                         connection.clientId(),
-                        connection.incarnation(),
-                        connection.epoch(),
+                        connection.session().incarnation(),
+                        connection.session().epoch(),
                         self,
                         connection.persistent(),
                         subscription.qos(),
@@ -67,16 +68,12 @@ public final class GroupCommands {
 
     /** Returns the client's Maximum Packet Size, unless the broker accepts no larger message anyway. */
     private int packetBytesMax(GroupMember connection) {
-        long limit = connection.clientPacketBytesMax();
+        OutboundDeliveries client = connection.deliveries();
+        long limit = client == null ? Long.MAX_VALUE : client.packetBytesMax();
         return limit < limits.sessionSettings().packets().bytesMax() ? (int) limit : SharedCommand.Join.ANY_SIZE;
     }
 
     void submit(String filter, SharedCommand command, Consumer<? super Result> handler) {
         lanes.lane(lanes.partitionOfShared(filter)).submit(command, true, handler);
-    }
-
-    /** Queues the outcomes of lent messages now, so that the caller's next command cannot overtake them. */
-    void flushOffers() {
-        loans.flush();
     }
 }

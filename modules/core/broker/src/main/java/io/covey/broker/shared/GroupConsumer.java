@@ -155,7 +155,7 @@ final class GroupConsumer {
 
     void attached() {
         if (inheritedBelow == UNKNOWN) {
-            inheritedBelow = connection.persistent() ? connection.nextSequence() : 0;
+            inheritedBelow = connection.persistent() ? connection.queue().nextSequence() : 0;
         }
     }
 

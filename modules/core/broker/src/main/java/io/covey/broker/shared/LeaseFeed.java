@@ -91,7 +91,7 @@ final class LeaseFeed {
 
     void attach(GroupMember connection, boolean idle) {
         GroupCommand.Attachment attachment = new GroupCommand.Attachment(
-                shard.self, id, connection.clientId(), connection.incarnation(), connection.epoch(), idle);
+                shard.self, id, connection.clientId(), connection.session().incarnation(), connection.session().epoch(), idle);
         reportedWindow = consumer.window(this);
         reports.lane.submit(
                 new GroupCommand.Attach(queue(), attachment, reportedWindow, shard.policies.spreadAfter()),

@@ -2,7 +2,6 @@ package io.covey.broker.shared;
 
 import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.delivery.Receiver;
-import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ActiveTracer;
@@ -13,10 +12,9 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SharedStrategy;
-import io.covey.connection.spi.SharedDeliveryCallback;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -24,17 +22,14 @@ import io.covey.protocol.QoS;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.SharedRoute;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to Shared Subscriptions whose members are all transient [MQTT 5.0, 4.8.2]. The publisher's shard picks
- * a shard round-robin, weighted by its number of members, and that shard picks a member. A message is forwarded to
- * another shard if it finds no suitable member, or if its member is too slow or leaves without completing it. QoS 0
- * messages of ordered groups pick the shard and the member by their key instead. Confined to the shard's event
- * loop.
+ * Sends QoS 0 messages directly to members of Shared Subscriptions [MQTT 5.0, 4.8.2]. The publisher's shard picks a
+ * shard round-robin, weighted by its number of members, and that shard picks a member. A message that finds no suitable
+ * member is forwarded to another shard. An ordered group picks the shard and the member by the message's key instead.
+ * {@link LegacyGroups} route their other messages in the same way. Confined to the shard's event loop.
  */
 public final class SharedFanOut {
     /**
@@ -49,8 +44,6 @@ public final class SharedFanOut {
     /** How many shards a message visits in search of a member that accepts its size. */
     private static final int SIZE_SEARCH_SHARDS_MAX = 64;
 
-    private static final long DELAY_CHECK_MICROS = 250_000;
-
     /** How many members of one shard are offered a message. */
     private static final int ATTEMPTS_MAX = 16;
 
@@ -61,7 +54,7 @@ public final class SharedFanOut {
     private final EventLoop loop;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
-    private final Lanes lanes;
+    private final LegacyGroups legacy;
     private final Channels channels;
     private final LocalSubscriptions<Receiver> subscriptions;
     private final SharedPolicies policies;
@@ -69,13 +62,9 @@ public final class SharedFanOut {
     private final PublishDeduplicator recent = new PublishDeduplicator();
     private final TopicCache<RoundRobinCursor> turns = new TopicCache<>(TURNS_MAX);
 
-    /** The members for which messages wait. A timer checks them while there are any. */
-    private final Set<Receiver> backlogged = new LinkedHashSet<>();
-
-    private boolean checking;
-
-    /** What a message requires of a member that cannot take it immediately. */
+    /** What a message requires of a member. */
     private enum Requirement {
+        IDLE_AND_LARGE_ENOUGH,
         FAST_AND_LARGE_ENOUGH,
         LARGE_ENOUGH,
         NONE
@@ -91,36 +80,31 @@ public final class SharedFanOut {
         private int next;
     }
 
-    /** A message in flight to a member of one group. It is also the receipt for the member that accepts it. */
-    private final class ForwardedReceipt implements SharedDeliveryCallback {
+    /** A message in flight to a member of one group. */
+    public final class Forwarded {
         private final String filter;
         private final String publisher;
         private final Message message;
         private final int passes;
 
-        private ForwardedReceipt(String filter, String publisher, Message message, int passes) {
+        private Forwarded(String filter, String publisher, Message message, int passes) {
             this.filter = filter;
             this.publisher = publisher;
             this.message = message;
             this.passes = passes;
         }
 
-        private ForwardedReceipt after(int morePasses) {
-            return new ForwardedReceipt(filter, publisher, message, morePasses);
+        private Forwarded after(int morePasses) {
+            return new Forwarded(filter, publisher, message, morePasses);
         }
 
-        @Override
-        public void completed() {
-            // Nothing waits for the completion.
+        /** Passes the message to another member. */
+        public void forward() {
+            SharedFanOut.this.forward(this);
         }
 
-        @Override
-        public void returned() {
-            forward(this);
-        }
-
-        @Override
-        public boolean isMovable() {
+        /** Returns whether the message has not yet searched all shards for a member that is not slow. */
+        public boolean mayFindFaster() {
             SharedRoute route = route(this, true);
             return route != null && route.memberCount() > 1 && passes < fastSearchPasses(route);
         }
@@ -131,7 +115,7 @@ public final class SharedFanOut {
             EventLoop loop,
             BrokerEvents events,
             ActiveTracer tracing,
-            Lanes lanes,
+            LegacyGroups legacy,
             Channels channels,
             LocalSubscriptions<Receiver> subscriptions,
             SharedPolicies policies,
@@ -141,22 +125,10 @@ public final class SharedFanOut {
         this.loop = loop;
         this.events = events;
         this.tracing = tracing;
-        this.lanes = lanes;
+        this.legacy = legacy;
         this.channels = channels;
         this.subscriptions = subscriptions;
         this.routes = routes;
-    }
-
-    /** Returns a full channel if all channels to this group's members are full, otherwise null. */
-    public @Nullable BackPressureSource blocked(SharedRoute route) {
-        BackPressureSource full = null;
-        for (ShardAddress shard : route.shards()) {
-            full = shard.equals(self) ? null : channels.full(shard);
-            if (full == null) {
-                return null;
-            }
-        }
-        return full;
     }
 
     /** Picks the shard whose member gets a message. The group must have a member. */
@@ -182,11 +154,10 @@ public final class SharedFanOut {
             deliver(filter, 0, publisher, message, origin);
             return null;
         }
-        return send(chosen, new ForwardedReceipt(filter, publisher, message, 0), origin);
+        return send(chosen, new Forwarded(filter, publisher, message, 0), origin);
     }
 
-    private @Nullable BackPressureSource send(
-            ShardAddress shard, ForwardedReceipt passed, @Nullable DeduplicationId origin) {
+    private @Nullable BackPressureSource send(ShardAddress shard, Forwarded passed, @Nullable DeduplicationId origin) {
         return channels.offer(
                 shard,
                 new ShardMessage.Publishes.PublishItem(
@@ -265,20 +236,22 @@ public final class SharedFanOut {
         if (origin != null && passes == 0 && recent.isDuplicate(ofGroup(origin, filter))) {
             return;
         }
-        ForwardedReceipt passed = new ForwardedReceipt(filter, publisher, message, passes);
+        Forwarded passed = new Forwarded(filter, publisher, message, passes);
         int slot = slot(filter, publisher, message);
         if (!(slot >= 0 && deliveredByKey(passed, slot)) && !delivered(passed, Requirement.FAST_AND_LARGE_ENOUGH)) {
             forward(passed);
         }
     }
 
-    private boolean deliveredByKey(ForwardedReceipt passed, int slot) {
+    private boolean deliveredByKey(Forwarded passed, int slot) {
         LocalSubscriptions.SharedMember<Receiver> member = subscriptions.heaviestShared(
                 passed.filter,
-                each -> each.acceptsShared(passed.message)
+                each -> meets(each, Requirement.LARGE_ENOUGH, passed.message)
                         ? SharedStrategy.weight(each.clientId().hashCode(), slot)
                         : Long.MIN_VALUE);
-        return member != null && member.session().acceptsShared(passed.message) && buffered(passed, member);
+        return member != null
+                && meets(member.session(), Requirement.LARGE_ENOUGH, passed.message)
+                && buffered(passed, member);
     }
 
     private static DeduplicationId ofGroup(DeduplicationId origin, String filter) {
@@ -286,11 +259,11 @@ public final class SharedFanOut {
                 origin.source() + '\n' + filter, origin.incarnation(), origin.number(), origin.floor());
     }
 
-    private boolean delivered(ForwardedReceipt passed, Requirement required) {
+    private boolean delivered(Forwarded passed, Requirement required) {
         Message message = passed.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
         LocalSubscriptions.SharedMember<Receiver> member = subscriptions.nextShared(
-                passed.filter, above0, each -> each.canSendSharedNow() && each.acceptsShared(message));
+                passed.filter, above0, each -> meets(each, Requirement.IDLE_AND_LARGE_ENOUGH, message));
         if (member != null && delivered(passed, member)) {
             return true;
         }
@@ -300,7 +273,7 @@ public final class SharedFanOut {
                 return false;
             }
             if (delivered(passed, member)) {
-                watch(member.session());
+                legacy.watch(member.session());
                 return true;
             }
         }
@@ -308,46 +281,44 @@ public final class SharedFanOut {
     }
 
     private boolean meets(Receiver member, Requirement required, Message message) {
-        return switch (required) {
-            case FAST_AND_LARGE_ENOUGH -> member.acceptsShared(message) && !member.isSlowMember(loop.clusterMillis());
-            case LARGE_ENOUGH -> member.acceptsShared(message);
-            case NONE -> member.isOpen();
-        };
+        OutboundDeliveries client = member.deliveries();
+        return client != null
+                && switch (required) {
+                    case IDLE_AND_LARGE_ENOUGH -> client.canSendNow() && client.acceptsShared(message);
+                    case FAST_AND_LARGE_ENOUGH -> client.acceptsShared(message) && !legacy.isSlow(client);
+                    case LARGE_ENOUGH -> client.acceptsShared(message);
+                    case NONE -> true;
+                };
     }
 
-    private boolean delivered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<Receiver> member) {
-        return member.session().deliverShared(passed, delivery(passed.message, member), loop.clusterMillis());
+    private boolean delivered(Forwarded passed, LocalSubscriptions.SharedMember<Receiver> member) {
+        OutboundDeliveries client = member.session().deliveries();
+        if (client == null) {
+            return false;
+        }
+        Delivery delivery = delivery(passed.message, member);
+        if (delivery.qos() != QoS.AT_MOST_ONCE) {
+            return legacy.deliver(passed, client, delivery);
+        }
+        if (client.isWritable()) {
+            client.deliver(delivery, loop.clusterMillis());
+        }
+        return client.isWritable();
     }
 
     /** Delivers a QoS 0 message even if the member is not writable, within that connection's limits. */
-    private boolean buffered(ForwardedReceipt passed, LocalSubscriptions.SharedMember<Receiver> member) {
-        return member.session().deliverOffered(passed, delivery(passed.message, member), loop.clusterMillis());
+    private boolean buffered(Forwarded passed, LocalSubscriptions.SharedMember<Receiver> member) {
+        OutboundDeliveries client = member.session().deliveries();
+        if (client != null) {
+            client.deliver(delivery(passed.message, member), loop.clusterMillis());
+        }
+        return client != null;
     }
 
     private static Delivery delivery(Message message, LocalSubscriptions.SharedMember<Receiver> member) {
         QoS qos = message.qos().min(member.subscription().qos()); // [MQTT-4.8.2-3]
         boolean retain = message.retain() && member.subscription().retainAsPublished();
         return new Delivery(message, qos, retain, member.subscriptionIds());
-    }
-
-    private void watch(Receiver member) {
-        if (member.hasWaitingShared() && backlogged.add(member) && !checking) {
-            checking = true;
-            loop.schedule(DELAY_CHECK_MICROS, this::moveDelayed);
-        }
-    }
-
-    /** Passes the messages that wait for slow members to other members. */
-    private void moveDelayed() {
-        long nowMillis = loop.clusterMillis();
-        for (Receiver member : List.copyOf(backlogged)) {
-            member.takeDelayedShared(nowMillis).forEach(SharedDeliveryCallback::returned);
-        }
-        backlogged.removeIf(member -> !member.hasWaitingShared());
-        checking = !backlogged.isEmpty();
-        if (checking) {
-            loop.schedule(DELAY_CHECK_MICROS, this::moveDelayed);
-        }
     }
 
     private static int fastSearchPasses(SharedRoute route) {
@@ -358,7 +329,7 @@ public final class SharedFanOut {
      * Passes a message to another member, if there is one. The first passes look for a member that is not slow, the
      * next for one that accepts the size, and the last for any with capacity.
      */
-    private void forward(ForwardedReceipt passed) {
+    private void forward(Forwarded passed) {
         boolean above0 = passed.message.qos() != QoS.AT_MOST_ONCE;
         SharedRoute route = route(passed, above0);
         if (route == null) {
@@ -366,12 +337,7 @@ public final class SharedFanOut {
             return;
         }
         if (above0 && route.partition() != SharedRoute.NO_PARTITION) {
-            // The group has gained a persistent member.
-            lanes.lane(route.partition())
-                    .submit(
-                            new SharedCommand.ReturnToGroup(passed.filter, "", 0, List.of(passed.message), false, null),
-                            true,
-                            result -> {});
+            legacy.returnToBucket(route, passed.message);
             return;
         }
         int fastEnd = fastSearchPasses(route);
@@ -389,7 +355,7 @@ public final class SharedFanOut {
     }
 
     /** Delivers a message on this shard, or else sends it to the group's next shard. Returns false if neither works. */
-    private boolean placed(ForwardedReceipt passed, Requirement required, SharedRoute route) {
+    private boolean placed(Forwarded passed, Requirement required, SharedRoute route) {
         if (delivered(passed, required)) {
             return true;
         }
@@ -402,7 +368,7 @@ public final class SharedFanOut {
         return true;
     }
 
-    private void forwardToAny(ForwardedReceipt next, SharedRoute route, boolean mayPass) {
+    private void forwardToAny(Forwarded next, SharedRoute route, boolean mayPass) {
         boolean above0 = next.message.qos() != QoS.AT_MOST_ONCE;
         if (mayPass) {
             if (delivered(next, Requirement.NONE)) {
@@ -428,7 +394,7 @@ public final class SharedFanOut {
         }
     }
 
-    private void reportLoss(ForwardedReceipt passed, DropReport.Cause cause) {
+    private void reportLoss(Forwarded passed, DropReport.Cause cause) {
         if (passed.message.qos() != QoS.AT_MOST_ONCE) {
             events.lost(DropReport.of(passed.filter, cause, 0, passed.message));
         }
@@ -437,13 +403,13 @@ public final class SharedFanOut {
     /**
      * Buffers a QoS 0 message for one of this shard's members when none is writable, within that connection's limits.
      */
-    private boolean awaitsReader(ForwardedReceipt passed) {
-        LocalSubscriptions.SharedMember<Receiver> member =
-                subscriptions.nextShared(passed.filter, false, Receiver::isOpen);
+    private boolean awaitsReader(Forwarded passed) {
+        LocalSubscriptions.SharedMember<Receiver> member = subscriptions.nextShared(
+                passed.filter, false, each -> each.session().isOpen());
         return member != null && buffered(passed, member);
     }
 
-    private @Nullable SharedRoute route(ForwardedReceipt passed, boolean above0) {
+    private @Nullable SharedRoute route(Forwarded passed, boolean above0) {
         for (SharedRoute route : routes.shared(passed.message.topic(), above0)) {
             if (route.filter().equals(passed.filter)) {
                 return route;

@@ -111,7 +111,7 @@ public final class SharedMemberships {
 
     private void joinAgain(String filter, Runnable rejected, Runnable live) {
         GroupConsumer consumer = subscribed.get(filter);
-        if (consumer == null || !connection.isOpen()) {
+        if (consumer == null || !connection.session().isOpen()) {
             live.run();
         } else {
             join(consumer.subscription(), rejected, live);
@@ -171,11 +171,11 @@ public final class SharedMemberships {
         if (consumer != null) {
             consumer.leave();
         }
-        if (consumer != null || !connection.isOpen() && TopicFilters.isShared(filter)) {
+        if (consumer != null || !connection.session().isOpen() && TopicFilters.isShared(filter)) {
             groups.submit(
                     filter,
                     new SharedCommand.Leave(
-                            filter, connection.clientId(), connection.incarnation(), connection.epoch()),
+                            filter, connection.clientId(), connection.session().incarnation(), connection.session().epoch()),
                     result -> {});
         }
     }
@@ -185,31 +185,22 @@ public final class SharedMemberships {
         for (int i = 0; i < shares.size(); i++) {
             Result.ShareProgress share = shares.get(i);
             GroupConsumer consumer = subscribed.get(share.filter());
-            if (consumer != null && consumer.isAttached()) {
-                continue;
+            if (consumer == null || !consumer.isAttached()) {
+                groups.legacy.reportProgress(connection.session(), share);
             }
-            groups.submit(
-                    share.filter(),
-                    new SharedCommand.ReportProgress(
-                            share.filter(),
-                            connection.clientId(),
-                            connection.incarnation(),
-                            share.completed(),
-                            connection.epoch()),
-                    result -> {});
         }
     }
 
     /** Handles the closed connection. A persistent session remains an offline member; a transient one leaves. */
     public void end() {
-        groups.flushOffers();
+        groups.legacy.flush();
         active.forEach(GroupConsumer::close);
         subscribed.values().forEach(GroupConsumer::close);
         for (String filter : List.copyOf(subscribed.keySet())) {
             if (connection.persistent()) {
                 groups.submit(
                         filter,
-                        new SharedCommand.MemberOffline(filter, connection.clientId(), connection.epoch()),
+                        new SharedCommand.MemberOffline(filter, connection.clientId(), connection.session().epoch()),
                         result -> {});
             } else {
                 leave(filter);

@@ -69,7 +69,7 @@ public final class ConnectionSubscriptions {
 
     private void begin(int packetId, List<Subscription> wanted) {
         SubscribeFlow flow = factory.create(this, memberships, connection, pipeline, packetId, wanted);
-        if (connection.isOpen()) {
+        if (connection.session().isOpen()) {
             flows = flows.isEmpty() ? new ArrayList<>(1) : flows;
             flows.add(flow);
         }
@@ -95,14 +95,15 @@ public final class ConnectionSubscriptions {
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
         filters.forEach(memberships::leave);
         if (connection.persistent()) {
-            Command unsubscribe = new Command.Unsubscribe(connection.clientId(), connection.epoch(), filters);
+            Command unsubscribe = new Command.Unsubscribe(
+                    connection.clientId(), connection.session().epoch(), filters);
             Runnable active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
-            connection.lane().submit(unsubscribe, true, result -> {
+            connection.session().lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> table.remove(connection, filter));
                     unsubscribed(packetId, changed.existed());
                 } else {
-                    connection.superseded();
+                    connection.session().superseded();
                 }
                 active.run();
             });
@@ -121,14 +122,15 @@ public final class ConnectionSubscriptions {
         });
         table.announceRoutes(null);
         if (connection.persistent()) {
-            Command unsubscribe = new Command.Unsubscribe(connection.clientId(), connection.epoch(), filters);
-            connection.lane().submit(unsubscribe, true, result -> {});
+            Command unsubscribe = new Command.Unsubscribe(
+                    connection.clientId(), connection.session().epoch(), filters);
+            connection.session().lane().submit(unsubscribe, true, result -> {});
         }
     }
 
     private void unsubscribed(int packetId, List<Boolean> existed) {
         table.announceRoutes(null);
-        if (connection.isOpen()) {
+        if (connection.session().isOpen()) {
             List<ReasonCode> reasons = new ArrayList<>(existed.size());
             for (boolean was : existed) {
                 reasons.add(was ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED); // [MQTT-3.11.3-2]
@@ -179,7 +181,7 @@ public final class ConnectionSubscriptions {
 
     /** Records retained messages that a new subscription skips because of its Retain Handling. */
     void passOver(List<Message> messages, Subscription subscription) {
-        if (connection.isOpen()) {
+        if (connection.session().isOpen()) {
             messages.forEach(message -> copies().skip(message, subscription));
         }
     }

@@ -55,7 +55,7 @@ public final class ShardSubscriptions {
     boolean add(SubscribingClient connection, Subscription subscription) {
         boolean existed = subscriptions.add(connection, subscription);
         if (!connection.persistent()) { // a persistent session's bucket records the event
-            eventReports.subscribed(connection, subscription);
+            eventReports.subscribed(connection.session(), subscription);
         }
         return existed;
     }
@@ -63,7 +63,7 @@ public final class ShardSubscriptions {
     /** Removes a subscription, and returns whether it existed. */
     boolean remove(SubscribingClient connection, String filter) {
         if (!connection.persistent()) {
-            eventReports.unsubscribing(connection, subscription(connection, filter));
+            eventReports.unsubscribing(connection.session(), subscription(connection, filter));
         }
         return subscriptions.remove(connection, filter);
     }

@@ -120,12 +120,12 @@ final class SubscribeFlow {
         /** Postpones the read if other reads have filled the chunk meanwhile. */
         @Override
         public boolean begins() {
-            if (connection.isOpen() && !isChunkFull()) {
+            if (connection.session().isOpen() && !isChunkFull()) {
                 return true;
             }
             reading--;
             continued.addFirst(this);
-            if (reading == 0 && connection.isOpen()) {
+            if (reading == 0 && connection.session().isOpen()) {
                 answer();
             }
             return false;
@@ -201,26 +201,28 @@ final class SubscribeFlow {
      * arrives live. Wildcard filters are excluded, since that would cost as much as a normal retained read.
      */
     private boolean passesOver(String filter) { // [MQTT-3.3.1-11]
-        return connection.isOpen()
+        return connection.session().isOpen()
                 && !TopicFilters.hasWildcard(filter)
                 && !TopicFilters.isShared(filter)
                 && table.subscription(connection, filter) == null;
     }
 
     private void begin() {
-        if (!connection.isOpen() && !connection.persistent()) {
+        if (!connection.session().isOpen() && !connection.persistent()) {
             return; // the session has ended
         }
         awaitingRoutes = connection.persistent() ? 2 : 1;
-        if (connection.isOpen()) {
+        if (connection.session().isOpen()) {
             joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
             active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection
+                    .session()
                     .lane()
                     .submit(
-                            new Command.Subscribe(connection.clientId(), connection.epoch(), subscriptions),
+                            new Command.Subscribe(
+                                    connection.clientId(), connection.session().epoch(), subscriptions),
                             true,
                             new Lane.RouteWaiter(this::stored, this::routesLive));
         } else {
@@ -250,7 +252,7 @@ final class SubscribeFlow {
             active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
         }
         atBucket.run();
-        if (!connection.isOpen()) {
+        if (!connection.session().isOpen()) {
             awaitingRoutes--; // this shard's routes are no longer announced
             return;
         }
@@ -266,7 +268,7 @@ final class SubscribeFlow {
             connection.subscribed(packetId, Collections.nCopies(subscriptions.size(), ReasonCode.QUOTA_EXCEEDED));
             owner.done(this);
         } else {
-            connection.superseded();
+            connection.session().superseded();
         }
     }
 
@@ -318,7 +320,7 @@ final class SubscribeFlow {
     }
 
     private void read() {
-        if (!connection.isOpen()) {
+        if (!connection.session().isOpen()) {
             return;
         }
         while (reading < readsMax() && hasMoreToRead() && !isChunkFull()) {
@@ -383,9 +385,11 @@ final class SubscribeFlow {
         }
         enqueuing = true;
         connection
+                .session()
                 .lane()
                 .submit(
-                        new Command.EnqueueRetained(connection.clientId(), connection.epoch(), items),
+                        new Command.EnqueueRetained(
+                                connection.clientId(), connection.session().epoch(), items),
                         true,
                         this::deliver);
     }
@@ -420,7 +424,7 @@ final class SubscribeFlow {
 
     private void deliver(@Nullable Result enqueued) {
         enqueuing = false;
-        if (!connection.isOpen()) {
+        if (!connection.session().isOpen()) {
             return;
         }
         if (!answered) {
@@ -449,7 +453,7 @@ final class SubscribeFlow {
         if (reading > 0 || enqueuing || !answered) {
             return;
         }
-        while (!found.isEmpty() && connection.isOpen()) {
+        while (!found.isEmpty() && connection.session().isOpen()) {
             FoundMessage next = found.element();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {
                 if (queueHasCapacity()) {

@@ -9,7 +9,10 @@ import io.covey.protocol.ReasonCode;
 import java.util.List;
 
 /** A connection as the sender of SUBSCRIBE and UNSUBSCRIBE. */
-public interface SubscribingClient extends Receiver, EventSource {
+public interface SubscribingClient extends Receiver {
+    @Override
+    EventSource session();
+
     void subscribed(int packetId, List<ReasonCode> reasons);
 
     void unsubscribed(int packetId, List<ReasonCode> reasons);

@@ -115,9 +115,7 @@ public final class LeasedDeliveries {
      * messages through its queue instead.
      */
     public void send(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        if (delivery.qos() == QoS.AT_MOST_ONCE) {
-            session.deliverOffered(receipt, delivery, nowMillis);
-        } else if (!parameters.persistent()) {
+        if (delivery.qos() == QoS.AT_MOST_ONCE || !parameters.persistent()) {
             session.sendShared(receipt, delivery, nowMillis);
         } else if (session.isToBeSent(delivery, nowMillis)) {
             int packetId = nextPacketId(nowMillis);
@@ -142,8 +140,7 @@ public final class LeasedDeliveries {
 
     /** Returns whether a persistent session's messages below this sequence have been sent, as far as they have arrived. */
     public boolean hasSentBelow(long sequence) {
-        // A transient session may still have older messages of groups from format version 8.
-        return session.firstWaitingSequence() >= sequence && !session.shared().hasWaiting();
+        return session.firstWaitingSequence() >= sequence && session.legacy().isEmpty();
     }
 
     /** Returns whether the client has completed the session's messages in a range, as far as they have arrived. */

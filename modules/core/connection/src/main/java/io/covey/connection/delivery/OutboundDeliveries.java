@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  * [MQTT-4.4.0-2].
  */
 public final class OutboundDeliveries {
-    /** The placeholder sequence of a queued message that is numbered only when it is sent. */
-    private static final long NOT_NUMBERED = -1;
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
@@ -51,15 +49,11 @@ public final class OutboundDeliveries {
     private final OutboundWindow window = new OutboundWindow();
     private final SharedDeliveries shared = new SharedDeliveries();
     private final boolean persistent;
-    private Permissions permissions;
-    private @Nullable ArrayDeque<QueueEntry> waiting;
-    /** Bytes in the queue of a transient session. A persistent session's queue is bounded by its bucket. */
-    private long waitingBytes;
-    /**
-     * The entries of a transient session's queue whose large messages count towards the shard's limit. Null before the
-     * first.
-     */
-    private @Nullable Set<QueueEntry> counted;
+    private final DeliveryChecks checks;
+
+    /** Null until a message has to wait. */
+    private @Nullable WaitingMessages waiting;
+
 
     /** The QoS 0 messages buffered while the socket is not writable. */
     private @Nullable SlowConsumerBuffer unread;
@@ -77,7 +71,7 @@ public final class OutboundDeliveries {
             ConnectionParameters parameters,
             ClientOutput output,
             Permissions permissions) {
-        this.permissions = permissions;
+        this.checks = new DeliveryChecks(effects, parameters, output, permissions);
         this.effects = effects;
         this.settings = settings;
         this.parameters = parameters;
@@ -91,12 +85,12 @@ public final class OutboundDeliveries {
 
     /** Replaces the client's permissions. They also apply to messages that are already queued. */
     public void setPermissions(Permissions granted) {
-        permissions = granted;
+        checks.permissions = granted;
     }
 
     /** Returns the client's permissions. */
     public Permissions permissions() {
-        return permissions;
+        return checks.permissions;
     }
 
     public int inFlight() {
@@ -112,9 +106,17 @@ public final class OutboundDeliveries {
 
     /** Returns the sequence of a persistent session's first unsent message, or {@link Long#MAX_VALUE}. */
     long firstWaitingSequence() {
-        return persistent && waiting != null && !waiting.isEmpty()
-                ? waiting.element().sequence()
+        return persistent && waiting() > 0 ? waitingMessages().first().sequence()
                 : Long.MAX_VALUE;
+    }
+
+    public WaitingMessages waitingMessages() {
+        waiting = waiting == null ? new WaitingMessages(effects, settings, parameters.clientId()) : waiting;
+        return waiting;
+    }
+
+    public LegacyMessages legacy() {
+        return waiting == null ? LegacyMessages.NONE : waiting.legacy;
     }
 
     public int waiting() {
@@ -164,34 +166,20 @@ public final class OutboundDeliveries {
             if (entry.state() == QueueEntry.State.RECEIVED) {
                 window.publishedBefore(entry.sequence());
                 sendPubRel(QueueEntry.packetId(entry.sequence()), ReasonCode.SUCCESS); // [MQTT-4.3.3-6]
-            } else if (isDeniedOfGroup(entry, opened)) {
+            } else if (checks.isDeniedOfGroup(entry, opened)) {
                 leased().withhold(entry);
             } else {
-                await(entry);
+                waitingMessages().add(entry);
             }
         }
         sendWaiting(nowMillis);
     }
 
-    /** Also considers the groups that the client has left while its session has their messages. */
-    private boolean isDeniedOfGroup(QueueEntry entry, Result.SessionOpened opened) {
-        String topic = entry.message().topic();
-        return entry.qos() == QoS.EXACTLY_ONCE
-                && !permissions.mayReceive(topic)
-                && Stream.concat(
-                                opened.subscriptions().stream().map(Subscription::filter),
-                                opened.shares().stream().map(Result.ShareProgress::filter))
-                        .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
-                        .map(TopicFilters::isShared)
-                        .reduce(Boolean::logicalAnd)
-                        .orElse(false);
-    }
 
     /** Sends entries that are in the window ahead of those that wait. */
     void sendFirst(List<QueueEntry> entries, long nowMillis) {
-        waiting = waiting == null ? new ArrayDeque<>() : waiting;
         for (int i = entries.size() - 1; i >= 0; i--) {
-            waiting.addFirst(entries.get(i));
+            waitingMessages().addFirst(entries.get(i));
         }
         sendWaiting(nowMillis);
     }
@@ -202,14 +190,14 @@ public final class OutboundDeliveries {
         if (waiting() == 0 && hasWindowSpace() && hasPacketId(sequence)) {
             send(sequence, delivery, false, nowMillis);
         } else {
-            await(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
+            waitingMessages().add(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
         }
     }
 
     /** Sends the next entry that the bucket has dispatched, or queues it until the window has space. */
     void next(QueueEntry entry, long nowMillis) {
         window.add(entry.sequence());
-        await(entry);
+        waitingMessages().add(entry);
         sendWaiting(nowMillis);
     }
 
@@ -222,117 +210,37 @@ public final class OutboundDeliveries {
                     "QoS 1 and 2 messages for a persistent session must come from its queue");
         } else if (waiting() == 0 && hasWindowSpace()) {
             sendNumbered(delivery, nowMillis);
-        } else if (!dropOldestToFit(delivery.message())) {
-            reportFull(delivery.message());
-        } else if (!queueTransient(delivery, null)) {
-            effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, delivery.message());
-            reportLoss(DropReport.Cause.NODE_UNREAD_BYTES, 0, delivery.message());
+        } else {
+            waitingMessages().offer(delivery);
         }
     }
 
-    /**
-     * Queues a message for a transient session. Returns false if it is large and the shard has no memory for it: the
-     * limits of single queues do not bound their sum.
-     */
-    private boolean queueTransient(Delivery delivery, @Nullable SharedDeliveryCallback receipt) {
-        QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
-        if (Message.isLarge(delivery.message().payload())) {
-            if (!effects.hold(delivery.message())) {
-                return false;
-            }
-            counted = counted == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : counted;
-            counted.add(entry);
-        }
-        if (receipt != null) {
-            shared.waits(entry, receipt);
-        }
-        await(entry);
-        waitingBytes += delivery.message().sizeBytes();
-        return true;
-    }
 
-    /** Stops counting an entry that has left a transient session's queue. */
-    private void dequeued(QueueEntry entry) {
-        waitingBytes -= entry.message().sizeBytes();
-        if (counted != null && counted.remove(entry)) {
-            effects.releaseMemory(entry.message());
-        }
-    }
 
-    /**
-     * Delivers a Shared Subscription message to a transient session, or at QoS 0.
-     *
-     * @return false if the client has no capacity, so that another member must get the message
-     */
-    public boolean deliverShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        if (delivery.qos() == QoS.AT_MOST_ONCE) {
-            if (writable) {
-                deliverAtMostOnce(delivery, nowMillis);
-                receipt.completed();
-            }
-            return writable;
-        }
-        if (!canSendNow()) {
-            return queueAdmits(delivery.message()) && queueTransient(delivery, receipt);
-        }
-        deliverOffered(receipt, delivery, nowMillis);
-        return true;
-    }
 
-    /** Like {@link #deliverShared}, but ignores the queue limits, because the group already bounds its offers. */
-    public void deliverOffered(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
+
+    /** Sends a group's message at QoS 0, or to a transient session whose window has space. */
+    public void sendShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             deliverAtMostOnce(delivery, nowMillis);
             receipt.completed();
-        } else if (canSendNow()) {
-            sendShared(receipt, delivery, nowMillis);
         } else {
-            QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
-            shared.waits(entry, receipt);
-            await(entry);
-            waitingBytes += delivery.message().sizeBytes();
+            shared.sends(receipt, delivery.qos(), lastSent + 1);
+            sendNumbered(delivery, nowMillis);
         }
     }
 
-    void sendShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
-        shared.sends(receipt, delivery.qos(), lastSent + 1);
-        sendNumbered(delivery, nowMillis);
-    }
 
-    public SharedDeliveries shared() {
-        return shared;
-    }
-
-    /** Removes and returns the Shared Subscription messages that other members should get, if the client is too slow. */
-    public List<SharedDeliveryCallback> takeDelayedShared(long nowMillis) {
-        ArrayDeque<QueueEntry> entries = waiting;
-        if (entries == null || !shared.detectDelay(nowMillis)) {
-            return List.of();
-        }
-        List<SharedDeliveryCallback> taken = new ArrayList<>();
-        for (int left = entries.size(); left > 0; left--) {
-            QueueEntry entry = entries.remove();
-            SharedDeliveryCallback receipt = shared.takeMovable(entry);
-            if (receipt == null) {
-                entries.add(entry);
-            } else {
-                dequeued(entry);
-                taken.add(receipt);
-            }
-        }
-        return taken;
-    }
 
     /** Returns the client's Maximum Packet Size. */
     public long packetBytesMax() {
         return parameters.maximumPacketBytes();
     }
 
+
     /** Returns whether the client may read a message, and it is certain to be within the Maximum Packet Size. */
     public boolean acceptsShared(Message message) {
-        return (packetBytesMax() == ConnectionParameters.NO_PACKET_LIMIT
-                        || message.packetBytesMax() <= packetBytesMax())
-                && permissions.mayReceive(message.topic());
+        return checks.acceptsShared(message);
     }
 
     /** Returns whether a message could be sent immediately. */
@@ -348,11 +256,10 @@ public final class OutboundDeliveries {
         if (unread != null) {
             unread.clear();
         }
-        if (counted != null) {
-            counted.forEach(entry -> effects.releaseMemory(entry.message()));
-            counted = null;
+        List<SharedDeliveryCallback> returned = shared.end();
+        if (waiting != null) {
+            waiting.end(returned);
         }
-        List<SharedDeliveryCallback> returned = shared.end(waiting == null ? List.of() : waiting);
         int lost = persistent ? 0 : waiting() + window.unacknowledged() - returned.size();
         if (lost > 0) {
             effects.reportLoss(new DropReport(parameters.clientId(), DropReport.Cause.SESSION_CLOSED, 0, "", lost));
@@ -360,47 +267,9 @@ public final class OutboundDeliveries {
         return returned;
     }
 
-    private boolean queueAdmits(Message message) {
-        return waiting() < settings.queue().messagesMax()
-                && waitingBytes + message.sizeBytes() <= settings.queue().bytesMax();
-    }
 
-    /**
-     * Returns whether a message fits into a transient session's queue, after dropping the oldest messages if the
-     * overflow policy allows it. Shared Subscription messages are never dropped, since other members could receive
-     * them.
-     */
-    private boolean dropOldestToFit(Message message) {
-        boolean mayDrop = settings.queue().overflow() == QueueOverflow.DROP_OLDEST
-                && message.sizeBytes() <= settings.queue().bytesMax();
-        ArrayDeque<QueueEntry> entries = waiting;
-        while (!queueAdmits(message)) {
-            QueueEntry oldest = mayDrop && entries != null ? entries.peek() : null;
-            if (entries == null || oldest == null || shared.isWaiting(oldest)) {
-                return false;
-            }
-            reportFull(oldest.message());
-            entries.remove();
-            dequeued(oldest);
-        }
-        return true;
-    }
 
-    private void reportFull(Message message) {
-        effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, message);
-        if (waiting() >= settings.queue().messagesMax()) {
-            reportLoss(
-                    DropReport.Cause.TRANSIENT_QUEUE_MESSAGES, settings.queue().messagesMax(), message);
-        } else {
-            reportLoss(DropReport.Cause.TRANSIENT_QUEUE_BYTES, settings.queue().bytesMax(), message);
-        }
-    }
 
-    private void reportLoss(DropReport.Cause cause, long limit, Message message) {
-        if (message.qos() != QoS.AT_MOST_ONCE) {
-            effects.reportLoss(DropReport.of(parameters.clientId(), cause, limit, message));
-        }
-    }
 
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
         if (!writable) {
@@ -422,12 +291,6 @@ public final class OutboundDeliveries {
         }
     }
 
-    private void await(QueueEntry entry) {
-        if (waiting == null) {
-            waiting = new ArrayDeque<>();
-        }
-        waiting.add(entry);
-    }
 
     private boolean hasWindowSpace() {
         // [MQTT-4.9.0-2]
@@ -441,15 +304,16 @@ public final class OutboundDeliveries {
     }
 
     void sendWaiting(long nowMillis) {
-        ArrayDeque<QueueEntry> entries = waiting;
+        WaitingMessages entries = waiting;
         while (entries != null
-                && !entries.isEmpty()
+                && entries.size() > 0
                 && hasWindowSpace()
-                && hasPacketId(entries.element().sequence())) {
-            QueueEntry entry = entries.remove();
-            if (entry.sequence() == NOT_NUMBERED) {
-                dequeued(entry);
-                shared.sends(entry, lastSent + 1);
+                && hasPacketId(entries.first().sequence())) {
+            QueueEntry entry = entries.removeFirst();
+            SharedDeliveryCallback receipt = entries.legacy.take(entry);
+            if (receipt != null) {
+                sendShared(receipt, entry.delivery(), nowMillis);
+            } else if (entry.sequence() == WaitingMessages.NOT_NUMBERED) {
                 sendNumbered(entry.delivery(), nowMillis);
             } else {
                 send(entry.sequence(), entry.delivery(), entry.dup(), nowMillis);
@@ -473,7 +337,7 @@ public final class OutboundDeliveries {
             return;
         }
         // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
-        boolean sent = dup ? accepts(delivery) : isToBeSent(delivery, nowMillis);
+        boolean sent = dup ? checks.accepts(delivery, leased) : isToBeSent(delivery, nowMillis);
         if (!sent) {
             done(sequence);
             return;
@@ -483,36 +347,10 @@ public final class OutboundDeliveries {
         output.sendPublish(delivery, QueueEntry.packetId(sequence), dup, alias(delivery));
     }
 
-    boolean isToBeSent(Delivery delivery, long nowMillis) {
-        Message message = delivery.message();
-        if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-            effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
-            if (message.qos() != QoS.AT_MOST_ONCE) {
-                effects.reportLoss(DropReport.expired(parameters.clientId(), message));
-            }
-            return false;
-        }
-        if (message.retain() && effects.isDuplicateRetained(message)) {
-            return false;
-        }
-        return accepts(delivery);
-    }
 
-    private boolean accepts(Delivery delivery) {
-        if (permissions != Permissions.ALL
-                && !permissions.mayReceive(delivery.message().topic())
-                && (leased == null || !leased.wasAuthorized(delivery.message()))) {
-            effects.reportDropped(
-                    ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
-            reportLoss(DropReport.Cause.NOT_AUTHORIZED, 0, delivery.message());
-            return false;
-        }
-        boolean fits = output.fits(delivery, 0);
-        if (!fits) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
-            effects.reportDropped(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE, delivery.message());
-            reportLoss(DropReport.Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
-        }
-        return fits;
+
+    boolean isToBeSent(Delivery delivery, long nowMillis) {
+        return checks.isToBeSent(delivery, leased, nowMillis);
     }
 
     int alias(Delivery delivery) {
@@ -526,6 +364,7 @@ public final class OutboundDeliveries {
         if (persistent) {
             effects.acknowledged(sequence);
         } else {
+            legacy().acknowledged();
             shared.done(sequence);
         }
     }

@@ -16,9 +16,4 @@ public interface SharedDeliveryCallback {
      * [MQTT 5.0, 4.8.2].
      */
     void returned();
-
-    /** Returns whether the message may be returned while the connection is open, because it has waited too long. */
-    default boolean isMovable() {
-        return false;
-    }
 }

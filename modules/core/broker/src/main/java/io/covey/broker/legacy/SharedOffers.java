@@ -1,15 +1,15 @@
-package io.covey.broker.shared;
+package io.covey.broker.legacy;
 
 import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
-import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
@@ -22,18 +22,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers Shared Subscription messages that buckets lend to this shard's connections, and reports which were completed
  * or returned. A transient session has no queue in a bucket, so the group's bucket keeps the message until then.
  * Bounded by the members' windows. Confined to the shard's event loop.
  */
-public final class SharedOffers {
+final class SharedOffers {
     private final ShardAddress self;
     private final EventLoop loop;
     private final Lanes lanes;
     private final Channels channels;
-    private final ConnectionRegistry<? extends Receiver> registry;
+    private final Function<String, @Nullable Receiver> connections;
     private final LocalSubscriptions<Receiver> subscriptions;
     private final PublishDeduplicator seen = new PublishDeduplicator();
     private final Map<Recipient, Outcomes> unsettled = new LinkedHashMap<>();
@@ -46,18 +48,18 @@ public final class SharedOffers {
         private final List<Long> returned = new ArrayList<>();
     }
 
-    public SharedOffers(
+    SharedOffers(
             ShardAddress self,
             EventLoop loop,
             Lanes lanes,
             Channels channels,
-            ConnectionRegistry<? extends Receiver> registry,
+            Function<String, @Nullable Receiver> connections,
             LocalSubscriptions<Receiver> subscriptions) {
         this.self = self;
         this.loop = loop;
         this.lanes = lanes;
         this.channels = channels;
-        this.registry = registry;
+        this.connections = connections;
         this.subscriptions = subscriptions;
     }
 
@@ -91,7 +93,7 @@ public final class SharedOffers {
     }
 
     /** Forwards a message that a group's bucket lends to a connection, on this or another shard. */
-    public void lend(int partition, OutboxEntry entry, OutboxEffect.OfferToConnection offer, Runnable received) {
+    void lend(int partition, OutboxEntry entry, OutboxEffect.OfferToConnection offer, Runnable received) {
         ShardMessage.Publishes.SharedOffer loan = new ShardMessage.Publishes.SharedOffer(
                 partition, entry.number(), entry.lowest(), offer.clientId(), offer.epoch());
         if (offer.shard().equals(self)) {
@@ -109,14 +111,14 @@ public final class SharedOffers {
     }
 
     /** Delivers a lent message to a connection of this shard, unless it is a duplicate. */
-    public void lent(String filter, ShardMessage.Publishes.SharedOffer lent, Message message) {
+    void lent(String filter, ShardMessage.Publishes.SharedOffer lent, Message message) {
         if (seen.isDuplicate(DeduplicationId.ofOutbox(lent.partition(), lent.number(), lent.lowest()))) {
             return;
         }
         Offer loan = new Offer(new Recipient(filter, lent.clientId(), lent.epoch()), lent.number());
-        Receiver connection = registry.current(lent.clientId());
+        Receiver connection = connections.apply(lent.clientId());
         Subscription subscription = connection == null ? null : subscriptions.subscription(connection, filter);
-        if (connection == null || subscription == null || connection.epoch() != lent.epoch()) {
+        if (connection == null || subscription == null || connection.session().epoch() != lent.epoch()) {
             loan.returned();
             return;
         }
@@ -129,7 +131,10 @@ public final class SharedOffers {
         }
         boolean retain = message.retain() && subscription.retainAsPublished();
         int[] ids = LocalSubscriptions.idsOf(subscription);
-        if (!connection.deliverOffered(loan, new Delivery(message, qos, retain, ids), loop.clusterMillis())) {
+        OutboundDeliveries member = connection.deliveries();
+        if (member != null) {
+            QueuedGroupMessages.offer(member, loan, new Delivery(message, qos, retain, ids), loop.clusterMillis());
+        } else {
             loan.returned();
         }
     }

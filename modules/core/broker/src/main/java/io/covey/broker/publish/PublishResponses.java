@@ -1,0 +1,135 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.ClientConnection;
+import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.spi.Tracer;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+
+/**
+ * Completes one connection's publishes: chooses the reason code, and acknowledges if the node still holds its lease
+ * [durable before ack]. Confined to the shard's event loop.
+ */
+final class PublishResponses {
+    private final SessionHandle session;
+    private final Publisher connection;
+    private final ShardClock clock;
+    private final ShardStatus status;
+    private final ClientConnection wire;
+    private int pending;
+
+    PublishResponses(
+            SessionHandle session, Publisher connection, ShardClock clock, ShardStatus status, ClientConnection wire) {
+        this.session = session;
+        this.connection = connection;
+        this.clock = clock;
+        this.status = status;
+        this.wire = wire;
+    }
+
+    /** Counts a publish until it is finished or discarded. */
+    void expect(Publication publication) {
+        connection.countInFlight(publication.message, true);
+        pending++;
+    }
+
+    void discard(Publication publication) {
+        connection.countInFlight(publication.message, false);
+        pending--;
+    }
+
+    boolean isIdle() {
+        return pending == 0;
+    }
+
+    void finished(Publication publication) {
+        boolean rejected = publication.refused != null || publication.violation != null;
+        ReasonCode rejection =
+                publication.violation == null ? ReasonCode.QUOTA_EXCEEDED : publication.violation.reason();
+        if (rejected && publication.packetId != 0 && reachesSender(rejection)) {
+            // [exactly once] After a rejection the client may reuse the Packet Identifier, so the bucket releases it
+            // first. A client that is not notified resends this message, and the bucket must then assign the same
+            // number, so that buckets that already have the message drop it. An invalid message has a number if an
+            // earlier transmission passed the validations of that time.
+            session.lane()
+                    .submit(
+                            new Command.ReleaseQos2(session.clientId(), session.epoch(), publication.packetId),
+                            true,
+                            released -> answer(publication, rejection));
+            return;
+        }
+        if (rejected) {
+            answer(publication, rejection);
+        } else {
+            // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
+            boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
+            if (unmatched && !publication.returned) {
+                connection.unrouted(publication.message);
+            }
+            answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);
+        }
+    }
+
+    private boolean reachesSender(ReasonCode rejection) {
+        return connection.reportsRejections() && !(rejection == ReasonCode.QUOTA_EXCEEDED && reconnectsToRetry());
+    }
+
+    /**
+     * Returns whether a temporary rejection ends the connection instead of reaching the message's sender. MQTT 3 has no
+     * reason codes, and a bridge withholds them so that its remote broker keeps the message.
+     */
+    boolean reconnectsToRetry() {
+        return wire.source() == MessageSource.BRIDGE || session.name().version() != ProtocolVersion.V5;
+    }
+
+    private void answer(Publication publication, ReasonCode reason) {
+        QuotaReason refused = publication.refused;
+        if (publication.message.qos() == QoS.AT_MOST_ONCE) {
+            if (refused != null) {
+                session.events().dropped(DropReason.of(refused), 1);
+            } else if (publication.violation != null) {
+                session.events().dropped(DropReason.INVALID, 1);
+            }
+        } else {
+            long nowMicros = clock.monotonicMicros();
+            if (!status.mayAct()) {
+                // [lease required to serve] The node that confirmed may not belong to the cluster any more.
+                return;
+            }
+            if (reason.isError()) {
+                session.events().publishRefused(reason, refused);
+            } else {
+                session.events().publishAcknowledged(nowMicros - publication.startedMicros);
+            }
+        }
+        Tracer tracer = session.tracer();
+        if (tracer != null) {
+            tracer.done(session.name(), publication.message, reason);
+        }
+        discard(publication);
+        if (publication.violation == null) {
+            connection.published(publication.token, reason);
+        } else {
+            reject(publication, publication.violation);
+        }
+    }
+
+    private void reject(Publication publication, Violation violation) {
+        if (session.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
+            connection.explainRejection(publication.token, violation.detail());
+            connection.published(publication.token, violation.reason());
+            return;
+        }
+        if (publication.message.qos() != QoS.AT_MOST_ONCE) {
+            session.events().dropped(DropReason.INVALID, 1);
+        }
+        connection.published(publication.token, ReasonCode.SUCCESS); // MQTT 3 has no negative acknowledgement
+    }
+}

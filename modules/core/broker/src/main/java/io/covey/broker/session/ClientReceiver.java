@@ -1,0 +1,147 @@
+package io.covey.broker.session;
+
+import io.covey.broker.delivery.DeliveryProgress;
+import io.covey.broker.delivery.QueueConsumer;
+import io.covey.broker.event.EventSource;
+import io.covey.broker.publish.PublishPipeline;
+import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.shared.GroupMember;
+import io.covey.broker.shared.SharedMemberships;
+import io.covey.broker.subscribe.ConnectionSubscriptions;
+import io.covey.broker.subscribe.SubscribingClient;
+import io.covey.bucket.command.Result;
+import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The receiving side of a connection. Owns its subscriptions and group memberships, and passes their messages to the
+ * protocol state machine while the connection is open. Confined to the shard's event loop.
+ */
+public final class ClientReceiver implements SubscribingClient, GroupMember {
+    final ConnectionSubscriptions subscriptions;
+    final SharedMemberships memberships;
+    final SessionQueue queue;
+    final DeliveryProgress progress;
+    private final ShardConnection session;
+    private final ShardClock clock;
+    private final WireOutput output;
+
+    /** When this connection resumed an existing session. */
+    private long resumedMillis = Long.MIN_VALUE;
+
+    ClientReceiver(
+            ShardConnection session,
+            ShardClock clock,
+            WireOutput output,
+            DeliveryProgress progress,
+            PublishPipeline pipeline,
+            ConnectionParts parts) {
+        this.session = session;
+        this.clock = clock;
+        this.output = output;
+        this.progress = progress;
+        this.memberships = parts.memberships(this);
+        this.subscriptions = parts.subscriptions(this, pipeline, memberships);
+        this.queue = new SessionQueue(session, clock, subscriptions, memberships, progress);
+    }
+
+    /** Restores the subscriptions of the session, just before CONNACK. */
+    void opened(Result.SessionOpened opened) {
+        progress.opened(clock.nowMillis());
+        resumedMillis = opened.sessionPresent() ? clock.notBeforeArrivedMillis() : Long.MIN_VALUE;
+        if (persistent() && !output.isClosed()) {
+            subscriptions.present(opened.subscriptions());
+            memberships.present(opened.subscriptions(), opened.shares());
+        }
+    }
+
+    @Override
+    public EventSource session() {
+        return session;
+    }
+
+    @Override
+    public String clientId() {
+        return session.clientId();
+    }
+
+    @Override
+    public boolean persistent() {
+        return session.persistent();
+    }
+
+    @Override
+    public boolean canSendNow() {
+        return output.isWritable();
+    }
+
+    @Override
+    public boolean canSendNow(QoS qos) {
+        return qos == QoS.AT_MOST_ONCE
+                ? output.isWritable()
+                : session.protocol().canSendNow();
+    }
+
+    @Override
+    public void subscribed(int packetId, List<ReasonCode> reasons) {
+        session.protocol().subscribed(packetId, reasons, clock.lastMillis());
+        session.settle();
+    }
+
+    @Override
+    public void unsubscribed(int packetId, List<ReasonCode> reasons) {
+        session.protocol().unsubscribed(packetId, reasons, clock.lastMillis());
+        session.settle();
+    }
+
+    @Override
+    public boolean mayHaveHad(Message message) {
+        return message.publishedAtMillis() < resumedMillis;
+    }
+
+    @Override
+    public void deliver(Delivery delivery, long nowMillis) {
+        if (session.isOpen()) {
+            subscriptions.delivered(delivery.message());
+            session.protocol().deliver(delivery, nowMillis);
+        }
+    }
+
+    @Override
+    public void deliverRetained(Delivery delivery) {
+        if (session.isOpen()) {
+            subscriptions.sent(delivery.message());
+            session.protocol().deliver(delivery, clock.nowMillis());
+        }
+    }
+
+    @Override
+    public void enqueued(Result result) {
+        queue.handed(result);
+    }
+
+    @Override
+    public @Nullable OutboundDeliveries deliveries() {
+        return session.isOpen() ? session.protocol().deliveries() : null;
+    }
+
+    @Override
+    public QueueConsumer queue() {
+        return queue;
+    }
+
+    @Override
+    public int receiveMaximum() {
+        return session.receiveMaximum();
+    }
+
+    @Override
+    public void groupBehind() {
+        progress.behind(session.protocol().canSendNow(), clock.nowMillis());
+    }
+}

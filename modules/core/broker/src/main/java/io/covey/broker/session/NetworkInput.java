@@ -1,0 +1,118 @@
+package io.covey.broker.session;
+
+import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.runtime.TimerWheel;
+import io.covey.broker.spi.ClientInput;
+import io.covey.broker.spi.Tracer;
+import io.covey.connection.Connection;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.ProtocolViolation;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.packet.Publish;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds a connection's packets, socket events and timer to its protocol state machine, while the node holds its lease
+ * [lease required to serve]. Confined to the shard's event loop.
+ */
+public final class NetworkInput implements ClientInput {
+    private final ShardConnection session;
+    private final ShardClock clock;
+    private final TimerWheel wheel;
+    private final ShardStatus status;
+    private final WireOutput output;
+    private final ClientReceiver receiver;
+    private final TimerWheel.Timer tick = new TimerWheel.Timer(this::tick);
+    private long publishesReceived;
+
+    public NetworkInput(
+            ShardConnection session,
+            ShardClock clock,
+            TimerWheel wheel,
+            ShardStatus status,
+            WireOutput output,
+            ClientReceiver receiver) {
+        this.session = session;
+        this.clock = clock;
+        this.wheel = wheel;
+        this.status = status;
+        this.output = output;
+        this.receiver = receiver;
+    }
+
+    @Override
+    public void packet(ControlPacket packet) {
+        if (status.mayServe()) {
+            Tracer tracer = session.tracer();
+            if (tracer != null && session.isOpen()) {
+                tracer.packetReceived(session.name(), packet);
+            }
+            if (packet instanceof Publish) {
+                publishesReceived++;
+            }
+            session.protocol().packet(packet, clock.nowMillis());
+            receiver.subscriptions.canSendNow(); // the packet may have been an acknowledgement
+            receiver.memberships.pump();
+            session.settle();
+        }
+    }
+
+    @Override
+    public void violated(ProtocolViolation violation, @Nullable ProtocolVersion version) {
+        if (status.mayServe()) {
+            session.protocol().violated(violation, version, clock.nowMillis());
+            session.settle();
+        }
+    }
+
+    @Override
+    public void writable(boolean writable) {
+        if (!writable) {
+            session.protocol().writable(false, clock.nowMillis()); // may be called while the connection is sending
+        } else if (status.mayServe()) {
+            session.protocol().writable(true, clock.nowMillis());
+            receiver.memberships.pump();
+            receiver.subscriptions.canSendNow();
+            session.settle();
+        }
+    }
+
+    @Override
+    public void lost() {
+        output.lost();
+        session.lost(status.mayServe());
+        stopTimer();
+    }
+
+    private void tick() {
+        if (status.mayServe() && !output.isClosed()) {
+            long now = clock.nowMillis();
+            boolean opens = session.isBeforeOpen();
+            if (opens && now >= session.opening().untilMillis()) {
+                session.shutDown(ReasonCode.SERVER_UNAVAILABLE);
+                return;
+            }
+            Connection protocol = session.protocol();
+            protocol.receiving(output.partialPacketBytes(), now);
+            protocol.tick(now);
+            long next = protocol.nextDeadlineMillis();
+            wakeAt(Math.max(now + 1, opens ? Math.min(next, session.opening().untilMillis()) : next));
+            session.settle();
+        }
+    }
+
+    /** Schedules a check of the connection's timeouts no later than this time. */
+    void wakeAt(long millis) {
+        wheel.shortlyBefore(tick, millis);
+    }
+
+    void stopTimer() {
+        wheel.clear(tick);
+    }
+
+    long publishesReceived() {
+        return publishesReceived;
+    }
+}

@@ -1,0 +1,94 @@
+package io.covey.connection.delivery;
+
+import io.covey.connection.transport.ClientOutput;
+import io.covey.connection.spi.ConnectionEffects;
+import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.settings.ConnectionParameters;
+import io.covey.protocol.Delivery;
+import io.covey.bucket.model.DropReport;
+import io.covey.protocol.Message;
+import org.jspecify.annotations.Nullable;
+import io.covey.connection.spi.Permissions;
+import io.covey.protocol.QoS;
+import io.covey.bucket.model.QueueEntry;
+import io.covey.protocol.ReasonCode;
+import io.covey.bucket.command.Result;
+import java.util.stream.Stream;
+import io.covey.routing.Subscription;
+import io.covey.protocol.topic.TopicFilters;
+
+/** Decides whether a message may be sent to one client, and reports those that expiry, the ACL or their size rule out. */
+final class DeliveryChecks {
+    private final ConnectionEffects effects;
+    private final ConnectionParameters parameters;
+    private final ClientOutput output;
+    Permissions permissions;
+
+    DeliveryChecks(
+            ConnectionEffects effects, ConnectionParameters parameters, ClientOutput output, Permissions permissions) {
+        this.effects = effects;
+        this.parameters = parameters;
+        this.output = output;
+        this.permissions = permissions;
+    }
+
+    boolean isToBeSent(Delivery delivery, @Nullable LeasedDeliveries leased, long nowMillis) {
+        Message message = delivery.message();
+        if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
+            effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
+            if (message.qos() != QoS.AT_MOST_ONCE) {
+                effects.reportLoss(DropReport.expired(parameters.clientId(), message));
+            }
+            return false;
+        }
+        if (message.retain() && effects.isDuplicateRetained(message)) {
+            return false;
+        }
+        return accepts(delivery, leased);
+    }
+
+    /** Like {@link #isToBeSent}, for a message that an earlier connection has sent. */
+    boolean accepts(Delivery delivery, @Nullable LeasedDeliveries leased) {
+        if (permissions != Permissions.ALL
+                && !permissions.mayReceive(delivery.message().topic())
+                && (leased == null || !leased.wasAuthorized(delivery.message()))) {
+            effects.reportDropped(
+                    ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
+            reportLoss(DropReport.Cause.NOT_AUTHORIZED, 0, delivery.message());
+            return false;
+        }
+        boolean fits = output.fits(delivery, 0);
+        if (!fits) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
+            effects.reportDropped(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE, delivery.message());
+            reportLoss(DropReport.Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
+        }
+        return fits;
+    }
+
+    /** Returns whether a message may go to this member of a group. Reports nothing, since another may take it. */
+    boolean acceptsShared(Message message) {
+        return (parameters.maximumPacketBytes() == ConnectionParameters.NO_PACKET_LIMIT
+                        || message.packetBytesMax() <= parameters.maximumPacketBytes())
+                && permissions.mayReceive(message.topic());
+    }
+
+    /** Returns whether the ACL denies a QoS 2 message that came from a group, even one that the client has left. */
+    boolean isDeniedOfGroup(QueueEntry entry, Result.SessionOpened opened) {
+        String topic = entry.message().topic();
+        return entry.qos() == QoS.EXACTLY_ONCE
+                && !permissions.mayReceive(topic)
+                && Stream.concat(
+                                opened.subscriptions().stream().map(Subscription::filter),
+                                opened.shares().stream().map(Result.ShareProgress::filter))
+                        .filter(filter -> TopicFilters.matches(TopicFilters.plainFilter(filter), topic))
+                        .map(TopicFilters::isShared)
+                        .reduce(Boolean::logicalAnd)
+                        .orElse(false);
+    }
+
+    private void reportLoss(DropReport.Cause cause, long limit, Message message) {
+        if (message.qos() != QoS.AT_MOST_ONCE) {
+            effects.reportLoss(DropReport.of(parameters.clientId(), cause, limit, message));
+        }
+    }
+}
