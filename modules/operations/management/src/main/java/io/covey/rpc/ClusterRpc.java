@@ -1,7 +1,9 @@
 package io.covey.rpc;
 
+import io.covey.api.binding.ApiJson;
 import io.covey.broker.rpc.RpcHandler;
 import io.covey.broker.rpc.ScatterGatherResult;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -18,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a request to one node or all nodes and collects the responses (scatter-gather), so that any node can respond
- * for the whole cluster. Requests and responses are JSON. A new release may only add fields, because releases are mixed
- * during a rolling upgrade. A node ignores requests of an unknown kind.
+ * for the whole cluster. A node ignores requests for an {@link RpcMethod} that it does not know.
  */
 public final class ClusterRpc implements RpcHandler {
     /** The timeout for a node's response to {@link #ask}. */
@@ -30,9 +31,8 @@ public final class ClusterRpc implements RpcHandler {
 
     private static final int NAMES_MILLIS = 1_000;
 
-    private static final String NAMES = "names";
+    private static final RpcMethod<Empty, Empty> NAMES = new RpcMethod<>("names", Empty.class, Empty.class);
     private static final String KIND = "question";
-    private static final String NODE = "node";
 
     private final Vertx vertx;
     private final String nodeName;
@@ -40,6 +40,7 @@ public final class ClusterRpc implements RpcHandler {
     private final Map<String, BiConsumer<JsonObject, Consumer<JsonObject>>> handlers = new ConcurrentHashMap<>();
     private final Map<Long, String> names = new ConcurrentHashMap<>();
     private volatile LongFunction<String> memberName = Long::toString;
+    private volatile Supplier<RpcResult.Sender> sender;
 
     /** The transport that carries requests to the nodes. */
     public interface Transport {
@@ -48,14 +49,6 @@ public final class ClusterRpc implements RpcHandler {
          */
         void ask(@Nullable Long node, byte[] request, int millisMax, Consumer<ScatterGatherResult> done);
     }
-
-    /**
-     * The result of a request.
-     *
-     * @param all one response per node that responded; its {@code node} field is the node's name
-     * @param silent the names of the nodes that did not respond in time
-     */
-    public record RpcResult(List<JsonObject> all, List<String> silent) {}
 
     /**
      * Creates the RPC endpoint of this node.
@@ -67,6 +60,7 @@ public final class ClusterRpc implements RpcHandler {
         this.vertx = vertx;
         this.nodeName = nodeName;
         this.cluster = cluster;
+        this.sender = () -> new RpcResult.Sender(nodeName, "", List.of());
     }
 
     /**
@@ -77,60 +71,73 @@ public final class ClusterRpc implements RpcHandler {
      */
     public void learnNames(Supplier<List<Long>> present, LongFunction<String> memberName) {
         this.memberName = memberName;
-        on(NAMES, (request, answer) -> answer.accept(new JsonObject())); // every response includes the node name
+        on(NAMES, (request, answer) -> answer.accept(RpcMethod.EMPTY)); // every response includes the node name
         vertx.setPeriodic(NAMES_MILLIS, timer -> {
             if (!names.keySet().containsAll(present.get())) {
-                ask(NAMES, new JsonObject(), answers -> {});
+                ask(NAMES, RpcMethod.EMPTY, answers -> {});
             }
         });
     }
 
     /**
-     * Registers the handler for one kind of request.
+     * Registers the handler of a method.
      *
      * @param handler runs on the management event loop and may respond from any thread
      */
-    public void on(String kind, BiConsumer<JsonObject, Consumer<JsonObject>> handler) {
-        handlers.put(kind, handler);
+    public <Q extends Record, R extends Record> void on(RpcMethod<Q, R> method, BiConsumer<Q, Consumer<R>> handler) {
+        handlers.put(
+                method.kind(),
+                (request, respond) -> handler.accept(
+                        ApiJson.read(request, method.request()), body -> respond.accept(ApiJson.toJson(body))));
+    }
+
+    /** Sets what this node says about itself in each response. */
+    void describeAs(Supplier<RpcResult.Sender> description) {
+        sender = description;
     }
 
     /** Sends a request to every node. {@code done} runs on the management event loop. */
-    public void ask(String kind, JsonObject request, Consumer<RpcResult> done) {
-        ask(null, kind, request, done);
+    public <Q extends Record, R> void ask(RpcMethod<Q, R> method, Q request, Consumer<RpcResult<R>> done) {
+        send(null, method, request, TIMEOUT_MILLIS, done);
     }
 
-    /** Sends a request to the node with the given incarnation, or to every node if {@code node} is null. */
-    public void ask(@Nullable Long node, String kind, JsonObject request, Consumer<RpcResult> done) {
-        send(node, kind, request, TIMEOUT_MILLIS, done);
+    /** Sends a request to the node with the given incarnation. */
+    public <Q extends Record, R> void ask(long node, RpcMethod<Q, R> method, Q request, Consumer<RpcResult<R>> done) {
+        send(node, method, request, TIMEOUT_MILLIS, done);
     }
 
     /** Sends a read-only request that an operator waits for to every node, with a shorter timeout than {@link #ask}. */
-    public void query(String kind, JsonObject request, Consumer<RpcResult> done) {
-        query(kind, request, new QueryDeadline(), done);
+    public <Q extends Record, R> void query(RpcMethod<Q, R> method, Q request, Consumer<RpcResult<R>> done) {
+        query(method, request, new QueryDeadline(), done);
     }
 
     /** Sends a read-only request to every node, as one step of an operator's query. */
-    public void query(String kind, JsonObject request, QueryDeadline deadline, Consumer<RpcResult> done) {
-        send(null, kind, request, deadline.stepMillis(), done);
+    public <Q extends Record, R> void query(
+            RpcMethod<Q, R> method, Q request, QueryDeadline deadline, Consumer<RpcResult<R>> done) {
+        send(null, method, request, deadline.stepMillis(), done);
     }
 
-    private void send(@Nullable Long node, String kind, JsonObject request, int millisMax, Consumer<RpcResult> done) {
+    private <R> void send(
+            @Nullable Long node, RpcMethod<?, R> method, Record request, int millisMax, Consumer<RpcResult<R>> done) {
         Context own = vertx.getOrCreateContext();
-        byte[] text = request.copy().put(KIND, kind).toBuffer().getBytes();
-        cluster.ask(node, text, millisMax, result -> own.runOnContext(back -> done.accept(read(result))));
+        byte[] text =
+                ApiJson.toJson(request).put(KIND, method.kind()).toBuffer().getBytes();
+        cluster.ask(node, text, millisMax, result -> own.runOnContext(back -> done.accept(read(method, result))));
     }
 
-    private RpcResult read(ScatterGatherResult result) {
-        List<JsonObject> all = new ArrayList<>();
+    private <R> RpcResult<R> read(RpcMethod<?, R> method, ScatterGatherResult result) {
+        List<RpcResult.Response<R>> responses = new ArrayList<>();
         if (names.size() > NAMES_MAX) {
             names.clear();
         }
         result.answers().forEach((node, text) -> {
-            JsonObject answer = new JsonObject(Buffer.buffer(text));
-            names.put(node, answer.getString(NODE));
-            all.add(answer);
+            JsonObject json = method.upgrade().apply(new JsonObject(Buffer.buffer(text)));
+            RpcResult.Sender from = ApiJson.read(json, RpcResult.Sender.class);
+            names.put(node, from.node());
+            responses.add(new RpcResult.Response<>(from, ApiJson.read(json, method.response())));
         });
-        return new RpcResult(all, result.silent().stream().map(this::name).toList());
+        return new RpcResult<>(
+                responses, result.silent().stream().map(this::name).toList());
     }
 
     /** Returns the name of this node. */
@@ -157,8 +164,9 @@ public final class ClusterRpc implements RpcHandler {
             if (handler != null) { // null if a newer release sends an unknown kind of request
                 handler.accept(
                         asked,
-                        response -> answer.accept(
-                                response.put(NODE, nodeName).toBuffer().getBytes()));
+                        response -> answer.accept(response.mergeIn(ApiJson.toJson(sender.get()))
+                                .toBuffer()
+                                .getBytes()));
             }
         });
     }

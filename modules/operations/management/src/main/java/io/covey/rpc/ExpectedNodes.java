@@ -1,9 +1,6 @@
 package io.covey.rpc;
 
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,22 +10,20 @@ import java.util.function.Supplier;
 
 /**
  * Names the nodes that belong to the cluster but are down. They are not members, so a broadcast neither reaches them
- * nor times out on them. Confined to the management event loop.
+ * nor times out on them. Confined to the management event loop, except for {@link #describe}.
  */
 public final class ExpectedNodes {
     /** The placeholder for a node that no running node has seen and that {@code cluster.members} does not identify. */
     public static final String UNKNOWN = "(name unknown)";
 
     private static final int POLL_MILLIS = 500;
-    private static final String ADDRESS = "clusterAddress";
-    private static final String PEERS = "peers";
 
     private final String address;
     private final List<String> configured;
     private final IntSupplier expected;
 
     /** The nodes that have been members since the cluster was last complete. */
-    private final Set<String> peers = new TreeSet<>();
+    private volatile List<String> peers = List.of();
 
     /**
      * @param address host and port at which other nodes reach this one
@@ -43,6 +38,7 @@ public final class ExpectedNodes {
 
     /** Starts polling the names of the members. {@code members} returns their incarnations. */
     public void follow(Vertx vertx, ClusterRpc clusterRpc, Supplier<List<Long>> members) {
+        clusterRpc.describeAs(() -> describe(clusterRpc.nodeName()));
         vertx.setPeriodic(
                 POLL_MILLIS,
                 timer -> update(members.get().stream()
@@ -53,31 +49,33 @@ public final class ExpectedNodes {
 
     /** Records the names of the current members. */
     public void update(List<String> members) {
-        if (members.size() >= expected.getAsInt()) {
-            peers.clear(); // forgets drained nodes
+        Set<String> known = new TreeSet<>(members);
+        if (members.size() < expected.getAsInt()) { // a complete cluster forgets drained nodes
+            known.addAll(peers);
         }
-        peers.addAll(members);
+        peers = List.copyOf(known);
     }
 
-    /** Adds to a reply what {@link #down} needs, since the requesting node may have started after a peer went down. */
-    public JsonObject describe(JsonObject reply) {
-        return reply.put(ADDRESS, address).put(PEERS, new JsonArray(List.copyOf(peers)));
+    /** Returns what {@link #down} needs from this node: the requesting one may have started after a peer went down. */
+    public RpcResult.Sender describe(String nodeName) {
+        return new RpcResult.Sender(nodeName, address, peers);
     }
 
     /** Returns the nodes that a broadcast has left out: by name, else by address, else as {@link #UNKNOWN}. */
-    public List<String> down(RpcResult answers) {
-        int count =
-                expected.getAsInt() - answers.all().size() - answers.silent().size();
+    public List<String> down(RpcResult<?> answers) {
+        int count = expected.getAsInt()
+                - answers.responses().size()
+                - answers.silent().size();
         if (count <= 0) {
             return List.of();
         }
         Set<String> names = new TreeSet<>(peers);
         List<String> addresses = new ArrayList<>(configured);
-        for (JsonObject reply : answers.all()) {
-            reply.getJsonArray(PEERS, new JsonArray()).forEach(name -> names.add((String) name));
-            addresses.remove(reply.getString(ADDRESS));
+        for (RpcResult.Response<?> response : answers.responses()) {
+            names.addAll(response.sender().peers());
+            addresses.remove(response.sender().clusterAddress());
         }
-        answers.all().forEach(reply -> names.remove(reply.getString("node")));
+        answers.responses().forEach(response -> names.remove(response.node()));
         answers.silent().forEach(names::remove);
         if (names.size() < count
                 && addresses.size() == count

@@ -2,8 +2,6 @@ package io.covey.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.rpc.ClusterRpc.RpcResult;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,9 +12,9 @@ class RosterTest {
     private final ExpectedNodes a = new ExpectedNodes("a:1", ADDRESSES, () -> expected);
     private final ExpectedNodes b = new ExpectedNodes("b:1", ADDRESSES, () -> expected);
 
-    private RpcResult ofAAndB(String... silent) {
-        return new RpcResult(
-                List.of(a.describe(new JsonObject().put("node", "a")), b.describe(new JsonObject().put("node", "b"))),
+    private RpcResult<String> ofAAndB(String... silent) {
+        return new RpcResult<>(
+                List.of(new RpcResult.Response<>(a.describe("a"), ""), new RpcResult.Response<>(b.describe("b"), "")),
                 List.of(silent));
     }
 

@@ -4,8 +4,9 @@ import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.cluster.ClusterSettings;
 import io.covey.grid.ClusterSecret;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuthCacheSync {
     private static final int INTERVAL_MILLIS = 1_000;
-    private static final String KIND = "passwords";
-    private static final String MACS = "macs";
+    private static final RpcMethod<Entries, Empty> LEARN = new RpcMethod<>("passwords", Entries.class, Empty.class);
 
     /** Separates the derived cache key from the MACs with which nodes prove that they know the cluster secret. */
     private static final byte PURPOSE = 4;
@@ -31,6 +31,8 @@ public final class AuthCacheSync {
     private final ClusterRpc rpc;
     private final Supplier<List<Long>> nodes;
     private final Set<Long> syncedNodes = new HashSet<>();
+
+    private record Entries(byte[] macs) {}
 
     /** @param nodes supplies the incarnations of all cluster nodes; empty while this node is not serving */
     AuthCacheSync(VerifiedPasswordCache passwords, ClusterRpc rpc, Supplier<List<Long>> nodes) {
@@ -60,9 +62,9 @@ public final class AuthCacheSync {
     }
 
     void start(Vertx vertx) {
-        rpc.on(KIND, (request, answer) -> {
-            passwords.learn(request.getBinary(MACS, new byte[0]));
-            answer.accept(new JsonObject());
+        rpc.on(LEARN, (request, answer) -> {
+            passwords.learn(request.macs());
+            answer.accept(RpcMethod.EMPTY);
         });
         vertx.setPeriodic(INTERVAL_MILLIS, timer -> sendUpdates());
     }
@@ -74,7 +76,7 @@ public final class AuthCacheSync {
         }
         byte[] newEntries = passwords.takeNewEntries();
         if (newEntries.length > 0) {
-            rpc.ask(null, KIND, message(newEntries), responses -> {});
+            rpc.ask(LEARN, new Entries(newEntries), responses -> {});
         }
         syncedNodes.retainAll(liveNodes);
         for (long node : liveNodes) {
@@ -88,15 +90,11 @@ public final class AuthCacheSync {
     /** Sends the chunks to a node one at a time, and stops at the first chunk that it does not acknowledge. */
     private void sendUpdates(long node, Iterator<byte[]> parts) {
         if (parts.hasNext()) {
-            rpc.ask(node, KIND, message(parts.next()), responses -> {
+            rpc.ask(node, LEARN, new Entries(parts.next()), responses -> {
                 if (!responses.all().isEmpty()) {
                     sendUpdates(node, parts);
                 }
             });
         }
-    }
-
-    private static JsonObject message(byte[] macs) {
-        return new JsonObject().put(MACS, macs);
     }
 }

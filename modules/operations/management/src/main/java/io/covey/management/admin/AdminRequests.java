@@ -8,6 +8,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.StorageKeys;
+import io.covey.management.admin.ChangeResult.NodeOutcome;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
@@ -17,8 +18,9 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Metric;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +38,8 @@ public final class AdminRequests {
     static final int NOT_FOUND = 404;
     static final int CONFLICT = 409;
 
-    private static final String SYNC = "admin-sync";
+    private static final RpcMethod<Empty, NodeOutcome> SYNC =
+            new RpcMethod<>("admin-sync", Empty.class, NodeOutcome.class);
 
     final Administration state;
     final Configuration started;
@@ -56,10 +59,9 @@ public final class AdminRequests {
         this.clusterRpc = clusterRpc;
         this.roster = roster;
         clusterRpc.on(SYNC, (request, reply) -> {
-            JsonObject own = roster.describe(new JsonObject());
             var unused = state.sync()
-                    .thenAccept(
-                            problem -> reply.accept(problem.isEmpty() ? own : own.put(ChangeResult.ERROR, problem)));
+                    .thenAccept(problem ->
+                            reply.accept(problem.isEmpty() ? NodeOutcome.APPLIED : NodeOutcome.failed(problem)));
         });
     }
 
@@ -117,7 +119,7 @@ public final class AdminRequests {
 
     /** Makes all running nodes apply what is stored. */
     void applyEverywhere(Consumer<ChangeResult> done) {
-        clusterRpc.ask(SYNC, new JsonObject(), answers -> done.accept(ChangeResult.of(answers, roster.down(answers))));
+        clusterRpc.ask(SYNC, RpcMethod.EMPTY, answers -> done.accept(ChangeResult.of(answers, roster.down(answers))));
     }
 
     private void fail(RoutingContext context, Throwable failure) {

@@ -1,41 +1,57 @@
 package io.covey.management.admin;
 
 import io.covey.api.ChangeStatus;
+import io.covey.api.ConfigurationApi.ReloadedNode;
 import io.covey.api.Missing;
 import io.covey.api.NodeError;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.Reply;
 import io.covey.management.query.RunningBroker;
-import io.covey.rpc.ClusterRpc.RpcResult;
-import io.vertx.core.json.JsonObject;
+import io.covey.rpc.RpcResult;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The outcome of a change that every node applies by itself.
  *
- * @param applied the replies of the nodes that have applied it
+ * @param applied the nodes that have applied it
  * @param failed the nodes that have rejected it
  * @param missing the nodes that are down or did not confirm it in time
  */
-record ChangeResult(List<JsonObject> applied, List<NodeError> failed, List<String> missing) {
-    static final String ERROR = "error";
-    static final String NODE = "node";
+record ChangeResult(List<ReloadedNode> applied, List<NodeError> failed, List<String> missing) {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.ChangeResult");
     private static final int CONFLICT = 409;
 
-    static ChangeResult of(RpcResult answers, List<String> down) {
-        List<JsonObject> applied = new ArrayList<>();
+    /**
+     * One node's response to a change.
+     *
+     * @param origin set only by the node that sent the change, which had applied it before
+     * @param restartRequired after a reload, the changed keys that need a restart
+     */
+    record NodeOutcome(
+            @OmitIfNull @Nullable String error, @OmitIfNull @Nullable String origin, List<String> restartRequired) {
+        static final NodeOutcome APPLIED = new NodeOutcome(null, null, List.of());
+
+        static NodeOutcome failed(String error) {
+            return new NodeOutcome(error, null, List.of());
+        }
+    }
+
+    static ChangeResult of(RpcResult<NodeOutcome> answers, List<String> down) {
+        List<ReloadedNode> applied = new ArrayList<>();
         List<NodeError> failed = new ArrayList<>();
-        for (JsonObject reply : answers.all()) {
-            if (reply.containsKey(ERROR)) {
-                failed.add(new NodeError(reply.getString(NODE), reply.getString(ERROR)));
+        for (RpcResult.Response<NodeOutcome> response : answers.responses()) {
+            String error = response.body().error();
+            if (error != null) {
+                failed.add(new NodeError(response.node(), error));
             } else {
-                applied.add(reply);
+                applied.add(new ReloadedNode(response.node(), response.body().restartRequired()));
             }
         }
         List<String> missing = new ArrayList<>(answers.silent());

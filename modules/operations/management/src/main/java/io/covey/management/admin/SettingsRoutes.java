@@ -6,22 +6,22 @@ import io.covey.api.ConfigurationApi.NodeQuery;
 import io.covey.api.ConfigurationApi.NodeSettings;
 import io.covey.api.ConfigurationApi.ReloadRequest;
 import io.covey.api.ConfigurationApi.ReloadResult;
-import io.covey.api.ConfigurationApi.ReloadedNode;
 import io.covey.api.ConfigurationApi.Setting;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.Missing;
-import io.covey.api.binding.ApiJson;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.management.admin.ChangeResult.NodeOutcome;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +39,12 @@ import org.slf4j.LoggerFactory;
 public final class SettingsRoutes implements Routes {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.SettingsRoutes");
     private static final int NOT_FOUND = 404;
-    private static final String CHANGES = "changes";
-    private static final String CHANGE_SETTINGS = "change-settings";
-    private static final String RELOAD = "reload";
-    private static final String ORIGIN = "origin";
+    private static final RpcMethod<Empty, NodeSettings> CONFIGURATION =
+            new RpcMethod<>("configuration", Empty.class, NodeSettings.class);
+    private static final RpcMethod<Change, NodeOutcome> CHANGE_SETTINGS =
+            new RpcMethod<>("change-settings", Change.class, NodeOutcome.class);
+    private static final RpcMethod<Change, NodeOutcome> RELOAD =
+            new RpcMethod<>("reload", Change.class, NodeOutcome.class);
 
     private final Vertx vertx;
     private final String nodeName;
@@ -53,6 +55,8 @@ public final class SettingsRoutes implements Routes {
     /** Marks this node's own broadcasts. Names are not guaranteed to be unique. */
     private final String origin = UUID.randomUUID().toString();
 
+    private record Change(String origin, Map<String, String> changes) {}
+
     /** @param vertx provides the management event loop */
     public SettingsRoutes(
             Vertx vertx, String nodeName, ClusterRpc clusterRpc, ExpectedNodes roster, RunningSettings settings) {
@@ -61,18 +65,18 @@ public final class SettingsRoutes implements Routes {
         this.clusterRpc = clusterRpc;
         this.roster = roster;
         this.settings = settings;
-        clusterRpc.on("configuration", (asked, answer) -> answer.accept(ApiJson.toJson(describe())));
+        clusterRpc.on(CONFIGURATION, (asked, answer) -> answer.accept(describe()));
         onChange(CHANGE_SETTINGS, asked -> {
-            settings.change(texts(asked.getJsonObject(CHANGES)));
-            return new JsonObject();
+            settings.change(new TreeMap<>(asked.changes()));
+            return NodeOutcome.APPLIED;
         });
         onChange(RELOAD, asked -> reloadHere());
     }
 
-    private void onChange(String kind, UnaryOperator<JsonObject> change) {
-        clusterRpc.on(kind, (asked, answer) -> {
-            if (origin.equals(asked.getString(ORIGIN))) {
-                answer.accept(new JsonObject().put(ORIGIN, origin)); // applied before the broadcast
+    private void onChange(RpcMethod<Change, NodeOutcome> method, Function<Change, NodeOutcome> change) {
+        clusterRpc.on(method, (asked, answer) -> {
+            if (origin.equals(asked.origin())) {
+                answer.accept(new NodeOutcome(null, origin, List.of())); // applied before the broadcast
             } else {
                 apply(() -> change.apply(asked), answer);
             }
@@ -85,36 +89,38 @@ public final class SettingsRoutes implements Routes {
     }
 
     /** Applies a change that may block, and replies with its result or its error. */
-    private void apply(Callable<JsonObject> change, Consumer<JsonObject> reply) {
+    private void apply(Callable<NodeOutcome> change, Consumer<NodeOutcome> reply) {
         vertx.executeBlocking(change).onComplete(done -> {
             if (done.failed() && !(done.cause() instanceof ConfigurationException)) {
                 LOG.error("a change failed with an internal error", done.cause());
             }
-            reply.accept(roster.describe(
+            reply.accept(
                     done.failed()
-                            ? new JsonObject()
-                                    .put(
-                                            ChangeResult.ERROR,
-                                            String.valueOf(done.cause().getMessage()))
-                            : done.result()));
+                            ? NodeOutcome.failed(String.valueOf(done.cause().getMessage()))
+                            : done.result());
         });
-    }
-
-    private ChangeResult result(RpcResult answers) {
-        return ChangeResult.of(answers, roster.down(answers));
     }
 
     /** Broadcasts a change that this node has applied with the result {@code own}, even if it is isolated. */
-    private void applyOnOthers(String kind, JsonObject request, JsonObject own, Consumer<ChangeResult> done) {
-        clusterRpc.ask(kind, request.put(ORIGIN, origin), answers -> {
-            List<JsonObject> all = new ArrayList<>(answers.all());
+    private void applyOnOthers(
+            RpcMethod<Change, NodeOutcome> method,
+            Map<String, String> changes,
+            NodeOutcome own,
+            Consumer<ChangeResult> done) {
+        clusterRpc.ask(method, new Change(origin, changes), answers -> {
+            List<RpcResult.Response<NodeOutcome>> all = new ArrayList<>(answers.responses());
             List<String> silent = new ArrayList<>(answers.silent());
-            if (!all.removeIf(reply -> reply.containsKey(ORIGIN))) {
+            if (!all.removeIf(response -> response.body().origin() != null)) {
                 silent.remove(nodeName);
             }
-            all.add(0, own.put(ChangeResult.NODE, nodeName));
-            done.accept(result(new RpcResult(all, silent)));
+            all.add(0, ownResponse(own));
+            RpcResult<NodeOutcome> complete = new RpcResult<>(all, silent);
+            done.accept(ChangeResult.of(complete, roster.down(complete)));
         });
+    }
+
+    private RpcResult.Response<NodeOutcome> ownResponse(NodeOutcome outcome) {
+        return new RpcResult.Response<>(roster.describe(nodeName), outcome);
     }
 
     /** Runs a blocking action on a worker thread. A configuration error becomes a 400 response. */
@@ -157,19 +163,13 @@ public final class SettingsRoutes implements Routes {
             reply.send(describe());
             return;
         }
-        clusterRpc.ask("configuration", new JsonObject(), answers -> answers.all().stream()
-                .filter(answer -> wanted.equals(answer.getString("node")))
+        clusterRpc.ask(CONFIGURATION, RpcMethod.EMPTY, answers -> answers.all().stream()
+                .filter(answer -> wanted.equals(answer.node()))
                 .findFirst()
                 .ifPresentOrElse(
-                        answer -> reply.send(ApiJson.read(answer, NodeSettings.class)),
+                        reply::send,
                         () -> reply.error(
                                 NOT_FOUND, "no response from a node named '" + wanted + "'; see /api/v1/nodes")));
-    }
-
-    private static Map<String, String> texts(JsonObject changes) {
-        Map<String, String> texts = new TreeMap<>();
-        changes.forEach(change -> texts.put(change.getKey(), String.valueOf(change.getValue())));
-        return texts;
     }
 
     /** Overrides keys on all nodes until they restart, and responds with the nodes that did not apply them. */
@@ -183,8 +183,8 @@ public final class SettingsRoutes implements Routes {
                 },
                 done -> applyOnOthers(
                         CHANGE_SETTINGS,
-                        new JsonObject().put(CHANGES, new JsonObject(Map.copyOf(changes))),
-                        roster.describe(new JsonObject()),
+                        changes,
+                        NodeOutcome.APPLIED,
                         result -> result.send(
                                 reply,
                                 new SettingsChanged(
@@ -196,25 +196,22 @@ public final class SettingsRoutes implements Routes {
                                                 List.of())))));
     }
 
-    private JsonObject reloadHere() {
-        return ApiJson.toJson(new ReloadedNode(nodeName, settings.reload()));
+    private NodeOutcome reloadHere() {
+        return new NodeOutcome(null, null, settings.reload());
     }
 
     private void reload(ReloadRequest request, Reply<ReloadResult> reply) {
         apply(this::reloadHere, own -> {
             if (request.local()) {
-                RpcResult alone = new RpcResult(List.of(own.put(ChangeResult.NODE, nodeName)), List.of());
+                RpcResult<NodeOutcome> alone = new RpcResult<>(List.of(ownResponse(own)), List.of());
                 sendReloaded(reply, ChangeResult.of(alone, List.of()));
             } else {
-                applyOnOthers(RELOAD, new JsonObject(), own, result -> sendReloaded(reply, result));
+                applyOnOthers(RELOAD, Map.of(), own, result -> sendReloaded(reply, result));
             }
         });
     }
 
     private static void sendReloaded(Reply<ReloadResult> reply, ChangeResult result) {
-        List<ReloadedNode> reloaded = result.applied().stream()
-                .map(node -> ApiJson.read(node, ReloadedNode.class))
-                .toList();
-        result.send(reply, new ReloadResult(reloaded, Missing.ofNodes(result.missing()), result.failed()));
+        result.send(reply, new ReloadResult(result.applied(), Missing.ofNodes(result.missing()), result.failed()));
     }
 }

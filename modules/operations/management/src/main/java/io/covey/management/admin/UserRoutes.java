@@ -25,7 +25,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.rpc.ClusterRpc;
-import io.vertx.core.json.JsonObject;
+import io.covey.rpc.RpcMethod;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Objects;
@@ -45,12 +45,11 @@ public final class UserRoutes implements Routes {
     /** An import must finish before the management port closes its idle connection. */
     private static final long HASHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
 
-    private static final String USER = "user";
     private static final String RULES = "rules";
     private static final String ROLES = "roles";
     private static final String PASSWORD = "password";
-    private static final String IN_FILE = "inFile";
-    private static final String HAS_USER = "has-user";
+    private static final RpcMethod<UserLookup, UserFound> HAS_USER =
+            new RpcMethod<>("has-user", UserLookup.class, UserFound.class);
     private static final int EMQX_ITERATIONS = 4_096;
     private static final int AUDITED_NAMES_MAX = 100;
     private static final int LISTED_MAX = 1_000_000;
@@ -65,6 +64,10 @@ public final class UserRoutes implements Routes {
     private final Executor importer = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-import"));
 
+    private record UserLookup(String user) {}
+
+    private record UserFound(boolean inFile) {}
+
     public UserRoutes(AdminRequests requests, ClusterRpc clusterRpc, AuthenticatorChain chain) {
         this.requests = requests;
         this.clusterRpc = clusterRpc;
@@ -73,8 +76,8 @@ public final class UserRoutes implements Routes {
         this.scope = new AccessScope(chain, users, requests.started);
         clusterRpc.on(
                 HAS_USER,
-                (request, reply) -> reply.accept(new JsonObject()
-                        .put(IN_FILE, scope.files().anyMatch(file -> file.has(request.getString(USER))))));
+                (request, reply) ->
+                        reply.accept(new UserFound(scope.files().anyMatch(file -> file.has(request.user())))));
     }
 
     @Override
@@ -203,8 +206,8 @@ public final class UserRoutes implements Routes {
     private void delete(UserPath path, Reply<ChangeStatus> reply) {
         String name = path.user();
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
-        clusterRpc.ask(HAS_USER, new JsonObject().put(USER, name), answers -> {
-            boolean isInAFile = answers.all().stream().anyMatch(node -> node.getBoolean(IN_FILE));
+        clusterRpc.ask(HAS_USER, new UserLookup(name), answers -> {
+            boolean isInAFile = answers.all().stream().anyMatch(UserFound::inFile);
             requests.change(reply, notes -> {
                 Users.Entry before = describe(name, condition);
                 if (!isInAFile && !before.isInFile() && !before.isStored()) {

@@ -19,9 +19,10 @@ import io.covey.management.http.ParameterCheck;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
-import io.covey.management.query.NodeReplies;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -76,6 +77,9 @@ public final class AuditLog implements Routes {
     private static final String VALUES = "covey.values";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.AuditLog");
 
+    private static final RpcMethod<Empty, NodeEntries> ENTRIES =
+            new RpcMethod<>("audit", Empty.class, NodeEntries.class);
+
     private final Vertx vertx;
     private final ClusterRpc clusterRpc;
     private final @Nullable Administration administration;
@@ -93,7 +97,7 @@ public final class AuditLog implements Routes {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.administration = administration;
-        clusterRpc.on("audit", (asked, answer) -> answer.accept(ApiJson.toJson(inMemory())));
+        clusterRpc.on(ENTRIES, (asked, answer) -> answer.accept(inMemory()));
         vertx.setPeriodic(RETRY_MILLIS, timer -> store());
     }
 
@@ -270,7 +274,7 @@ public final class AuditLog implements Routes {
     /** Reads the nodes' memory before the store, so that an entry that moves meanwhile is not missed. */
     private void list(AuditQuery query, Reply<AuditList> reply) {
         Administration cluster = administration;
-        clusterRpc.query("audit", new JsonObject(), answers -> {
+        clusterRpc.query(ENTRIES, RpcMethod.EMPTY, answers -> {
             if (cluster == null) {
                 reply.send(page(query, answers, Stream.empty(), false));
                 return;
@@ -283,13 +287,14 @@ public final class AuditLog implements Routes {
     }
 
     /** Merges the stored entries with those in the nodes' memory. A search may decode all of them. */
-    private static AuditList page(AuditQuery query, RpcResult answers, Stream<JsonObject> stored, boolean isStale) {
+    private static AuditList page(
+            AuditQuery query, RpcResult<NodeEntries> answers, Stream<JsonObject> stored, boolean isStale) {
         int max = query.limit();
         List<AuditEntry> newest = Stream.concat(
                         stored.map(entry -> ApiJson.read(entry, AuditEntry.class))
                                 .filter(entry -> matches(query, entry))
                                 .limit(max + 1L),
-                        NodeReplies.read(answers, NodeEntries.class).stream()
+                        answers.all().stream()
                                 .flatMap(node -> node.changes().stream())
                                 .filter(entry -> matches(query, entry)))
                 .distinct()

@@ -12,10 +12,10 @@ import io.covey.bucket.command.SessionSelection;
 import io.covey.management.query.RunningBroker;
 import io.covey.routing.ShardAddress;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * moves queues, and changes subscriptions. Confined to the management event loop.
  */
 final class ClientActions {
-    private static final String DISCONNECT = "disconnect";
-    private static final String CLIENTS = "clients";
+    private static final RpcMethod<Disconnect, Empty> DISCONNECT =
+            new RpcMethod<>("disconnect", Disconnect.class, Empty.class);
 
     /** The number of clients that are processed concurrently. */
     private static final int CONCURRENCY = 50;
@@ -50,6 +50,8 @@ final class ClientActions {
     private final ClusterRpc clusterRpc;
     private final SubscriptionActions subscriptions;
 
+    private record Disconnect(List<String> clients) {}
+
     ClientActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.vertx = vertx;
         this.broker = broker;
@@ -58,8 +60,8 @@ final class ClientActions {
         clusterRpc.on(DISCONNECT, (asked, answer) -> {
             Node node = broker.serving();
             if (node != null) {
-                asked.getJsonArray(CLIENTS).forEach(clientId -> node.disconnectClient((String) clientId));
-                answer.accept(new JsonObject());
+                asked.clients().forEach(node::disconnectClient);
+                answer.accept(RpcMethod.EMPTY);
             }
         });
     }
@@ -98,7 +100,7 @@ final class ClientActions {
     }
 
     private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
-        clusterRpc.ask(DISCONNECT, new JsonObject().put(CLIENTS, new JsonArray(clientIds)), answers -> {
+        clusterRpc.ask(DISCONNECT, new Disconnect(clientIds), answers -> {
             Consumer<Outcome> withSilent =
                     outcome -> onComplete.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
             if (action.kind() == ClientAction.Kind.END) {

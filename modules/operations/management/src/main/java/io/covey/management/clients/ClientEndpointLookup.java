@@ -1,7 +1,6 @@
 package io.covey.management.clients;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.management.query.ClusterTime;
@@ -10,12 +9,11 @@ import io.covey.observability.ClientEndpoint;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.QueryDeadline;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,10 +24,10 @@ import java.util.function.Consumer;
 
 /** Queries all nodes for the endpoints of clients' latest connections. Confined to the management event loop. */
 final class ClientEndpointLookup {
-    private static final String FIND = "clientContacts";
-    private static final String SEARCH = "clientSearch";
-    private static final String CLIENTS = "clients";
-    private static final String COUNTED = "counted";
+    private static final RpcMethod<Lookup, Connections> FIND =
+            new RpcMethod<>("clientContacts", Lookup.class, Connections.class, RpcMethod.addingNodeTo("clients"));
+    private static final RpcMethod<EndpointSearch, Matches> SEARCH =
+            new RpcMethod<>("clientSearch", EndpointSearch.class, Matches.class);
 
     private final Vertx vertx;
     private final RunningBroker broker;
@@ -52,7 +50,13 @@ final class ClientEndpointLookup {
      *
      * @param more whether further candidates may follow
      */
-    record Candidates(List<String> clientIds, boolean more, RpcResult answers) {}
+    record Candidates(List<String> clientIds, boolean more, RpcResult<?> answers) {}
+
+    private record Lookup(List<String> clients, List<String> counted) {}
+
+    private record Connections(List<LatestConnection> clients) {}
+
+    private record Matches(List<String> clients) {}
 
     private record EndpointSearch(
             @JsonUnwrapped ClientEndpointFilter filter, String clientIds, String after, int max) {}
@@ -67,25 +71,19 @@ final class ClientEndpointLookup {
             List<String> clientIds,
             List<String> counted,
             QueryDeadline deadline,
-            BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
-        JsonObject asked =
-                new JsonObject().put(CLIENTS, new JsonArray(clientIds)).put(COUNTED, new JsonArray(counted));
-        clusterRpc.query(FIND, asked, deadline, answers -> {
+            BiConsumer<Map<String, LatestConnection>, RpcResult<?>> done) {
+        clusterRpc.query(FIND, new Lookup(clientIds, counted), deadline, answers -> {
             Map<String, LatestConnection> newest = new HashMap<>();
-            for (JsonObject answer : answers.all()) {
-                for (Object each : answer.getJsonArray(CLIENTS)) {
-                    JsonObject named = ((JsonObject) each).put("node", answer.getString("node")); // 0.1 leaves it out
-                    LatestConnection latest = ApiJson.read(named, LatestConnection.class);
-                    newest.merge(latest.clientId(), latest, LatestConnection::newer);
-                }
+            for (Connections node : answers.all()) {
+                node.clients().forEach(latest -> newest.merge(latest.clientId(), latest, LatestConnection::newer));
             }
             done.accept(newest, answers);
         });
     }
 
-    private void answerFind(JsonObject asked, Consumer<JsonObject> answer) {
-        List<String> clientIds = strings(asked.getJsonArray(CLIENTS));
-        List<String> counted = strings(asked.getJsonArray(COUNTED, new JsonArray()));
+    private void answerFind(Lookup asked, Consumer<Connections> answer) {
+        List<String> clientIds = asked.clients();
+        List<String> counted = asked.counted();
         Node node = broker.serving();
         if (node == null || counted.isEmpty()) {
             answer.accept(describe(clientIds, Map.of()));
@@ -104,12 +102,12 @@ final class ClientEndpointLookup {
                 }));
     }
 
-    private JsonObject describe(List<String> clientIds, Map<String, Integer> subscriptions) {
+    private Connections describe(List<String> clientIds, Map<String, Integer> subscriptions) {
         long now = ClusterTime.now(health);
-        JsonArray all = new JsonArray();
+        List<LatestConnection> all = new ArrayList<>();
         for (ClientHistory.LastConnection seen : own.find(clientIds)) {
             ClientEndpoint endpoint = seen.endpoint();
-            all.add(ApiJson.toJson(new LatestConnection(
+            all.add(new LatestConnection(
                     clusterRpc.nodeName(),
                     seen.clientId(),
                     seen.connected(),
@@ -118,9 +116,9 @@ final class ClientEndpointLookup {
                     endpoint.address(),
                     endpoint.listener(),
                     ClientHistories.protocol(endpoint.version()),
-                    subscriptions.get(seen.clientId()))));
+                    subscriptions.get(seen.clientId())));
         }
-        return JsonObject.of(CLIENTS, all);
+        return new Connections(all);
     }
 
     /**
@@ -137,18 +135,18 @@ final class ClientEndpointLookup {
             int max,
             QueryDeadline deadline,
             Consumer<Candidates> done) {
-        JsonObject asked = ApiJson.toJson(new EndpointSearch(filter, clientIds, after, max));
+        EndpointSearch asked = new EndpointSearch(filter, clientIds, after, max);
         clusterRpc.query(SEARCH, asked, deadline, answers -> done.accept(merge(answers, max)));
     }
 
     /**
      * Merges the nodes' results. Stops at the smallest last id of any truncated result, since later ids may be missing.
      */
-    private static Candidates merge(RpcResult answers, int max) {
+    private static Candidates merge(RpcResult<Matches> answers, int max) {
         TreeSet<String> all = new TreeSet<>();
         String reached = null;
-        for (JsonObject answer : answers.all()) {
-            List<String> found = strings(answer.getJsonArray(CLIENTS));
+        for (Matches answer : answers.all()) {
+            List<String> found = answer.clients();
             all.addAll(found);
             if (found.size() == max) {
                 String last = found.get(max - 1);
@@ -159,8 +157,7 @@ final class ClientEndpointLookup {
         return new Candidates(complete, reached != null, answers);
     }
 
-    private void answerSearch(JsonObject asked, Consumer<JsonObject> answer) {
-        EndpointSearch search = ApiJson.read(asked, EndpointSearch.class);
+    private void answerSearch(EndpointSearch search, Consumer<Matches> answer) {
         ClientEndpointFilter filter = search.filter();
         SessionSelection names = new SessionSelection(search.clientIds(), true, 0);
         vertx.executeBlocking(() -> {
@@ -168,17 +165,9 @@ final class ClientEndpointLookup {
                     seen -> filter.includes(seen.endpoint()) && names.matchesClientId(seen.clientId()),
                     search.after(),
                     search.max());
-            answer.accept(new JsonObject()
-                    .put(
-                            CLIENTS,
-                            new JsonArray(found.stream()
-                                    .map(ClientHistory.LastConnection::clientId)
-                                    .toList())));
+            answer.accept(new Matches(
+                    found.stream().map(ClientHistory.LastConnection::clientId).toList()));
             return null;
         });
-    }
-
-    private static List<String> strings(JsonArray array) {
-        return array.stream().map(String.class::cast).toList();
     }
 }

@@ -3,19 +3,17 @@ package io.covey.management.clients;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.DiagnosisApi.EventDetails;
 import io.covey.api.DiagnosisApi.HistoryEvent;
-import io.covey.api.binding.ApiJson;
 import io.covey.management.query.ClusterTime;
-import io.covey.management.query.NodeReplies;
 import io.covey.observability.ClientEndpoint;
 import io.covey.observability.ClientHistory;
 import io.covey.observability.Health;
 import io.covey.observability.MessageId;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.QueryDeadline;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,13 +27,19 @@ import org.jspecify.annotations.Nullable;
  * differ. Confined to the management event loop.
  */
 public final class ClientHistories {
-    private static final String OF_CLIENT = "clientHistory";
-    private static final String REFUSALS = "refusals";
+    private static final RpcMethod<OfClient, NodeEvents> OF_CLIENT =
+            new RpcMethod<>("clientHistory", OfClient.class, NodeEvents.class);
+    private static final RpcMethod<Refusals, NodeEvents> REFUSALS =
+            new RpcMethod<>("refusals", Refusals.class, NodeEvents.class);
 
     private final Vertx vertx;
     private final ClusterRpc clusterRpc;
     private final ClientHistory own;
     private final Health health;
+
+    private record OfClient(String clientId) {}
+
+    private record Refusals(@JsonUnwrapped RefusalFilter filter, int max) {}
 
     /** @param at the cluster time */
     private record NodeEvent(long at, @JsonUnwrapped EventDetails details) {}
@@ -60,37 +64,33 @@ public final class ClientHistories {
      *
      * @param done receives the events, newest first, and the RPC result, which names the nodes that did not respond
      */
-    public void of(String clientId, QueryDeadline deadline, BiConsumer<List<HistoryEvent>, RpcResult> done) {
-        JsonObject asked = new JsonObject().put("clientId", clientId);
-        clusterRpc.query(OF_CLIENT, asked, deadline, answers -> done.accept(events(answers), answers));
+    public void of(String clientId, QueryDeadline deadline, BiConsumer<List<HistoryEvent>, RpcResult<?>> done) {
+        clusterRpc.query(OF_CLIENT, new OfClient(clientId), deadline, answers -> done.accept(events(answers), answers));
     }
 
     /**
      * Fetches recent refusals and protocol violations from all nodes. {@code done} receives the same arguments as in
      * {@link #of}.
      */
-    void refusals(RefusalFilter filter, int max, BiConsumer<List<HistoryEvent>, RpcResult> done) {
-        JsonObject asked = ApiJson.toJson(filter).put("max", max);
+    void refusals(RefusalFilter filter, int max, BiConsumer<List<HistoryEvent>, RpcResult<?>> done) {
         clusterRpc.query(
                 REFUSALS,
-                asked,
+                new Refusals(filter, max),
                 answers -> done.accept(events(answers).stream().limit(max).toList(), answers));
     }
 
-    private void answerOfClient(JsonObject asked, Consumer<JsonObject> answer) {
-        String clientId = asked.getString("clientId");
+    private void answerOfClient(OfClient asked, Consumer<NodeEvents> answer) {
+        String clientId = asked.clientId();
         List<NodeEvent> all = new ArrayList<>();
         own.events(clientId).forEach(event -> all.add(describe(clientId, event)));
-        answer.accept(ApiJson.toJson(new NodeEvents(clusterRpc.nodeName(), all)));
+        answer.accept(new NodeEvents(clusterRpc.nodeName(), all));
     }
 
-    private void answerRefusals(JsonObject asked, Consumer<JsonObject> answer) {
-        RefusalFilter filter = ApiJson.read(asked, RefusalFilter.class);
-        int max = asked.getInteger("max");
+    private void answerRefusals(Refusals asked, Consumer<NodeEvents> answer) {
         vertx.executeBlocking(() -> {
             List<NodeEvent> all = new ArrayList<>();
-            own.refusals(filter, max).forEach(each -> all.add(describe(each.clientId(), each.event())));
-            answer.accept(ApiJson.toJson(new NodeEvents(clusterRpc.nodeName(), all)));
+            own.refusals(asked.filter(), asked.max()).forEach(each -> all.add(describe(each.clientId(), each.event())));
+            answer.accept(new NodeEvents(clusterRpc.nodeName(), all));
             return null;
         });
     }
@@ -131,9 +131,9 @@ public final class ClientHistories {
         return version == null ? null : SessionViews.version(version);
     }
 
-    private List<HistoryEvent> events(RpcResult answers) {
+    private List<HistoryEvent> events(RpcResult<NodeEvents> answers) {
         Instant origin = ClusterTime.toInstant(0, ClusterTime.now(health)); // one offset for all keeps their order
-        return NodeReplies.read(answers, NodeEvents.class).stream()
+        return answers.all().stream()
                 .flatMap(node -> node.events().stream()
                         .map(event -> new HistoryEvent(origin.plusMillis(event.at()), node.node(), event.details())))
                 .sorted(Comparator.comparing(HistoryEvent::at).reversed())

@@ -11,8 +11,8 @@ import io.covey.management.clients.ClientEndpointLookup.Candidates;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.QueryDeadline;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -176,7 +176,8 @@ final class ClientPages {
     }
 
     /** Joins sessions with their endpoints, and keeps their order. */
-    void describe(List<SessionSummary> lines, QueryDeadline deadline, BiConsumer<List<ClientSummary>, RpcResult> done) {
+    void describe(
+            List<SessionSummary> lines, QueryDeadline deadline, BiConsumer<List<ClientSummary>, RpcResult<?>> done) {
         findEndpoints(
                 lines,
                 deadline,
@@ -190,7 +191,7 @@ final class ClientPages {
     private void findEndpoints(
             List<SessionSummary> lines,
             QueryDeadline deadline,
-            BiConsumer<Map<String, LatestConnection>, RpcResult> done) {
+            BiConsumer<Map<String, LatestConnection>, RpcResult<?>> done) {
         List<String> counted = lines.stream()
                 .filter(line -> line.connected() && line.subscriptions() == 0)
                 .map(SessionSummary::clientId)

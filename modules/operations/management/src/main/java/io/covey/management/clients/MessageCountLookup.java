@@ -2,16 +2,15 @@ package io.covey.management.clients;
 
 import io.covey.api.ClientsApi.ClientCounters;
 import io.covey.api.ClientsApi.ClientPath;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.operator.ManagedClient.MessageCounts;
 import io.covey.management.http.Reply;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,8 +18,8 @@ import java.util.function.Consumer;
 
 /** Queries all nodes for the message counts of a client's connection. Confined to the management event loop. */
 final class MessageCountLookup {
-    private static final String COUNTS = "clientMessageCounts";
-    private static final String CLIENT_ID = "clientId";
+    private static final RpcMethod<ClientPath, NodeCounts> COUNTS =
+            new RpcMethod<>("clientMessageCounts", ClientPath.class, NodeCounts.class);
 
     private final Vertx vertx;
     private final RunningBroker broker;
@@ -36,16 +35,14 @@ final class MessageCountLookup {
     }
 
     void show(ClientPath path, Reply<ClientCounters> reply) {
-        JsonObject request = JsonObject.of(CLIENT_ID, path.clientId());
-        clusterRpc.query(
-                COUNTS, request, NodeReplies.merging(reply, NodeCounts.class, (nodes, missing) -> nodes.stream()
-                        .flatMap(node -> node.connections().stream())
-                        .findFirst()
-                        .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
-                        .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
+        clusterRpc.query(COUNTS, path, NodeReplies.merging(reply, (nodes, missing) -> nodes.stream()
+                .flatMap(node -> node.connections().stream())
+                .findFirst()
+                .map(counts -> new ClientCounters(true, counts.received(), counts.sent(), missing))
+                .orElseGet(() -> new ClientCounters(false, 0, 0, missing))));
     }
 
-    private void countLocally(JsonObject request, Consumer<JsonObject> respond) {
+    private void countLocally(ClientPath request, Consumer<NodeCounts> respond) {
         Node node = broker.serving();
         if (node == null) {
             return; // the response lists this node as missing
@@ -54,11 +51,11 @@ final class MessageCountLookup {
         List<MessageCounts> found = new ArrayList<>();
         AtomicInteger shards = new AtomicInteger(broker.shards());
         node.countMessages(
-                request.getString(CLIENT_ID),
+                request.clientId(),
                 counts -> own.runOnContext(back -> {
                     counts.ifPresent(found::add);
                     if (shards.decrementAndGet() == 0) {
-                        respond.accept(ApiJson.toJson(new NodeCounts(found)));
+                        respond.accept(new NodeCounts(found));
                     }
                 }));
     }

@@ -1,7 +1,7 @@
 package io.covey.management.clients;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ClientsApi.ActionRequest;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
@@ -10,9 +10,9 @@ import io.covey.management.query.RunningBroker;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.ShardAddress;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * client is offline. Confined to the management event loop.
  */
 final class SubscriptionActions {
-    private static final String CHANGE = "changeSubscription";
-    private static final String REASON = "reason";
+    private static final RpcMethod<Change, Changed> CHANGE =
+            new RpcMethod<>("changeSubscription", Change.class, Changed.class);
 
     /** The maximum number of attempts. A change is retried if the client connects or disconnects concurrently. */
     private static final int TRIES_MAX = 10;
@@ -33,6 +33,11 @@ final class SubscriptionActions {
     private final Vertx vertx;
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
+
+    private record Change(@JsonUnwrapped ActionRequest request, String clientId, int shard) {}
+
+    /** @param reason the name of a {@link ReasonCode}, or null if the client is not connected there */
+    private record Changed(@Nullable String reason) {}
 
     SubscriptionActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.vertx = vertx;
@@ -87,11 +92,10 @@ final class SubscriptionActions {
                     clientId, report.session().epoch(), change, reason -> changed.accept(reason));
             return;
         }
-        JsonObject asked =
-                ApiJson.toJson(action.toRequest()).put("clientId", clientId).put("shard", owner.shard());
+        Change asked = new Change(action.toRequest(), clientId, owner.shard());
         clusterRpc.ask(owner.node(), CHANGE, asked, answers -> {
             String reason =
-                    answers.all().isEmpty() ? null : answers.all().get(0).getString(REASON);
+                    answers.all().isEmpty() ? null : answers.all().get(0).reason();
             changed.accept(reason == null ? null : ReasonCode.valueOf(reason));
         });
     }
@@ -127,15 +131,14 @@ final class SubscriptionActions {
         };
     }
 
-    private void answer(JsonObject asked, Consumer<JsonObject> answer) {
+    private void answer(Change asked, Consumer<Changed> answer) {
         Node node = broker.serving();
         if (node != null) {
             node.changeSubscription(
-                    asked.getInteger("shard"),
-                    asked.getString("clientId"),
-                    Objects.requireNonNull(ClientAction.of(ApiJson.read(asked, ActionRequest.class))
-                            .change()),
-                    reason -> answer.accept(new JsonObject().put(REASON, reason == null ? null : reason.name())));
+                    asked.shard(),
+                    asked.clientId(),
+                    Objects.requireNonNull(ClientAction.of(asked.request()).change()),
+                    reason -> answer.accept(new Changed(reason == null ? null : reason.name())));
         }
     }
 }

@@ -30,7 +30,8 @@ import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -49,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The route that reports the cluster's nodes. */
 public final class ClusterRoutes implements Routes {
-    private static final String NODE = "node";
-    private static final String SUMMARY = "configurationSummary";
+    private static final RpcMethod<ReportRequest, NodeReport> NODES =
+            new RpcMethod<>("nodes", ReportRequest.class, NodeReport.class, ClusterRoutes::upgrade);
 
     private static final String ALONE =
             "status: shows only this node, which cannot query others while it starts or stops";
@@ -92,6 +93,8 @@ public final class ClusterRoutes implements Routes {
         }
     }
 
+    private record ReportRequest(String configurationSummary) {}
+
     public ClusterRoutes(
             String clusterName,
             RunningBroker broker,
@@ -115,8 +118,7 @@ public final class ClusterRoutes implements Routes {
         this.digests = digests;
         this.spill = spill;
         this.format = format;
-        clusterRpc.on(
-                "nodes", (asked, answer) -> answer.accept(ApiJson.toJson(report(asked.getString(SUMMARY), false))));
+        clusterRpc.on(NODES, (asked, answer) -> answer.accept(report(asked.configurationSummary(), false)));
     }
 
     @Override
@@ -217,7 +219,7 @@ public final class ClusterRoutes implements Routes {
 
     private void nodes(Reply<ClusterStatus> reply) {
         ConfigurationDigests.Snapshot own = digests.snapshot();
-        clusterRpc.query("nodes", new JsonObject().put(SUMMARY, own.summary()), answers -> {
+        clusterRpc.query(NODES, new ReportRequest(own.summary()), answers -> {
             List<String> silent = answers.silent().stream()
                     .filter(name -> !name.equals(clusterRpc.nodeName()))
                     .toList();
@@ -240,9 +242,11 @@ public final class ClusterRoutes implements Routes {
 
     /** Returns a report for every node of the cluster, sorted by name. */
     private List<NodeReport> reports(
-            RpcResult answers, List<String> silent, @Nullable Node node, ConfigurationDigests.Snapshot own) {
-        List<NodeReport> all =
-                new ArrayList<>(answers.all().stream().map(ClusterRoutes::read).toList());
+            RpcResult<NodeReport> answers,
+            List<String> silent,
+            @Nullable Node node,
+            ConfigurationDigests.Snapshot own) {
+        List<NodeReport> all = new ArrayList<>(answers.all());
         if (all.stream().noneMatch(report -> report.status().name().equals(clusterRpc.nodeName()))) {
             // A node that is starting or stopping can still say why it is not ready.
             all.add(report(own.summary(), all.isEmpty() && answers.silent().isEmpty()));
@@ -275,9 +279,9 @@ public final class ClusterRoutes implements Routes {
     }
 
     /** Reads a report, and supplies the fields that a node of release 0.1 does not send. */
-    private static NodeReport read(JsonObject report) {
-        JsonObject defaults = ApiJson.toJson(FIRST_FORMAT).put("name", report.getString(NODE));
-        return ApiJson.read(defaults.mergeIn(report), NodeReport.class);
+    private static JsonObject upgrade(JsonObject report) {
+        JsonObject defaults = ApiJson.toJson(FIRST_FORMAT).put("name", report.getString("node"));
+        return defaults.mergeIn(report);
     }
 
     /** Returns the reasons against stopping a node. */

@@ -5,13 +5,13 @@ import io.covey.api.ClusterApi.CertificateSummary;
 import io.covey.api.ClusterApi.ListenerList;
 import io.covey.api.ClusterApi.ListenerStatus;
 import io.covey.api.Missing;
-import io.covey.api.binding.ApiJson;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.query.NodeReplies;
 import io.covey.rpc.ClusterRpc;
-import io.vertx.core.json.JsonObject;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.ext.web.Router;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The route that lists the MQTT listeners of all nodes, with their certificates. */
 public final class ListenerRoutes implements Routes {
-    private static final String LISTENERS = "listeners";
+    private static final RpcMethod<Empty, NodeListeners> LISTENERS =
+            new RpcMethod<>("listeners", Empty.class, NodeListeners.class);
 
     /** Limits the response if a listener trusts a whole CA bundle. */
     private static final int AUTHORITIES_MAX = 20;
@@ -54,8 +55,8 @@ public final class ListenerRoutes implements Routes {
         this.clusterRpc = clusterRpc;
         clusterRpc.on(
                 LISTENERS,
-                (request, respond) -> respond.accept(ApiJson.toJson(new NodeListeners(
-                        listeners.get().stream().map(this::view).toList()))));
+                (request, respond) -> respond.accept(new NodeListeners(
+                        listeners.get().stream().map(this::view).toList())));
     }
 
     @Override
@@ -64,8 +65,7 @@ public final class ListenerRoutes implements Routes {
     }
 
     private void list(Reply<ListenerList> reply) {
-        clusterRpc.query(
-                LISTENERS, new JsonObject(), NodeReplies.merging(reply, NodeListeners.class, ListenerRoutes::merge));
+        clusterRpc.query(LISTENERS, RpcMethod.EMPTY, NodeReplies.merging(reply, ListenerRoutes::merge));
     }
 
     private static ListenerList merge(List<NodeListeners> nodes, Missing missing) {

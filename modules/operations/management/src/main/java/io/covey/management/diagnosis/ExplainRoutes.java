@@ -28,28 +28,30 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
 import io.covey.validation.Validations;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route {@code /api/v1/explain}, which collects facts about a client and a topic from the cluster and diagnoses
  * delivery problems. Confined to the management event loop.
  */
 public final class ExplainRoutes implements Routes {
-    private static final String CLUES = "clues";
+    private static final RpcMethod<ClueRequest, Clues> CLUES = new RpcMethod<>("clues", ClueRequest.class, Clues.class);
     private static final int RECEIVERS_MAX = 1_000;
 
     /** How many groups of a client are examined. Each costs a query to 33 partitions. */
@@ -64,6 +66,33 @@ public final class ExplainRoutes implements Routes {
     private final Sinks sinks;
     private final Validations validations;
     private final SimilarClientIds near;
+
+    private record ClueRequest(String client, @Nullable String topic) {}
+
+    /** What one node knows about a client and a topic. */
+    private record Clues(
+            int takeovers,
+            boolean connected,
+            @Nullable String verifiedUser,
+            @Nullable String subscribeForbidden,
+            @Nullable String receiveForbidden,
+            boolean published,
+            List<String> alike) {
+        static Clues of(int takeovers, List<TopicDiagnostics> shards) {
+            Optional<TopicDiagnostics> connection =
+                    shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
+            return new Clues(
+                    takeovers,
+                    connection.isPresent(),
+                    connection.map(TopicDiagnostics::verifiedUser).orElse(null),
+                    connection.map(TopicDiagnostics::subscribeForbidden).orElse(null),
+                    connection.map(TopicDiagnostics::receiveForbidden).orElse(null),
+                    shards.stream().anyMatch(TopicDiagnostics::published),
+                    shards.stream()
+                            .flatMap(each -> each.publishedAlike().stream())
+                            .toList());
+        }
+    }
 
     /** Creates the route and registers the RPC handlers that serve other nodes' diagnoses. */
     public ExplainRoutes(
@@ -197,7 +226,7 @@ public final class ExplainRoutes implements Routes {
             });
         }
 
-        private void noteSilent(RpcResult answers) {
+        private void noteSilent(RpcResult<?> answers) {
             facts.silentNodes.addAll(answers.silent());
         }
 
@@ -265,23 +294,22 @@ public final class ExplainRoutes implements Routes {
 
         void askClues() {
             open++;
-            JsonObject question = new JsonObject().put("client", facts.client).put("topic", facts.topic);
-            clusterRpc.query(CLUES, question, answers -> {
+            clusterRpc.query(CLUES, new ClueRequest(facts.client, facts.topic), answers -> {
                 noteSilent(answers);
                 answers.all().forEach(this::take);
                 asked();
             });
         }
 
-        private void take(JsonObject clue) {
-            facts.takeovers += clue.getInteger("takeovers");
-            if (clue.getBoolean("connected", false)) {
-                facts.verifiedUser = clue.getString("verifiedUser");
-                facts.subscribeForbidden = clue.getString("subscribeForbidden");
-                facts.receiveForbidden = clue.getString("receiveForbidden");
+        private void take(Clues clue) {
+            facts.takeovers += clue.takeovers();
+            if (clue.connected()) {
+                facts.verifiedUser = clue.verifiedUser();
+                facts.subscribeForbidden = clue.subscribeForbidden();
+                facts.receiveForbidden = clue.receiveForbidden();
             }
-            facts.published |= clue.getBoolean("published", false);
-            clue.getJsonArray("alike", new JsonArray()).forEach(name -> facts.publishedAlike.add((String) name));
+            facts.published |= clue.published();
+            facts.publishedAlike.addAll(clue.alike());
         }
 
         void askReceivers(Node node, String topic) {
@@ -333,40 +361,23 @@ public final class ExplainRoutes implements Routes {
         }
     }
 
-    /** Responds with this node's facts about a client and a topic: takeovers, ACL decisions and recent publishes. */
-    private void respondWithDiagnostics(JsonObject asked, Consumer<JsonObject> answer) {
-        String client = asked.getString("client");
-        String topic = asked.getString("topic");
-        JsonObject response = new JsonObject().put("takeovers", metrics.recentTakeovers(client));
+    private void respondWithDiagnostics(ClueRequest asked, Consumer<Clues> answer) {
+        int takeovers = metrics.recentTakeovers(asked.client());
+        List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
-        if (topic == null || node == null) {
-            answer.accept(response);
+        if (asked.topic() == null || node == null) {
+            answer.accept(Clues.of(takeovers, shards));
             return;
         }
         Context own = vertx.getOrCreateContext();
-        int[] shards = {broker.shards()};
-        JsonArray alike = new JsonArray();
         node.diagnoseTopic(
-                client,
-                topic,
+                asked.client(),
+                asked.topic(),
                 clue -> own.runOnContext(back -> {
-                    add(clue, response, alike);
-                    if (--shards[0] == 0) {
-                        answer.accept(response.put("alike", alike));
+                    shards.add(clue);
+                    if (shards.size() == broker.shards()) {
+                        answer.accept(Clues.of(takeovers, shards));
                     }
                 }));
-    }
-
-    private static void add(TopicDiagnostics clue, JsonObject response, JsonArray alike) {
-        if (clue.hasConnection()) {
-            response.put("connected", true)
-                    .put("verifiedUser", clue.verifiedUser())
-                    .put("subscribeForbidden", clue.subscribeForbidden())
-                    .put("receiveForbidden", clue.receiveForbidden());
-        }
-        if (clue.published()) {
-            response.put("published", true);
-        }
-        clue.publishedAlike().forEach(alike::add);
     }
 }

@@ -10,12 +10,11 @@ import io.covey.observability.ClientHistory;
 import io.covey.observability.Sessions;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.QueryDeadline;
+import io.covey.rpc.RpcMethod;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +22,8 @@ import java.util.function.Consumer;
 
 /** Suggests a similarly spelled client id for an unknown one. Confined to the management event loop. */
 final class SimilarClientIds {
-    private static final String KIND = "nearClients";
+    private static final RpcMethod<Search, Matches> SIMILAR =
+            new RpcMethod<>("nearClients", Search.class, Matches.class);
 
     /** The maximum edit distance between similar client ids. */
     private static final int CHANGED_MAX = 2;
@@ -38,12 +38,16 @@ final class SimilarClientIds {
     private final Sessions sessions;
     private final ClientHistory own;
 
+    private record Search(String client) {}
+
+    private record Matches(List<String> near) {}
+
     SimilarClientIds(Vertx vertx, ClusterRpc clusterRpc, Sessions sessions, ClientHistory own) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.sessions = sessions;
         this.own = own;
-        clusterRpc.on(KIND, this::answer);
+        clusterRpc.on(SIMILAR, this::answer);
     }
 
     /**
@@ -68,12 +72,11 @@ final class SimilarClientIds {
     private Future<List<String>> searchHistories(String clientId, QueryDeadline deadline) {
         Promise<List<String>> found = Promise.promise();
         clusterRpc.query(
-                KIND,
-                new JsonObject().put("client", clientId),
+                SIMILAR,
+                new Search(clientId),
                 deadline,
                 answers -> found.complete(answers.all().stream()
-                        .flatMap(answer -> answer.getJsonArray("near").stream())
-                        .map(String.class::cast)
+                        .flatMap(answer -> answer.near().stream())
                         .toList()));
         return found.future();
     }
@@ -106,17 +109,13 @@ final class SimilarClientIds {
     }
 
     /** Searches this node's client history for similar ids, on a worker thread. */
-    private void answer(JsonObject asked, Consumer<JsonObject> answer) {
-        String clientId = asked.getString("client");
+    private void answer(Search asked, Consumer<Matches> answer) {
+        String clientId = asked.client();
         vertx.executeBlocking(() -> {
             List<ClientHistory.LastConnection> near =
                     own.search(seen -> isNear(clientId, seen.clientId()), "", FOUND_MAX);
-            answer.accept(new JsonObject()
-                    .put(
-                            "near",
-                            new JsonArray(near.stream()
-                                    .map(ClientHistory.LastConnection::clientId)
-                                    .toList())));
+            answer.accept(new Matches(
+                    near.stream().map(ClientHistory.LastConnection::clientId).toList()));
             return null;
         });
     }

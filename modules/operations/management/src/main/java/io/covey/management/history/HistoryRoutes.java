@@ -8,10 +8,9 @@ import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.query.NodeReplies;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,13 +39,8 @@ public final class HistoryRoutes implements Routes {
     /** Smaller differences between system clocks cannot be distinguished from the delay of a response. */
     private static final int CLOCK_SKEW_SECONDS_MIN = 4;
 
-    private static final String HISTORY = "history";
-    private static final String SECONDS = "seconds";
-    private static final String BACKFILL_FROM = "backfillFrom";
-    private static final String RUNNING = "running";
-    private static final String POINTS = "points";
-    private static final String NOW = "now";
-    private static final String NODE = "node";
+    private static final RpcMethod<PointsRequest, Points> HISTORY =
+            new RpcMethod<>("history", PointsRequest.class, Points.class);
 
     private final Vertx vertx;
     private final ClusterRpc clusterRpc;
@@ -59,6 +53,11 @@ public final class HistoryRoutes implements Routes {
     private final Set<String> copied = new HashSet<>();
 
     private long copiedAtNanos = System.nanoTime();
+
+    /** @param backfillFrom the nodes that must send all points; only then is {@code running} set */
+    private record PointsRequest(long seconds, List<String> backfillFrom, List<String> running) {}
+
+    private record Points(long now, byte[] points) {}
 
     /**
      * @param dataDirectory null to keep the history only in memory
@@ -138,10 +137,10 @@ public final class HistoryRoutes implements Routes {
     }
 
     /** Copies the points that the other nodes have added, and all points of a node that has joined or returned. */
-    private void copy(Consumer<RpcResult> done) {
+    private void copy(Consumer<RpcResult<Points>> done) {
         long startNanos = System.nanoTime();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(startNanos - copiedAtNanos) + LoadHistory.SECONDS_PER_POINT;
-        clusterRpc.query(HISTORY, new JsonObject().put(SECONDS, seconds), responses -> {
+        clusterRpc.query(HISTORY, new PointsRequest(seconds, List.of(), List.of()), responses -> {
             copiedAtNanos = startNanos;
             List<String> running = merge(responses);
             copied.retainAll(running);
@@ -155,12 +154,8 @@ public final class HistoryRoutes implements Routes {
         });
     }
 
-    private void backfill(List<String> joined, List<String> running, Consumer<RpcResult> done) {
-        JsonObject request = new JsonObject()
-                .put(SECONDS, 0)
-                .put(BACKFILL_FROM, new JsonArray(joined))
-                .put(RUNNING, new JsonArray(running));
-        clusterRpc.ask(HISTORY, request, responses -> {
+    private void backfill(List<String> joined, List<String> running, Consumer<RpcResult<Points>> done) {
+        clusterRpc.ask(HISTORY, new PointsRequest(0, joined, running), responses -> {
             merge(responses).stream().filter(joined::contains).forEach(copied::add);
             done.accept(responses);
         });
@@ -170,28 +165,28 @@ public final class HistoryRoutes implements Routes {
      * Responds to another node. A backfill also has the copies that no running node supplies: those of departed nodes,
      * and those of the requesting node, which may have lost its disk.
      */
-    private JsonObject respond(JsonObject request) {
+    private Points respond(PointsRequest request) {
         String own = clusterRpc.nodeName();
         long now = now();
-        JsonArray running = request.getJsonArray(RUNNING, new JsonArray());
-        byte[] points = request.getJsonArray(BACKFILL_FROM, new JsonArray()).contains(own)
-                ? store.encode(node -> node.equals(own) || !running.contains(node), now, HistoryStore.SECONDS_MAX)
-                : store.encode(own::equals, now, request.getLong(SECONDS));
-        return new JsonObject().put(NOW, now).put(POINTS, points);
+        byte[] points = request.backfillFrom().contains(own)
+                ? store.encode(
+                        node -> node.equals(own) || !request.running().contains(node), now, HistoryStore.SECONDS_MAX)
+                : store.encode(own::equals, now, request.seconds());
+        return new Points(now, points);
     }
 
     /** Stores the points of the other nodes, shifted to this node's clock. Returns the names of these nodes. */
-    private List<String> merge(RpcResult responses) {
+    private List<String> merge(RpcResult<Points> responses) {
         List<String> others = new ArrayList<>();
-        for (JsonObject response : responses.all()) {
-            String node = response.getString(NODE);
+        for (RpcResult.Response<Points> response : responses.responses()) {
+            String node = response.node();
             if (node.equals(clusterRpc.nodeName())) {
                 continue;
             }
             others.add(node);
 
-            long skew = now() - response.getLong(NOW);
-            store.merge(response.getBinary(POINTS), node, Math.abs(skew) < CLOCK_SKEW_SECONDS_MIN ? 0 : skew);
+            long skew = now() - response.body().now();
+            store.merge(response.body().points(), node, Math.abs(skew) < CLOCK_SKEW_SECONDS_MIN ? 0 : skew);
         }
         return others;
     }

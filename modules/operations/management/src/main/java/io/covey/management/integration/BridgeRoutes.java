@@ -7,7 +7,6 @@ import io.covey.api.BridgesApi.BridgeList;
 import io.covey.api.BridgesApi.BridgeSummary;
 import io.covey.api.ConnectionTestApi.TestRequest;
 import io.covey.api.ConnectionTestApi.TestResult;
-import io.covey.api.binding.ApiJson;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.management.admin.RunningSettings;
@@ -20,9 +19,10 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class BridgeRoutes implements Routes {
     private static final int NOT_FOUND = 404;
     private static final String BRIDGES = "bridges";
+    private static final RpcMethod<Empty, NodeBridges> REPORT =
+            new RpcMethod<>("bridges", Empty.class, NodeBridges.class);
 
     private final ClusterRpc clusterRpc;
     private final Meters meters;
@@ -61,10 +63,10 @@ public final class BridgeRoutes implements Routes {
         this.settings = settings;
         this.clusterRpc = clusterRpc;
         this.meters = metrics.meters();
-        clusterRpc.on(BRIDGES, (request, respond) -> {
+        clusterRpc.on(REPORT, (request, respond) -> {
             List<BridgeReport> reports =
                     bridges.list().stream().map(this::report).toList();
-            respond.accept(ApiJson.toJson(new NodeBridges(clusterRpc.nodeName(), reports)));
+            respond.accept(new NodeBridges(clusterRpc.nodeName(), reports));
         });
     }
 
@@ -138,9 +140,9 @@ public final class BridgeRoutes implements Routes {
     }
 
     private void list(Consumer<BridgeList> done) {
-        clusterRpc.query(BRIDGES, new JsonObject(), answers -> {
+        clusterRpc.query(REPORT, RpcMethod.EMPTY, answers -> {
             Map<String, BridgeSummary> all = new TreeMap<>();
-            for (NodeBridges node : NodeReplies.read(answers, NodeBridges.class)) {
+            for (NodeBridges node : answers.all()) {
                 for (BridgeReport report : node.bridges()) {
                     BridgeSummary bridge = report.summary();
                     all.merge(

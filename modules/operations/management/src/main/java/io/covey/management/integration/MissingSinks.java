@@ -1,11 +1,10 @@
 package io.covey.management.integration;
 
-import io.covey.api.binding.ApiJson;
-import io.covey.management.query.NodeReplies;
 import io.covey.observability.Metric;
 import io.covey.observability.SinkMetrics;
 import io.covey.rpc.ClusterRpc;
-import io.vertx.core.json.JsonObject;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcMethod.Empty;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,33 +22,32 @@ public final class MissingSinks {
     public static final int POLL_MILLIS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.MissingSinks");
-    private static final String SINK_NAMES = "sinkNames";
+    private static final RpcMethod<Empty, NodeSinks> SINK_NAMES =
+            new RpcMethod<>("sinkNames", Empty.class, NodeSinks.class);
 
     private final ClusterRpc clusterRpc;
     private final Supplier<List<String>> enabled;
     private Set<String> suspected = Set.of();
     private volatile Set<String> missing = Set.of();
 
-    private record NodeSinks(String node, List<String> sinks) {}
+    record NodeSinks(String node, List<String> sinks) {}
 
     /** @param enabled returns the names of this node's enabled sinks */
     public MissingSinks(ClusterRpc clusterRpc, Supplier<List<String>> enabled) {
         this.clusterRpc = clusterRpc;
         this.enabled = enabled;
         clusterRpc.on(
-                SINK_NAMES,
-                (request, respond) ->
-                        respond.accept(ApiJson.toJson(new NodeSinks(clusterRpc.nodeName(), enabled.get()))));
+                SINK_NAMES, (request, respond) -> respond.accept(new NodeSinks(clusterRpc.nodeName(), enabled.get())));
     }
 
     public void poll() {
-        clusterRpc.ask(SINK_NAMES, new JsonObject(), this::compare);
+        clusterRpc.ask(SINK_NAMES, RpcMethod.EMPTY, replies -> compare(replies.all()));
     }
 
     /** Reports a sink that is missing in two consecutive polls, because nodes apply a change at different instants. */
-    void compare(ClusterRpc.RpcResult replies) {
+    void compare(List<NodeSinks> peers) {
         Map<String, String> peerBySink = new TreeMap<>();
-        for (NodeSinks peer : NodeReplies.read(replies, NodeSinks.class)) {
+        for (NodeSinks peer : peers) {
             peer.sinks().forEach(sink -> peerBySink.put(sink, peer.node()));
         }
         enabled.get().forEach(peerBySink::remove);

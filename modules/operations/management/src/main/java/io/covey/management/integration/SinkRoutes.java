@@ -7,7 +7,6 @@ import io.covey.api.SinksApi.SinkList;
 import io.covey.api.SinksApi.SinkPath;
 import io.covey.api.SinksApi.SinkQueue;
 import io.covey.api.SinksApi.SinkSummary;
-import io.covey.api.binding.ApiJson;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
@@ -17,11 +16,10 @@ import io.covey.management.http.Routes;
 import io.covey.management.integration.SinkViews.SinkReport;
 import io.covey.management.query.RunningBroker;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.covey.sink.Sinks;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,12 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that show the sinks of the cluster, pause them, and skip their blocked rows. */
 public final class SinkRoutes implements Routes {
-    private static final String NAME = "name";
-    private static final String NODE = "node";
-    private static final String SINKS = "sinks";
-    private static final String SKIP = "sink-skip";
-    private static final String ROW = "row";
-    private static final String FOUND = "found";
+    private static final RpcMethod<ReportRequest, Reports> SINKS =
+            new RpcMethod<>("sinks", ReportRequest.class, Reports.class, RpcMethod.addingNodeTo("sinks"));
+    private static final RpcMethod<SinksApi.SkipRequest, Skipped> SKIP =
+            new RpcMethod<>("sink-skip", SinksApi.SkipRequest.class, Skipped.class);
     private static final int NOT_FOUND = 404;
 
     private final RunningBroker broker;
@@ -46,6 +42,13 @@ public final class SinkRoutes implements Routes {
     private final ExpectedNodes roster;
     private final Sinks sinks;
     private final @Nullable OverrideRoutes settings;
+
+    /** @param name the sink to report in detail, or null for all sinks */
+    private record ReportRequest(@Nullable String name) {}
+
+    private record Reports(List<SinkReport> sinks) {}
+
+    private record Skipped(boolean found) {}
 
     /** @param settings applies pause and resume; null if this node's settings cannot change at runtime */
     public SinkRoutes(
@@ -59,11 +62,8 @@ public final class SinkRoutes implements Routes {
         this.roster = roster;
         this.sinks = sinks;
         this.settings = settings;
-        clusterRpc.on(SINKS, (request, reply) -> reply.accept(report(request.getString(NAME))));
-        clusterRpc.on(
-                SKIP,
-                (request, reply) -> reply.accept(
-                        new JsonObject().put(FOUND, sinks.skip(request.getString(NAME), request.getString(ROW)))));
+        clusterRpc.on(SINKS, (request, reply) -> reply.accept(report(request.name())));
+        clusterRpc.on(SKIP, (request, reply) -> reply.accept(new Skipped(sinks.skip(request.name(), request.row()))));
     }
 
     @Override
@@ -80,14 +80,11 @@ public final class SinkRoutes implements Routes {
         DeadLetterRoutes.ofSinks(broker, sinks::deadLetterQueue).mount(router);
     }
 
-    /** Reports one sink of this node in detail, or all of them if the name is null. */
-    private JsonObject report(@Nullable String name) {
-        List<JsonObject> reports = sinks.status().stream()
+    private Reports report(@Nullable String name) {
+        return new Reports(sinks.status().stream()
                 .filter(status -> name == null || name.equals(status.name()))
                 .map(status -> SinkViews.report(clusterRpc.nodeName(), status, name != null, clusterMillis()))
-                .map(ApiJson::toJson)
-                .toList();
-        return roster.describe(new JsonObject().put(SINKS, new JsonArray(reports)));
+                .toList());
     }
 
     private long clusterMillis() {
@@ -95,13 +92,10 @@ public final class SinkRoutes implements Routes {
     }
 
     /** Returns the reports by the name of their sink, each list sorted by node. */
-    private static Map<String, List<SinkReport>> reports(RpcResult replies) {
+    private static Map<String, List<SinkReport>> reports(RpcResult<Reports> replies) {
         Map<String, List<SinkReport>> bySink = new TreeMap<>();
-        for (JsonObject reply : replies.all()) {
-            JsonArray reports = reply.getJsonArray(SINKS);
-            for (int i = 0; i < reports.size(); i++) {
-                JsonObject named = reports.getJsonObject(i).put(NODE, reply.getString(NODE)); // 0.1 leaves it out
-                SinkReport report = ApiJson.read(named, SinkReport.class);
+        for (Reports node : replies.all()) {
+            for (SinkReport report : node.sinks()) {
                 bySink.computeIfAbsent(report.backlog().name(), first -> new ArrayList<>())
                         .add(report);
             }
@@ -112,21 +106,21 @@ public final class SinkRoutes implements Routes {
         return bySink;
     }
 
-    private static List<String> nodes(RpcResult replies) {
-        return replies.all().stream()
-                .map(reply -> reply.getString(NODE))
+    private static List<String> nodes(RpcResult<Reports> replies) {
+        return replies.responses().stream()
+                .map(RpcResult.Response::node)
                 .sorted()
                 .toList();
     }
 
-    private Missing missing(RpcResult replies) {
+    private Missing missing(RpcResult<Reports> replies) {
         List<String> nodes = new ArrayList<>(replies.silent());
         nodes.addAll(roster.down(replies));
         return Missing.ofNodes(nodes);
     }
 
-    private void query(Reply<?> reply, JsonObject request, Consumer<RpcResult> then) {
-        clusterRpc.query(SINKS, request, replies -> {
+    private void query(Reply<?> reply, @Nullable String name, Consumer<RpcResult<Reports>> then) {
+        clusterRpc.query(SINKS, new ReportRequest(name), replies -> {
             if (replies.all().isEmpty()) {
                 reply.error(RunningBroker.UNAVAILABLE, "no node responded; retry when the cluster is ready");
             } else {
@@ -136,7 +130,7 @@ public final class SinkRoutes implements Routes {
     }
 
     private void list(Reply<SinkList> reply) {
-        query(reply, new JsonObject(), replies -> {
+        query(reply, null, replies -> {
             Map<String, List<SinkReport>> reports = reports(replies);
             List<SinkSummary> configured = reports.values().stream()
                     .map(each -> SinkViews.merge(each, nodes(replies)))
@@ -153,7 +147,7 @@ public final class SinkRoutes implements Routes {
 
     private void show(SinkPath path, Reply<SinkDetails> reply) {
         String name = path.name();
-        query(reply, new JsonObject().put(NAME, name), replies -> {
+        query(reply, name, replies -> {
             List<SinkReport> reports = reports(replies).get(name);
             if (reports == null) {
                 reply.error(NOT_FOUND, "no responding node has a sink named '" + name + "'");
@@ -165,10 +159,10 @@ public final class SinkRoutes implements Routes {
 
     private void skip(SinksApi.SkipRequest request, Reply<SinksApi.Skipping> reply) {
         AuditLog.setWhat(reply.context(), "skips row " + request.row());
-        clusterRpc.ask(SKIP, new JsonObject().put(NAME, request.name()).put(ROW, request.row()), replies -> {
-            for (JsonObject each : replies.all()) {
-                if (each.getBoolean(FOUND, false)) {
-                    reply.send(new SinksApi.Skipping(each.getString(NODE)));
+        clusterRpc.ask(SKIP, request, replies -> {
+            for (RpcResult.Response<Skipped> each : replies.responses()) {
+                if (each.body().found()) {
+                    reply.send(new SinksApi.Skipping(each.node()));
                     return;
                 }
             }

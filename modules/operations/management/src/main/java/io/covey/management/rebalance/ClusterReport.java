@@ -4,8 +4,6 @@ import io.covey.api.Missing;
 import io.covey.api.RebalanceApi.NodeShare;
 import io.covey.api.RebalanceApi.RebalanceRun;
 import io.covey.api.RebalanceApi.RebalanceStatus;
-import io.covey.management.query.NodeReplies;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +20,6 @@ record ClusterReport(List<NodeReport> nodes, List<String> silent) {
      * @param run the latest rebalance that the node has coordinated
      */
     record NodeReport(String node, boolean ready, int connections, int closed, @Nullable RebalanceRun run) {}
-
-    static ClusterReport of(RpcResult replies) {
-        return new ClusterReport(NodeReplies.read(replies, NodeReport.class), replies.silent());
-    }
 
     Distribution distribution() {
         Map<String, Integer> connections = new TreeMap<>();

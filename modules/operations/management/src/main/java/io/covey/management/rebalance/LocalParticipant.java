@@ -7,10 +7,9 @@ import io.covey.observability.Health;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -18,7 +17,8 @@ import java.util.function.IntConsumer;
 /** Connects a {@link Rebalancer} to the running node. */
 record LocalParticipant(Vertx vertx, RunningBroker broker, ClusterRpc rpc, Health health, Meters meters)
         implements Participant {
-    static final String RPC_KIND = "rebalance";
+    static final RpcMethod<Rebalancer.Request, ClusterReport.NodeReport> METHOD =
+            new RpcMethod<>("rebalance", Rebalancer.Request.class, ClusterReport.NodeReport.class);
 
     @Override
     public String name() {
@@ -78,7 +78,7 @@ record LocalParticipant(Vertx vertx, RunningBroker broker, ClusterRpc rpc, Healt
     }
 
     @Override
-    public void broadcast(JsonObject request, Consumer<RpcResult> done) {
-        rpc.ask(RPC_KIND, request, done);
+    public void broadcast(Rebalancer.Request request, Consumer<ClusterReport> done) {
+        rpc.ask(METHOD, request, result -> done.accept(new ClusterReport(result.all(), result.silent())));
     }
 }

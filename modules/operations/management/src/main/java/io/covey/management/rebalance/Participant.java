@@ -1,7 +1,5 @@
 package io.covey.management.rebalance;
 
-import io.covey.rpc.ClusterRpc.RpcResult;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -28,5 +26,5 @@ interface Participant {
     void shed(int count, long startedAtMillis, IntConsumer done);
 
     /** Sends a request to {@link Rebalancer#handle} on every member. */
-    void broadcast(JsonObject request, Consumer<RpcResult> done);
+    void broadcast(Rebalancer.Request request, Consumer<ClusterReport> done);
 }

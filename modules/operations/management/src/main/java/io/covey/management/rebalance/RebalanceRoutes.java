@@ -37,7 +37,7 @@ public final class RebalanceRoutes implements Routes {
                 configuration.get(ClusterKeys.REBALANCE_RATE));
         meters.counter(
                 Metric.CONNECTIONS_REBALANCED); // exported from the start, so that rate() sees the first rebalance
-        rpc.on(LocalParticipant.RPC_KIND, rebalancer::handle);
+        rpc.on(LocalParticipant.METHOD, rebalancer::handle);
         if (configuration.get(ClusterKeys.ENABLED)) {
             vertx.setPeriodic(Rebalancer.TICK_MILLIS, timer -> rebalancer.tick());
         }

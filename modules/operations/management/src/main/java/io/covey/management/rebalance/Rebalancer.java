@@ -2,8 +2,6 @@ package io.covey.management.rebalance;
 
 import io.covey.api.RebalanceApi.RebalanceRun;
 import io.covey.api.RebalanceApi.RebalanceStatus;
-import io.covey.api.binding.ApiJson;
-import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +30,7 @@ final class Rebalancer {
     private @Nullable Run latest;
     private List<String> loggedBlockers = List.of();
 
-    /** A request to all nodes. Nodes of other releases read it, so only add fields. */
+    /** A request to all nodes. */
     record Request(Map<String, Integer> closes, long startedAtMillis, boolean cancel) {}
 
     /** A rebalance that this node coordinates. */
@@ -65,8 +63,7 @@ final class Rebalancer {
     }
 
     /** Handles a request from any node, including this one. */
-    void handle(JsonObject json, Consumer<JsonObject> respond) {
-        Request request = ApiJson.read(json, Request.class);
+    void handle(Request request, Consumer<ClusterReport.NodeReport> respond) {
         if (request.cancel()) {
             trigger.finished(RebalanceState.CANCELLED, self.clusterMillis());
             stop(RebalanceState.CANCELLED);
@@ -74,27 +71,27 @@ final class Rebalancer {
         self.shed(
                 request.closes().getOrDefault(self.name(), 0),
                 request.startedAtMillis(),
-                closed -> respond.accept(ApiJson.toJson(new ClusterReport.NodeReport(
+                closed -> respond.accept(new ClusterReport.NodeReport(
                         self.name(),
                         self.isReady(),
                         self.connections(),
                         closed,
-                        latest == null ? null : latest.describe()))));
+                        latest == null ? null : latest.describe())));
     }
 
     void status(Consumer<RebalanceStatus> done) {
-        send(POLL, report -> done.accept(report.toStatus(self.nodesDown(), report.latestRun())));
+        self.broadcast(POLL, report -> done.accept(report.toStatus(self.nodesDown(), report.latestRun())));
     }
 
     void cancel(Consumer<RebalanceStatus> done) {
-        send(
+        self.broadcast(
                 new Request(Map.of(), 0, true),
                 report -> done.accept(report.toStatus(self.nodesDown(), report.latestRun())));
     }
 
     /** Starts a rebalance, or reports why it cannot. A null rate means the configured one. */
     void start(@Nullable Integer rate, Consumer<RebalanceStatus> started, Consumer<String> rejected) {
-        send(POLL, report -> {
+        self.broadcast(POLL, report -> {
             if (isRunningAnywhere(report)) {
                 rejected.accept("a rebalance is already running");
             } else if (!report.blockers().isEmpty()) {
@@ -132,13 +129,13 @@ final class Rebalancer {
         Run run = latest;
         if (run == null || !run.isRunning()) {
             if (due && automatic && self.isOldest()) {
-                send(POLL, this::startIfUneven);
+                self.broadcast(POLL, this::startIfUneven);
             }
         } else if (!run.members.equals(self.members()) || now - run.lastStepMillis > BLOCKED_MILLIS_MAX) {
             stop(RebalanceState.INTERRUPTED);
         } else if (!run.awaitsResponses) {
             run.awaitsResponses = true;
-            send(POLL, report -> step(run, report));
+            self.broadcast(POLL, report -> step(run, report));
         }
     }
 
@@ -176,7 +173,7 @@ final class Rebalancer {
             finished(run);
         } else if (!closes.isEmpty()) {
             run.awaitsResponses = true;
-            send(new Request(closes, run.startedAtMillis, false), result -> {
+            self.broadcast(new Request(closes, run.startedAtMillis, false), result -> {
                 run.awaitsResponses = false;
                 run.closed += result.nodes().stream()
                         .mapToInt(ClusterReport.NodeReport::closed)
@@ -201,9 +198,5 @@ final class Rebalancer {
         } else {
             LOG.warn("rebalance stopped; result={} closed={}; {}", result.id, run.closed, result.detail);
         }
-    }
-
-    private void send(Request request, Consumer<ClusterReport> done) {
-        self.broadcast(ApiJson.toJson(request), replies -> done.accept(ClusterReport.of(replies)));
     }
 }

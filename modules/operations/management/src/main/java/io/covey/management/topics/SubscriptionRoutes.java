@@ -10,7 +10,6 @@ import io.covey.api.SubscriptionsApi.GroupStatus;
 import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.api.SubscriptionsApi.SubscriptionList;
 import io.covey.api.SubscriptionsApi.SubscriptionQuery;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.query.QueryPage;
@@ -27,11 +26,11 @@ import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,8 @@ import java.util.function.Consumer;
 
 /** The routes that list all subscriptions, and the Shared Subscription groups with their backlogs. */
 public final class SubscriptionRoutes implements Routes {
-    private static final String TRANSIENT = "transientSubscriptions";
+    private static final RpcMethod<TransientQuery, NodeSubscriptions> TRANSIENT =
+            new RpcMethod<>("transientSubscriptions", TransientQuery.class, NodeSubscriptions.class);
     private static final int MEASURE_MILLIS = 1_000;
     private static final int NOT_FOUND = 404;
 
@@ -73,15 +73,15 @@ public final class SubscriptionRoutes implements Routes {
     private void subscriptions(SubscriptionQuery given, Reply<SubscriptionList> reply) {
         RankedQuery.Subscriptions query = new RankedQuery.Subscriptions(given.contains(), given.clientId());
         int max = given.limit();
-        JsonObject request = ApiJson.toJson(new TransientQuery(query.filterPart(), query.clientIdPart(), max));
+        TransientQuery request = new TransientQuery(query.filterPart(), query.clientIdPart(), max);
         // The buckets and the nodes scan concurrently.
-        Promise<RpcResult> transients = Promise.promise();
+        Promise<RpcResult<NodeSubscriptions>> transients = Promise.promise();
         Future<QueryPage<MatchingSubscription>> persistent = rankings.rank(query, max);
         clusterRpc.query(TRANSIENT, request, transients::complete);
         persistent.onSuccess(stored -> transients.future().onSuccess(nodes -> {
             List<MatchingSubscription> all = new ArrayList<>(stored.first());
             int total = stored.total();
-            for (NodeSubscriptions node : NodeReplies.read(nodes, NodeSubscriptions.class)) {
+            for (NodeSubscriptions node : nodes.all()) {
                 total += node.total();
                 node.subscriptions()
                         .forEach(each ->
@@ -95,12 +95,11 @@ public final class SubscriptionRoutes implements Routes {
         return subscriptions.stream().map(TopicRoutes::view).toList();
     }
 
-    private void listTransient(JsonObject request, Consumer<JsonObject> respond) {
+    private void listTransient(TransientQuery given, Consumer<NodeSubscriptions> respond) {
         Node node = broker.serving();
         if (node == null) {
             return; // the caller reports this node as missing
         }
-        TransientQuery given = ApiJson.read(request, TransientQuery.class);
         RankedQuery.Subscriptions query = new RankedQuery.Subscriptions(given.filter(), given.clientId());
         int max = given.max();
         List<QueryPage<MatchingSubscription>> shards = new ArrayList<>();
@@ -117,8 +116,7 @@ public final class SubscriptionRoutes implements Routes {
                                 int total = shards.stream()
                                         .mapToInt(QueryPage::total)
                                         .sum();
-                                respond.accept(
-                                        ApiJson.toJson(new NodeSubscriptions(views(query.merge(all, max)), total)));
+                                respond.accept(new NodeSubscriptions(views(query.merge(all, max)), total));
                             }
                         }));
     }

@@ -15,7 +15,6 @@ import io.covey.api.SubscriptionsApi;
 import io.covey.api.SubscriptionsApi.ReceiverList;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.SubscriptionsApi.Subscriber;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
@@ -40,13 +39,13 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.QueryDeadline;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -70,12 +69,15 @@ public final class TopicRoutes implements Routes {
     private static final int UNAVAILABLE = 503;
     private static final int BAD_REQUEST = 400;
     private static final int CONFLICT = 409;
-    private static final String RECEIVERS = "receivers";
+    private static final RpcMethod<ReceiverSearch, NodeReceivers> RECEIVERS =
+            new RpcMethod<>("receivers", ReceiverSearch.class, NodeReceivers.class);
     private static final byte[] NOTHING = {};
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
     private final Rankings rankings;
+
+    private record ReceiverSearch(String topic, int max) {}
 
     private record NodeReceivers(List<Subscriber> receivers) {}
 
@@ -139,16 +141,16 @@ public final class TopicRoutes implements Routes {
             ReceiverQuery query,
             List<Result.MatchingSubscription> persistent,
             QueryDeadline deadline,
-            BiConsumer<List<Subscriber>, RpcResult> done) {
-        clusterRpc.query(RECEIVERS, JsonObject.of("topic", query.topic(), "max", query.limit()), deadline, answers -> {
+            BiConsumer<List<Subscriber>, RpcResult<?>> done) {
+        clusterRpc.query(RECEIVERS, new ReceiverSearch(query.topic(), query.limit()), deadline, answers -> {
             Set<Subscriber> all = new LinkedHashSet<>();
             persistent.forEach(receiver -> all.add(view(receiver)));
-            NodeReplies.read(answers, NodeReceivers.class).forEach(node -> all.addAll(node.receivers()));
+            answers.all().forEach(node -> all.addAll(node.receivers()));
             done.accept(List.copyOf(all), answers);
         });
     }
 
-    private void transientReceivers(Vertx vertx, JsonObject asked, Consumer<JsonObject> answer) {
+    private void transientReceivers(Vertx vertx, ReceiverSearch asked, Consumer<NodeReceivers> answer) {
         Node node = broker.serving();
         if (node == null) {
             return;
@@ -157,12 +159,12 @@ public final class TopicRoutes implements Routes {
         List<Subscriber> all = new ArrayList<>();
         AtomicInteger shards = new AtomicInteger(broker.shards());
         node.findTransientReceivers(
-                asked.getString("topic"),
-                asked.getInteger("max"),
+                asked.topic(),
+                asked.max(),
                 found -> own.runOnContext(back -> {
                     found.forEach(receiver -> all.add(view(receiver)));
                     if (shards.decrementAndGet() == 0) {
-                        answer.accept(ApiJson.toJson(new NodeReceivers(all)));
+                        answer.accept(new NodeReceivers(all));
                     }
                 }));
     }

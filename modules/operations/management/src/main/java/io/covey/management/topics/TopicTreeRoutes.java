@@ -16,7 +16,6 @@ import io.covey.api.TopicsApi.TopicQuery;
 import io.covey.api.TopicsApi.TopicSearch;
 import io.covey.api.TopicsApi.TopicValues;
 import io.covey.api.TopicsApi.ValueSample;
-import io.covey.api.binding.ApiJson;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.retained.TopicOrder;
@@ -35,12 +34,12 @@ import io.covey.observability.TopicTraffic;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
 import io.covey.rpc.ExpectedNodes;
+import io.covey.rpc.RpcMethod;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +47,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -76,9 +76,6 @@ public final class TopicTreeRoutes implements Routes {
     private static final Comparator<String> SEARCH_ORDER =
             Comparator.comparing((String topic) -> topic.startsWith("$SYS/")).thenComparing(TopicOrder.LEVEL_BY_LEVEL);
 
-    /** The request field that names the node whose $SYS topics to include. All nodes use the same Topic Names. */
-    private static final String SYSTEM_NODE = "systemNode";
-
     /** Stands for the publisher of a value from the retained store. */
     private static final String STORE_PUBLISHER = "$retained";
 
@@ -91,9 +88,12 @@ public final class TopicTreeRoutes implements Routes {
     /** The timeout of the comparison if the query has already waited for a node that does not respond. */
     private static final long LATE_STORE_TIMEOUT_MILLIS = 300;
 
-    private static final String SEARCH = "topicSearch";
-    private static final String LEVEL = "topicLevel";
-    private static final String VALUES = "topicValues";
+    private static final RpcMethod<SearchRequest, NodeLevel> SEARCH =
+            new RpcMethod<>("topicSearch", SearchRequest.class, NodeLevel.class);
+    private static final RpcMethod<LevelRequest, NodeLevel> LEVEL =
+            new RpcMethod<>("topicLevel", LevelRequest.class, NodeLevel.class);
+    private static final RpcMethod<ValuesRequest, NodeValues> VALUES =
+            new RpcMethod<>("topicValues", ValuesRequest.class, NodeValues.class);
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.management.TopicTreeRoutes");
 
     private final Vertx vertx;
@@ -105,9 +105,12 @@ public final class TopicTreeRoutes implements Routes {
     private long idleTimer = -1;
     private long watchedSinceMillis;
 
-    private record LevelRequest(String prefix, String from, int max) {}
+    /** @param systemNode the one node that includes its {@code $SYS} topics, whose names all nodes share */
+    private record LevelRequest(String prefix, String from, int max, String systemNode) {}
 
-    private record SearchRequest(String contains, int max) {}
+    private record ValuesRequest(String topic, @Nullable Integer limit, String systemNode) {}
+
+    private record SearchRequest(String contains, int max, String systemNode) {}
 
     /** @param since the cluster time at which the node started its statistics */
     private record NodeLevel(List<NodeBranch> topics, long since, long skipped) {}
@@ -217,32 +220,30 @@ public final class TopicTreeRoutes implements Routes {
 
     // This node's statistics.
 
-    private List<LiveTopics> watch(JsonObject request) {
+    private List<LiveTopics> watch(String systemNode) {
         if (!vertx.cancelTimer(idleTimer)) {
             watchedSinceMillis = clusterMillis.getAsLong();
         }
         idleTimer = vertx.setTimer(IDLE_MILLIS, timer -> traffic.stopWatching());
         List<LiveTopics> all = new ArrayList<>(traffic.watch());
-        if (clusterRpc.nodeName().equals(request.getString(SYSTEM_NODE))) {
+        if (clusterRpc.nodeName().equals(systemNode)) {
             all.add(traffic.watchSystem());
         }
         return all;
     }
 
-    private void describeLevel(JsonObject request, Consumer<JsonObject> respond) {
-        LevelRequest level = ApiJson.read(request, LevelRequest.class);
+    private void describeLevel(LevelRequest level, Consumer<NodeLevel> respond) {
         describe(
-                watch(request),
+                watch(level.systemNode()),
                 shard -> shard.level(level.prefix(), level.from(), level.max(), clusterMillis.getAsLong()),
                 Comparator.naturalOrder(),
                 level.max(),
                 respond);
     }
 
-    private void describeMatches(JsonObject request, Consumer<JsonObject> respond) {
-        SearchRequest search = ApiJson.read(request, SearchRequest.class);
+    private void describeMatches(SearchRequest search, Consumer<NodeLevel> respond) {
         describe(
-                watch(request),
+                watch(search.systemNode()),
                 shard -> shard.search(search.contains(), search.max(), clusterMillis.getAsLong()),
                 SEARCH_ORDER,
                 search.max(),
@@ -254,34 +255,34 @@ public final class TopicTreeRoutes implements Routes {
             Function<LiveTopics, List<LiveTopics.Branch>> query,
             Comparator<String> order,
             int max,
-            Consumer<JsonObject> respond) {
+            Consumer<NodeLevel> respond) {
         long since = watchedSinceMillis;
-        Callable<JsonObject> scan = () -> {
+        Callable<NodeLevel> scan = () -> {
             Map<String, NodeBranch> names = new TreeMap<>(order);
             for (LiveTopics shard : shards) {
                 query.apply(shard).forEach(branch -> names.merge(branch.name(), report(branch), NodeBranch::plus));
             }
-            return ApiJson.toJson(new NodeLevel(
+            return new NodeLevel(
                     names.values().stream().limit(max).toList(),
                     since,
-                    shards.stream().mapToLong(LiveTopics::skipped).sum()));
+                    shards.stream().mapToLong(LiveTopics::skipped).sum());
         };
         vertx.executeBlocking(scan, false)
-                .onSuccess(level -> respond.accept(roster.describe(level)))
+                .onSuccess(respond::accept)
                 .onFailure(failure -> LOG.warn("could not list live topics", failure));
     }
 
-    private void describeValues(JsonObject request, Consumer<JsonObject> respond) {
-        String topic = request.getString("topic");
+    private void describeValues(ValuesRequest request, Consumer<NodeValues> respond) {
+        String topic = request.topic();
         List<ValueSample> values = new ArrayList<>();
-        List<LiveTopics.Value> all = watch(request).stream()
+        List<LiveTopics.Value> all = watch(request.systemNode()).stream()
                 .flatMap(shard -> shard.values(topic).stream())
                 .sorted(Comparator.comparingLong(LiveTopics.Value::atMillis))
                 .toList();
-        for (LiveTopics.Value value : last(all, request.getInteger("limit", VALUES_DEFAULT))) {
+        for (LiveTopics.Value value : last(all, Objects.requireNonNullElse(request.limit(), VALUES_DEFAULT))) {
             values.add(detailed(topic, value));
         }
-        respond.accept(roster.describe(ApiJson.toJson(new NodeValues(values))));
+        respond.accept(new NodeValues(values));
     }
 
     private static ValueSample detailed(String topic, LiveTopics.Value value) {
@@ -324,15 +325,14 @@ public final class TopicTreeRoutes implements Routes {
     private void liveLevel(LevelQuery query, Reply<TopicLevel> reply) {
         RankedQuery.RetainedLevel level = level(query);
         int max = query.limit();
-        JsonObject request = ApiJson.toJson(new LevelRequest(level.prefix(), level.from(), max + 1));
-        ask(LEVEL, request)
+        ask(LEVEL, new LevelRequest(level.prefix(), level.from(), max + 1, clusterRpc.nodeName()))
                 .compose(replies -> merge(replies, level.prefix(), Comparator.naturalOrder(), max))
                 .onSuccess(reply::send)
                 .onFailure(reply::fail);
     }
 
     private void search(TopicSearch query, Reply<TopicMatches> reply) {
-        ask(SEARCH, ApiJson.toJson(new SearchRequest(query.contains(), query.limit() + 1)))
+        ask(SEARCH, new SearchRequest(query.contains(), query.limit() + 1, clusterRpc.nodeName()))
                 .compose(replies -> merge(replies, "", SEARCH_ORDER, query.limit()))
                 .map(found -> new TopicMatches(
                         found.topics(), found.next() != null, found.since(), found.skipped(), found.missing()))
@@ -340,9 +340,9 @@ public final class TopicTreeRoutes implements Routes {
                 .onFailure(reply::fail);
     }
 
-    private Future<RpcResult> ask(String kind, JsonObject request) {
-        Promise<RpcResult> result = Promise.promise();
-        clusterRpc.query(kind, request.put(SYSTEM_NODE, clusterRpc.nodeName()), replies -> {
+    private <Q extends Record, R> Future<RpcResult<R>> ask(RpcMethod<Q, R> method, Q request) {
+        Promise<RpcResult<R>> result = Promise.promise();
+        clusterRpc.query(method, request, replies -> {
             if (replies.all().isEmpty()) {
                 result.fail(new ApiException(RunningBroker.UNAVAILABLE, "this node is not ready; use another node"));
             } else {
@@ -352,12 +352,12 @@ public final class TopicTreeRoutes implements Routes {
         return result.future();
     }
 
-    private Missing missing(RpcResult replies, Corrections corrections) {
+    private Missing missing(RpcResult<?> replies, Corrections corrections) {
         return NodeReplies.missing(replies).plus(corrections.missing()).withNodes(roster.down(replies));
     }
 
-    private Future<TopicLevel> merge(RpcResult replies, String prefix, Comparator<String> order, int max) {
-        List<NodeLevel> nodes = NodeReplies.read(replies, NodeLevel.class);
+    private Future<TopicLevel> merge(RpcResult<NodeLevel> replies, String prefix, Comparator<String> order, int max) {
+        List<NodeLevel> nodes = replies.all();
         Map<String, NodeBranch> names = new TreeMap<>(order);
         nodes.forEach(node -> node.topics().forEach(each -> names.merge(each.name(), each, NodeBranch::plus)));
         long since = nodes.stream().mapToLong(NodeLevel::since).max().orElseThrow();
@@ -380,7 +380,7 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     /** Checks the last live value of each topic. A node that stops takes its values with it, which exposes older ones. */
-    private Future<Corrections> compareWithStore(RpcResult replies, Map<String, ValueSample> live) {
+    private Future<Corrections> compareWithStore(RpcResult<?> replies, Map<String, ValueSample> live) {
         long settled = clusterMillis.getAsLong() - SETTLE_MILLIS;
         Map<String, ValueSample> checked = new HashMap<>(live);
         checked.entrySet()
@@ -409,16 +409,16 @@ public final class TopicTreeRoutes implements Routes {
     }
 
     private void values(TopicQuery query, Reply<TopicValues> reply) {
-        ask(VALUES, ApiJson.toJson(query))
+        ask(VALUES, new ValuesRequest(query.topic(), query.limit(), clusterRpc.nodeName()))
                 .compose(replies -> mergeValues(query, replies))
                 .onSuccess(reply::send)
                 .onFailure(reply::fail);
     }
 
-    private Future<TopicValues> mergeValues(TopicQuery query, RpcResult replies) {
+    private Future<TopicValues> mergeValues(TopicQuery query, RpcResult<NodeValues> replies) {
         String topic = query.topic();
         List<ValueSample> all = new ArrayList<>();
-        NodeReplies.read(replies, NodeValues.class).forEach(node -> all.addAll(node.values()));
+        replies.all().forEach(node -> all.addAll(node.values()));
         all.sort(Comparator.comparingLong(ValueSample::clusterMillis));
         return compareWithStore(replies, all.isEmpty() ? Map.of() : Map.of(topic, all.get(all.size() - 1)))
                 .map(corrections -> {

@@ -5,7 +5,6 @@ import io.covey.api.TopicsApi;
 import io.covey.api.TopicsApi.Traffic;
 import io.covey.api.TopicsApi.TrafficQuery;
 import io.covey.api.TopicsApi.TrafficRanking;
-import io.covey.api.binding.ApiJson;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
@@ -13,7 +12,7 @@ import io.covey.management.query.NodeReplies;
 import io.covey.observability.TopicTraffic;
 import io.covey.observability.TopicTraffic.Rates;
 import io.covey.rpc.ClusterRpc;
-import io.vertx.core.json.JsonObject;
+import io.covey.rpc.RpcMethod;
 import io.vertx.ext.web.Router;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,7 +26,8 @@ import java.util.stream.Stream;
 
 /** The route that ranks the topics and publishers of the last hour. */
 public final class TrafficRoutes implements Routes {
-    private static final String TRAFFIC = "traffic";
+    private static final RpcMethod<Period, NodeTraffic> TRAFFIC =
+            new RpcMethod<>("traffic", Period.class, NodeTraffic.class);
     private static final int LISTED_MAX = 100;
 
     private static final Map<String, ToDoubleFunction<Rates>> ORDERS =
@@ -35,16 +35,18 @@ public final class TrafficRoutes implements Routes {
 
     private final ClusterRpc clusterRpc;
 
+    private record Period(int minutes) {}
+
     private record NodeTraffic(List<Traffic> topics, List<Traffic> clients) {}
 
     /** @param clusterMillis the cluster clock */
     public TrafficRoutes(ClusterRpc clusterRpc, TopicTraffic traffic, LongSupplier clusterMillis) {
         this.clusterRpc = clusterRpc;
         clusterRpc.on(TRAFFIC, (request, respond) -> {
-            int minutes = request.getInteger("minutes");
+            int minutes = request.minutes();
             long now = clusterMillis.getAsLong();
-            respond.accept(ApiJson.toJson(new NodeTraffic(
-                    candidates(traffic.rates(false, minutes, now)), candidates(traffic.rates(true, minutes, now)))));
+            respond.accept(new NodeTraffic(
+                    candidates(traffic.rates(false, minutes, now)), candidates(traffic.rates(true, minutes, now))));
         });
     }
 
@@ -83,8 +85,8 @@ public final class TrafficRoutes implements Routes {
     private void rank(TrafficQuery query, Reply<TrafficRanking> reply) {
         clusterRpc.query(
                 TRAFFIC,
-                JsonObject.of("minutes", query.minutes()),
-                NodeReplies.merging(reply, NodeTraffic.class, (nodes, missing) -> merge(query, nodes, missing)));
+                new Period(query.minutes()),
+                NodeReplies.merging(reply, (nodes, missing) -> merge(query, nodes, missing)));
     }
 
     private static TrafficRanking merge(TrafficQuery query, List<NodeTraffic> nodes, Missing missing) {

@@ -3,7 +3,6 @@ package io.covey.management.trace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +14,6 @@ import java.util.function.Consumer;
  * except for {@link #accept} and {@link #takesTopic}.
  */
 final class ActiveTraces implements NodeTracer.Sink {
-    /** The RPC request kind for polling steps. */
-    static final String KIND = "trace";
 
     /** The maximum number of traces that this node records, for all streaming nodes together. */
     static final int MAX = 16;
@@ -44,25 +41,25 @@ final class ActiveTraces implements NodeTracer.Sink {
     ActiveTraces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source) {
         this.vertx = vertx;
         this.source = source;
-        clusterRpc.on(KIND, this::answer);
+        clusterRpc.on(TracePoll.METHOD, this::answer);
     }
 
-    private void answer(JsonObject asked, Consumer<JsonObject> answer) {
-        String id = asked.getString("id");
-        if (asked.getBoolean("end", false)) {
+    private void answer(TracePoll asked, Consumer<TracePoll.Steps> answer) {
+        String id = asked.id();
+        if (asked.end()) {
             if (byId.remove(id) != null) {
                 changed();
             }
-            answer.accept(new JsonObject());
+            answer.accept(TracePoll.Steps.none(false));
             return;
         }
         ActiveTrace followed = byId.get(id);
         if (followed == null) {
             if (byId.size() >= MAX) {
-                answer.accept(new JsonObject().put("full", true));
+                answer.accept(TracePoll.Steps.none(true));
                 return;
             }
-            followed = new ActiveTrace(new TraceRecorder(TraceFilter.of(asked)));
+            followed = new ActiveTrace(new TraceRecorder(asked.filter()));
             byId.put(id, followed);
             changed();
             if (byId.size() == 1) {
@@ -70,7 +67,7 @@ final class ActiveTraces implements NodeTracer.Sink {
             }
         }
         followed.askedNanos = System.nanoTime();
-        answer.accept(followed.recorder.take(asked));
+        answer.accept(followed.recorder.take(asked.published(), asked.received()));
     }
 
     private void expireIdle(long timer) {

@@ -1,7 +1,6 @@
 package io.covey.management.trace;
 
 import io.covey.protocol.topic.TopicFilters;
-import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param address a prefix of the remote address
  */
 record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable String address) {
-    static TraceFilter of(JsonObject json) {
-        return new TraceFilter(json.getString("client"), json.getString("topic"), json.getString("address"));
-    }
-
-    JsonObject toJson() {
-        return new JsonObject().put("client", client).put("topic", topic).put("address", address);
-    }
 
     /** Returns whether the trace selects clients, and thereby the messages that they publish and receive. */
     boolean isOfClients() {

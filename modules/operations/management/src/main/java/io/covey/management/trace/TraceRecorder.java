@@ -1,7 +1,5 @@
 package io.covey.management.trace;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,14 +120,11 @@ final class TraceRecorder {
     /**
      * Removes and returns the steps and message keys recorded since the previous call.
      *
-     * @param newKeys the keys of the messages that other nodes have started tracing, in the lists {@code published} and
-     *     {@code received}
+     * @param newlyPublished the keys of messages that other nodes have started tracing; likewise {@code newlyReceived}
      */
-    JsonObject take(JsonObject newKeys) {
-        newKeys.getJsonArray("received", new JsonArray())
-                .forEach(message -> followed.putIfAbsent(((Number) message).longValue(), false));
-        newKeys.getJsonArray("published", new JsonArray())
-                .forEach(message -> note(((Number) message).longValue(), true));
+    TracePoll.Steps take(List<Long> newlyPublished, List<Long> newlyReceived) {
+        newlyReceived.forEach(message -> followed.putIfAbsent(message, false));
+        newlyPublished.forEach(message -> note(message, true));
         if (filter.isOfClients()) {
             for (TraceRingBuffer ring : others) {
                 List<TraceStep> found = new ArrayList<>();
@@ -138,19 +133,17 @@ final class TraceRecorder {
             }
         }
         List<TraceStep> taken;
-        JsonObject answer = new JsonObject();
+        TracePoll.Steps result;
         synchronized (this) {
             taken = waiting;
             waiting = new ArrayList<>();
             waitingBytes = 0;
-            answer.put("lost", lost)
-                    .put("published", new JsonArray(published))
-                    .put("received", new JsonArray(received));
+            result = new TracePoll.Steps(false, lost, published, received, new ArrayList<>(taken.size()));
             lost = 0;
             published = new ArrayList<>();
             received = new ArrayList<>();
         }
-        return answer.put(
-                "steps", new JsonArray(taken.stream().map(TraceStep::toJson).toList()));
+        taken.forEach(step -> result.steps().add(step.export()));
+        return result;
     }
 }

@@ -1,7 +1,7 @@
 package io.covey.management.trace;
 
-import io.vertx.core.json.JsonObject;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One trace event of a message or connection on one node.
@@ -77,28 +77,22 @@ record TraceStep(
         return JSON_BYTES + clientId.length() + topic.length() + 2 * (detail.length() + sink.length());
     }
 
-    /** Serializes the step for the node that streams the trace. */
-    JsonObject toJson() {
-        JsonObject json =
-                new JsonObject().put("at", atMicros).put("step", kind.word()).put("clientId", clientId);
-        if (!topic.isEmpty()) {
-            json.put("topic", topic);
-        }
-        if (qos != NO_QOS) {
-            json.put("qos", qos);
-        }
-        if (message != 0) {
-            json.put("message", message);
-        }
-        if (!reason.isEmpty()) {
-            json.put("reason", reason);
-        }
-        if (!sink.isEmpty()) {
-            json.put("sink", sink);
-        }
-        if (!address.isEmpty()) {
-            json.put("address", address);
-        }
-        return json.put("text", words.replace("{}", detail));
+    /** Returns the step for the node that streams the trace. */
+    TracePoll.Step export() {
+        return new TracePoll.Step(
+                atMicros,
+                kind.word(),
+                clientId,
+                nullIfEmpty(topic),
+                qos == NO_QOS ? null : qos,
+                message == 0 ? null : message,
+                nullIfEmpty(reason),
+                nullIfEmpty(sink),
+                nullIfEmpty(address),
+                words.replace("{}", detail));
+    }
+
+    private static @Nullable String nullIfEmpty(String text) {
+        return text.isEmpty() ? null : text;
     }
 }

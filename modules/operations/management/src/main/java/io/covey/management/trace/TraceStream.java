@@ -3,11 +3,9 @@ package io.covey.management.trace;
 import io.covey.api.DiagnosisApi.TraceEvent;
 import io.covey.management.http.EventStream;
 import io.covey.rpc.ClusterRpc;
-import io.covey.rpc.ClusterRpc.RpcResult;
+import io.covey.rpc.RpcResult;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -49,12 +47,13 @@ final class TraceStream {
     private final HttpServerResponse response;
     private final EventStream events;
     private final Runnable ended;
-    private final JsonObject question;
+    private final TraceFilter filter;
+    private final String id = UUID.randomUUID().toString();
     private final long endsNanos;
     /** The offset from cluster time to this machine's clock, in which the client receives timestamps. */
     private final long offsetMicros;
 
-    private final List<JsonObject> waiting = new ArrayList<>();
+    private final List<NodeStep> waiting = new ArrayList<>();
     private final Map<Long, PollState> nodes = new HashMap<>();
     private final Set<String> silent = new HashSet<>();
     private final Map<Long, Integer> numbers = new LinkedHashMap<>();
@@ -64,10 +63,16 @@ final class TraceStream {
     private long timer;
     private boolean over;
 
+    private record NodeStep(String node, TracePoll.Step step) {
+        long at() {
+            return step.at();
+        }
+    }
+
     /** The polling state of one node, including the message keys to send it with the next poll. */
     private static final class PollState {
-        private JsonArray published = new JsonArray();
-        private JsonArray received = new JsonArray();
+        private List<Long> published = new ArrayList<>();
+        private List<Long> received = new ArrayList<>();
         private boolean asked;
     }
 
@@ -95,7 +100,7 @@ final class TraceStream {
         }
         this.events = EventStream.begin(response, events);
         this.ended = ended;
-        this.question = filter.toJson().put("id", UUID.randomUUID().toString());
+        this.filter = filter;
         this.endsNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         this.offsetMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() - source.clusterMillis());
     }
@@ -110,7 +115,7 @@ final class TraceStream {
     private void turn() {
         long now = System.nanoTime();
         if (now >= endsNanos) {
-            waiting.sort(Comparator.comparing(step -> step.getLong("at")));
+            waiting.sort(Comparator.comparingLong(NodeStep::at));
             waiting.forEach(this::write);
             sendStatus("ended", "the trace has reached its time limit");
             events.end();
@@ -132,14 +137,14 @@ final class TraceStream {
     private void ask(long node, PollState state) {
         if (!state.asked) {
             state.asked = true;
-            JsonObject asked = question.copy().put("published", state.published).put("received", state.received);
-            state.published = new JsonArray();
-            state.received = new JsonArray();
-            clusterRpc.ask(node, ActiveTraces.KIND, asked, answers -> answered(node, state, answers));
+            TracePoll asked = new TracePoll(filter, id, false, state.published, state.received);
+            state.published = new ArrayList<>();
+            state.received = new ArrayList<>();
+            clusterRpc.ask(node, TracePoll.METHOD, asked, answers -> answered(node, state, answers));
         }
     }
 
-    private void answered(long node, PollState asked, RpcResult answers) {
+    private void answered(long node, PollState asked, RpcResult<TracePoll.Steps> answers) {
         asked.asked = false;
         if (over) {
             return;
@@ -151,10 +156,10 @@ final class TraceStream {
             }
             return;
         }
-        JsonObject answer = answers.all().get(0);
-        String from = answer.getString("node");
+        TracePoll.Steps answer = answers.all().get(0);
+        String from = answers.responses().get(0).node();
         silent.remove(from);
-        if (answer.getBoolean("full", false)) {
+        if (answer.full()) {
             if (silent.add(from)) {
                 sendStatus(
                         "missing",
@@ -163,16 +168,16 @@ final class TraceStream {
             }
             return;
         }
-        lost.merge(from, answer.getLong("lost", 0L), Long::sum);
+        lost.merge(from, answer.lost(), Long::sum);
         nodes.forEach((other, state) -> {
             if (other != node) {
-                answer.getJsonArray("published").forEach(state.published::add);
-                answer.getJsonArray("received").forEach(state.received::add);
+                state.published.addAll(answer.published());
+                state.received.addAll(answer.received());
             }
         });
-        for (Object step : answer.getJsonArray("steps")) {
+        for (TracePoll.Step step : answer.steps()) {
             if (waiting.size() < WAITING_MAX) {
-                waiting.add(((JsonObject) step).put("node", from));
+                waiting.add(new NodeStep(from, step));
             } else {
                 lost.merge(from, 1L, Long::sum);
             }
@@ -182,9 +187,9 @@ final class TraceStream {
     /** Writes the steps whose reordering delay has passed, until the write queue is full. */
     private void flush() {
         long before = TimeUnit.MILLISECONDS.toMicros(source.clusterMillis() - ORDER_MILLIS);
-        waiting.sort(Comparator.comparing(step -> step.getLong("at")));
+        waiting.sort(Comparator.comparingLong(NodeStep::at));
         int written = 0;
-        while (written < waiting.size() && waiting.get(written).getLong("at") <= before && !events.isFull()) {
+        while (written < waiting.size() && waiting.get(written).at() <= before && !events.isFull()) {
             write(waiting.get(written));
             written++;
         }
@@ -216,21 +221,22 @@ final class TraceStream {
         return new TraceEvent(now, node, step, "", null, null, null, null, null, null, lost, text);
     }
 
-    private void write(JsonObject step) {
-        Long message = step.getLong("message");
+    private void write(NodeStep taken) {
+        TracePoll.Step step = taken.step();
+        Long message = step.message();
         send(new TraceEvent(
-                Instant.EPOCH.plus(step.getLong("at") + offsetMicros, ChronoUnit.MICROS),
-                step.getString("node"),
-                step.getString("step"),
-                step.getString("clientId"),
-                step.getString("address"),
-                step.getString("topic"),
-                step.getInteger("qos"),
+                Instant.EPOCH.plus(step.at() + offsetMicros, ChronoUnit.MICROS),
+                taken.node(),
+                step.step(),
+                step.clientId(),
+                step.address(),
+                step.topic(),
+                step.qos(),
                 message == null ? null : number(message),
-                step.getString("reason"),
-                step.getString("sink"),
+                step.reason(),
+                step.sink(),
                 null,
-                step.getString("text")));
+                step.text()));
     }
 
     /**
@@ -258,8 +264,9 @@ final class TraceStream {
         if (!over) {
             over = true;
             vertx.cancelTimer(timer);
-            for (@Nullable Long node : nodes.keySet()) {
-                clusterRpc.ask(node, ActiveTraces.KIND, question.copy().put("end", true), answers -> {});
+            for (long node : nodes.keySet()) {
+                clusterRpc.ask(
+                        node, TracePoll.METHOD, new TracePoll(filter, id, true, List.of(), List.of()), answers -> {});
             }
             ended.run();
         }

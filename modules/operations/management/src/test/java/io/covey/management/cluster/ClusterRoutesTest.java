@@ -18,6 +18,7 @@ import io.covey.management.history.LoadHistory;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.SpillUsage;
 import io.covey.rpc.ClusterRpc;
+import io.covey.rpc.RpcMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +160,10 @@ class ClusterRoutesTest {
     void reportsTheFormatVersionAlsoForANodeThatDoesNotSendIt() throws Exception {
         assertThat(ApiJson.read(node(SpillUsage.NONE), NodeFormat.class)).isEqualTo(new NodeFormat(9, 10, "held back"));
 
-        port.clusterRpc.on("nodes", (request, reply) -> reply.accept(JsonObject.of("state", "ready")));
+        record OlderReport(String state) {}
+        port.clusterRpc.on(
+                new RpcMethod<>("nodes", RpcMethod.Empty.class, OlderReport.class),
+                (request, reply) -> reply.accept(new OlderReport("ready")));
         NodeStatus older = ApiJson.read(port.get("/api/v1/nodes"), ClusterStatus.class)
                 .nodes()
                 .get(0);

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.observability.BrokerMetrics;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -30,8 +28,7 @@ class MissingSinksTest {
         MissingSinks missing =
                 new MissingSinks(new ClusterRpc(vertx, "a", (node, request, millis, done) -> {}), () -> own);
         metrics.addSinks(missing::report);
-        ClusterRpc.RpcResult peer = new ClusterRpc.RpcResult(
-                List.of(JsonObject.of("node", "b", "sinks", JsonArray.of("both", "db"))), List.of());
+        List<MissingSinks.NodeSinks> peer = List.of(new MissingSinks.NodeSinks("b", List.of("both", "db")));
 
         missing.compare(peer);
         assertThat(metrics.scrape()).doesNotContain("covey_sink_missing");

@@ -2,8 +2,6 @@ package io.covey.management.rebalance;
 
 import io.covey.api.RebalanceApi.RebalanceRun;
 import io.covey.api.RebalanceApi.RebalanceStatus;
-import io.covey.rpc.ClusterRpc.RpcResult;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -140,14 +138,22 @@ final class SimulatedFleet {
         }
 
         @Override
-        public void broadcast(JsonObject request, Consumer<RpcResult> done) {
-            RpcResult result = new RpcResult(new ArrayList<>(), new ArrayList<>());
+        public void broadcast(Rebalancer.Request request, Consumer<ClusterReport> done) {
+            ClusterReport result = new ClusterReport(new ArrayList<>(), new ArrayList<>());
             for (FleetNode node : nodes) {
                 if (node.silent) {
                     result.silent().add(node.name());
                 } else {
-                    node.rebalancer.handle(
-                            request, reply -> result.all().add(node.hidesRun ? reply.putNull("run") : reply));
+                    node.rebalancer.handle(request, reply -> result.nodes()
+                            .add(
+                                    node.hidesRun
+                                            ? new ClusterReport.NodeReport(
+                                                    reply.node(),
+                                                    reply.ready(),
+                                                    reply.connections(),
+                                                    reply.closed(),
+                                                    null)
+                                            : reply));
                 }
             }
             done.accept(result);

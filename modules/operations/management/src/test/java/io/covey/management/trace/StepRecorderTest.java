@@ -3,23 +3,21 @@ package io.covey.management.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.management.trace.TraceStep.Kind;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which steps a trace has, where the nodes of publisher and receiver know different halves of a message's way. */
 class StepRecorderTest {
-    private static final JsonObject NO_NEWS = new JsonObject();
+    private static final List<Long> NO_NEWS = List.of();
     private static final int MESSAGE = 7;
 
     private static TraceStep step(Kind kind, String clientId, String topic, long message, boolean publishing) {
         return new TraceStep(1, kind, clientId, "10.1.2.3:5", topic, 1, message, publishing, "", "", "");
     }
 
-    private static List<String> clients(JsonObject taken) {
-        return taken.getJsonArray("steps").stream()
-                .map(step -> ((JsonObject) step).getString("step") + " " + ((JsonObject) step).getString("clientId"))
+    private static List<String> clients(TracePoll.Steps taken) {
+        return taken.steps().stream()
+                .map(step -> step.step() + " " + step.clientId())
                 .toList();
     }
 
@@ -32,17 +30,17 @@ class StepRecorderTest {
         TraceRecorder publishersNode = following("p", null, null);
         TraceRecorder receiversNode = following("p", null, null);
         receiversNode.add(step(Kind.SENT, "r", "a", MESSAGE, false)); // before anybody there knows who has published it
-        assertThat(clients(receiversNode.take(NO_NEWS))).isEmpty();
+        assertThat(clients(receiversNode.take(NO_NEWS, NO_NEWS))).isEmpty();
         publishersNode.add(step(Kind.RECEIVED, "p", "a", MESSAGE, true));
-        JsonObject news = publishersNode.take(NO_NEWS);
+        TracePoll.Steps news = publishersNode.take(NO_NEWS, NO_NEWS);
 
-        JsonObject found = receiversNode.take(new JsonObject()
-                .put("published", news.getJsonArray("published"))
-                .put("received", new JsonArray()));
+        TracePoll.Steps found = receiversNode.take(news.published(), NO_NEWS);
 
         assertThat(clients(news)).containsExactly("received p");
         assertThat(clients(found)).containsExactly("sent r");
-        assertThat(clients(receiversNode.take(news))).as("each step once").isEmpty();
+        assertThat(clients(receiversNode.take(news.published(), news.received())))
+                .as("each step once")
+                .isEmpty();
     }
 
     @Test
@@ -53,7 +51,7 @@ class StepRecorderTest {
         node.add(step(Kind.SENT, "other", "a", MESSAGE, false));
         node.add(step(Kind.SENT, "r", "a", MESSAGE, false));
 
-        assertThat(clients(node.take(NO_NEWS))).containsExactlyInAnyOrder("sent r", "received p");
+        assertThat(clients(node.take(NO_NEWS, NO_NEWS))).containsExactlyInAnyOrder("sent r", "received p");
     }
 
     @Test
@@ -69,9 +67,9 @@ class StepRecorderTest {
         TraceRecorder elsewhere = following(null, null, "10.2.");
         elsewhere.add(step(Kind.CONNECTED, "r", "", 0, true));
 
-        assertThat(clients(topic.take(NO_NEWS))).containsExactly("sent r", "subscribed r", "subscribed r");
-        assertThat(clients(address.take(NO_NEWS))).containsExactly("connected r");
-        assertThat(clients(elsewhere.take(NO_NEWS))).isEmpty();
+        assertThat(clients(topic.take(NO_NEWS, NO_NEWS))).containsExactly("sent r", "subscribed r", "subscribed r");
+        assertThat(clients(address.take(NO_NEWS, NO_NEWS))).containsExactly("connected r");
+        assertThat(clients(elsewhere.take(NO_NEWS, NO_NEWS))).isEmpty();
     }
 
     @Test
@@ -81,9 +79,9 @@ class StepRecorderTest {
             all.add(step(Kind.SENT, "r", "a", i, false));
         }
 
-        JsonObject taken = all.take(NO_NEWS);
+        TracePoll.Steps taken = all.take(NO_NEWS, NO_NEWS);
 
-        assertThat(taken.getJsonArray("steps")).hasSize(TraceRecorder.PER_SECOND_MAX);
-        assertThat(taken.getLong("lost")).isEqualTo(5);
+        assertThat(taken.steps()).hasSize(TraceRecorder.PER_SECOND_MAX);
+        assertThat(taken.lost()).isEqualTo(5);
     }
 }

@@ -165,7 +165,10 @@ class TraceRoutesTest {
     void aNodeThatIsNotAskedAnyMoreForgetsTheTrace() throws Exception {
         open();
 
-        port.clusterRpc.ask(ActiveTraces.KIND, new JsonObject().put("id", "of a dead node"), answers -> {});
+        port.clusterRpc.ask(
+                TracePoll.METHOD,
+                new TracePoll(new TraceFilter(null, null, null), "of a dead node", false, List.of(), List.of()),
+                answers -> {});
         await(() -> source.tracer != null);
 
         await(() -> source.tracer == null);
