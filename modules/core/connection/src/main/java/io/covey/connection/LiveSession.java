@@ -69,8 +69,7 @@ final class LiveSession {
         Permissions permissions = admitted.permissions();
         requests = new SubscriptionRequests(
                 effects, settings, parameters, output, gate, opened.subscriptions(), permissions);
-        inbound = new InboundPublishes(
-                effects, publishes, settings, parameters, output, gate, requests, permissions, nowMillis);
+        inbound = new InboundPublishes(effects, publishes, settings, parameters, output, gate, requests, permissions);
         deliveries = new OutboundDeliveries(effects, settings, parameters, output, permissions);
         sequencer = new DeliverySequencer(effects, deliveries, opened.nextSequence());
     }

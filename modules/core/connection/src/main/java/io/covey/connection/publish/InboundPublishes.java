@@ -64,7 +64,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     private final SubscriptionRequests requests;
     private final InboundAliases aliases;
     private final PublishChecks checks;
-    private final @Nullable PublishRateLimiter quota;
+    private final @Nullable PublishQuota quota;
 
     /**
      * The Packet Identifiers of publishes that are not fully acknowledged: all of them in MQTT 5.0, only QoS 2 in MQTT
@@ -87,8 +87,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             ClientOutput output,
             ReadingGate gate,
             SubscriptionRequests requests,
-            Permissions permissions,
-            long nowMillis) {
+            Permissions permissions) {
         this.effects = effects;
         this.publishes = publishes;
         this.settings = settings;
@@ -101,8 +100,8 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
                 settings.topicAliases().charactersMax());
         this.checks = new PublishChecks(settings, parameters.clientId(), permissions);
         this.quota = parameters.isV5() && !settings.publishRateLimit().isUnlimited()
-                ? new PublishRateLimiter(
-                        settings.publishRateLimit(), settings.inFlight().receiveMaximum(), nowMillis)
+                ? new PublishQuota(
+                        settings.publishRateLimit(), settings.inFlight().receiveMaximum())
                 : null;
     }
 

@@ -1,4 +1,4 @@
-/** The backoff for retries and the rate limit for log lines, which all modules share. */
+/** The rate limiter, the backoff for retries and the throttle for log lines, which all modules share. */
 @NullMarked
 package io.covey.protocol.pacing;
 

@@ -2,6 +2,7 @@ package io.covey.bridge.relay;
 
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.protocol.pacing.Backoff;
+import io.covey.protocol.pacing.RateLimiter;
 
 /**
  * Decides how fast a bridge sends: the configured rate limit, and the backoff after the remote broker has rejected a
@@ -12,6 +13,7 @@ import io.covey.protocol.pacing.Backoff;
  */
 final class SendThrottle {
     private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final long NANOS_PER_MICRO = 1_000;
     private static final Backoff PAUSE_MICROS = new Backoff(20_000, 5 * MICROS_PER_SECOND);
 
     /** The maximum credit for a timer that fires late, so that the configured rate is still reached. */
@@ -26,9 +28,7 @@ final class SendThrottle {
     private static final long FIRST_BURST_MICROS = MICROS_PER_SECOND;
     private static final int ACCEPTED_PER_WINDOW_STEP = 16;
 
-    private final long intervalMicros;
-    private final int bytesPerSecond;
-    private long nextSendMicros = Long.MIN_VALUE;
+    private final RateLimiter rate;
     private int pausesInRow;
     private long pausedUntilMicros = Long.MIN_VALUE;
     private long serialUntilMicros = Long.MIN_VALUE;
@@ -39,9 +39,7 @@ final class SendThrottle {
     private long burstBeganMicros;
 
     SendThrottle(BridgeSettings.Limits limits) {
-        int messagesPerSecond = limits.messagesPerSecond();
-        bytesPerSecond = limits.bytesPerSecond();
-        intervalMicros = messagesPerSecond == 0 ? 0 : (MICROS_PER_SECOND + messagesPerSecond - 1) / messagesPerSecond;
+        rate = new RateLimiter(limits.messagesPerSecond(), limits.bytesPerSecond());
     }
 
     /** @param canReject whether the protocol version has reason codes */
@@ -52,22 +50,17 @@ final class SendThrottle {
 
     /** Returns false while messages can be sent at full speed; the caller then need not read the clock. */
     boolean isActive() {
-        return intervalMicros > 0 || bytesPerSecond > 0 || throttled || firstBurst;
+        return !rate.isUnlimited() || throttled || firstBurst;
     }
 
     /** Returns how long the next message has to wait. */
     long delayMicros(long nowMicros) {
-        long until = Math.max(nextSendMicros, pausedUntilMicros);
-        return until > nowMicros ? until - nowMicros : 0;
+        long rateMicros = (rate.debtNanos(nowMicros * NANOS_PER_MICRO) + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO;
+        return Math.max(rateMicros, pausedUntilMicros > nowMicros ? pausedUntilMicros - nowMicros : 0);
     }
 
     void sent(long nowMicros, long packetBytes) {
-        long byteMicros =
-                bytesPerSecond == 0 ? 0 : (packetBytes * MICROS_PER_SECOND + bytesPerSecond - 1) / bytesPerSecond;
-        long costMicros = Math.max(intervalMicros, byteMicros);
-        if (costMicros > 0) {
-            nextSendMicros = Math.max(nextSendMicros, nowMicros - CREDIT_MICROS) + costMicros;
-        }
+        rate.charge(packetBytes, (nowMicros - CREDIT_MICROS) * NANOS_PER_MICRO);
     }
 
     /** Returns whether at most one message per topic may be unacknowledged. */

@@ -1,6 +1,7 @@
 package io.covey.wire.channel;
 
 import io.covey.protocol.pacing.Backoff;
+import io.covey.protocol.pacing.RateLimiter;
 import io.covey.wire.settings.ClientLimits;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -29,14 +30,13 @@ final class AddressLimiter {
 
     private static final class AddressState {
         private int connections;
-        /** The rate limiter's virtual time: each new connection advances it by one second divided by the rate limit. */
-        private long paidUntilNanos;
+        private final RateLimiter rate;
 
         private int failures;
         private long waitsUntilNanos;
 
-        AddressState(long nowNanos) {
-            paidUntilNanos = nowNanos;
+        AddressState(int perSecondMax, long nowNanos) {
+            rate = new RateLimiter(perSecondMax, 0);
             waitsUntilNanos = nowNanos;
         }
     }
@@ -58,7 +58,7 @@ final class AddressLimiter {
         AddressState address = known.get(key);
         if (address == null) {
             sweep(nowNanos);
-            address = new AddressState(nowNanos);
+            address = new AddressState(limits.addressPerSecondMax(), nowNanos);
             known.put(key, address);
         }
         if (address.waitsUntilNanos - nowNanos > 0) {
@@ -67,22 +67,11 @@ final class AddressLimiter {
         if (address.connections >= limits.addressConnectionsMax()) {
             return ConnectionGate.Refusal.ADDRESS_CONNECTIONS;
         }
-        if (!isWithinRate(address, nowNanos)) {
+        if (!address.rate.tryAcquire(nowNanos)) {
             return ConnectionGate.Refusal.ADDRESS_RATE;
         }
         address.connections++;
         return null;
-    }
-
-    private boolean isWithinRate(AddressState address, long nowNanos) {
-        if (limits.addressPerSecondMax() != ClientLimits.NO_LIMIT) {
-            long from = Math.max(0, address.paidUntilNanos - nowNanos) + SECOND / limits.addressPerSecondMax();
-            if (from > SECOND) {
-                return false;
-            }
-            address.paidUntilNanos = nowNanos + from;
-        }
-        return true;
     }
 
     /** Releases a closed connection that {@link #enter} had admitted. */
@@ -127,7 +116,7 @@ final class AddressLimiter {
         }
         known.values()
                 .removeIf(address -> address.connections == 0
-                        && address.paidUntilNanos - nowNanos <= 0
+                        && address.rate.debtNanos(nowNanos) == 0
                         && (address.failures == 0 || failuresExpired(address, nowNanos)));
         if (known.size() >= KNOWN_MAX) {
             known.values().removeIf(address -> address.connections == 0);

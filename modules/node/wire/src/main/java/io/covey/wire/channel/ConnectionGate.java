@@ -1,5 +1,6 @@
 package io.covey.wire.channel;
 
+import io.covey.protocol.pacing.RateLimiter;
 import io.covey.bucket.memory.PayloadCounts;
 import io.covey.protocol.packet.Connect;
 import io.covey.wire.loop.VertxEventLoop;
@@ -48,11 +49,8 @@ public final class ConnectionGate {
     private final Map<VertxEventLoop, PartialPacketTracker> unfinishedPackets = new ConcurrentHashMap<>();
     private final Map<VertxEventLoop, OverloadThrottle> overloadThrottles = new ConcurrentHashMap<>();
 
-    /**
-     * The rate limiter's virtual time. Each connection advances it by one second divided by the rate limit, up to one
-     * second ahead of now.
-     */
-    private final AtomicLong paidUntilNanos;
+    /** Guarded by itself. */
+    private final RateLimiter rate;
 
     /** The reason why a connection was closed on accept. Used as a metric label. */
     public enum Refusal {
@@ -258,7 +256,7 @@ public final class ConnectionGate {
         this.addresses = clientLimits.countAddresses() ? new AddressLimiter(clientLimits) : null;
         this.observer = observer;
         this.nanos = nanos;
-        this.paidUntilNanos = new AtomicLong(nanos.getAsLong());
+        this.rate = new RateLimiter(limits.perSecondMax, 0);
     }
 
     /**
@@ -336,20 +334,11 @@ public final class ConnectionGate {
     }
 
     private boolean isWithinRate() {
-        if (limits.perSecondMax == Integer.MAX_VALUE) {
+        if (rate.isUnlimited()) {
             return true;
         }
-        long price = NANOS_PER_SECOND / limits.perSecondMax;
-        long now = nanos.getAsLong();
-        while (true) {
-            long paid = paidUntilNanos.get();
-            long from = paid - now > 0 ? paid : now;
-            if (from + price - now > NANOS_PER_SECOND) {
-                return false;
-            }
-            if (paidUntilNanos.compareAndSet(paid, from + price)) {
-                return true;
-            }
+        synchronized (rate) {
+            return rate.tryAcquire(nanos.getAsLong());
         }
     }
 
@@ -405,7 +394,7 @@ public final class ConnectionGate {
     PublishRateLimiter publishRate(Connect connect) {
         return clientLimits.countPublishes()
                 ? new PublishRateLimiter(
-                        clientLimits.onWire(connect.version()), connect.keepAliveSeconds(), nanos.getAsLong())
+                        clientLimits.onWire(connect.version()), connect.keepAliveSeconds())
                 : null;
     }
 

@@ -37,7 +37,7 @@ class PublishRateTest {
 
     @Test
     void whatAClientMayPublishInASecondItMaySendAtOnce() {
-        PublishRateLimiter rate = new PublishRateLimiter(limits(4, NO, PAUSE), 60, 0);
+        PublishRateLimiter rate = new PublishRateLimiter(limits(4, NO, PAUSE), 60);
         for (int i = 0; i < 4; i++) {
             assertThat(rate.publish(TEN_BYTES, 0)).isZero();
         }
@@ -47,7 +47,7 @@ class PublishRateTest {
 
     @Test
     void noPauseIsLongerThanTheKeepAlive() {
-        PublishRateLimiter rate = new PublishRateLimiter(limits(NO, 1, PAUSE), 5, 0);
+        PublishRateLimiter rate = new PublishRateLimiter(limits(NO, 1, PAUSE), 5);
 
         assertThat(rate.publish(TEN_BYTES, 0)).isEqualTo(5 * SECOND);
     }

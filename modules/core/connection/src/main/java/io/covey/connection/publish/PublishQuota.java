@@ -1,47 +1,35 @@
 package io.covey.connection.publish;
 
 import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.pacing.RateLimiter;
 import io.covey.protocol.packet.Publish;
 
 /**
  * Limits the publish rate of one MQTT 5.0 client by rejecting the excess. The burst size is one second's allowance.
  * Rejected messages consume no allowance, so a client that keeps sending too fast still gets the permitted rate.
  */
-final class PublishRateLimiter {
-    private static final long SECOND = 1_000_000_000;
+final class PublishQuota {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final SessionSettings.RateLimit rate;
-    private final long beginMillis;
+    private final RateLimiter limiter;
     private int repeatsLeft;
 
-    /** Virtual times, relative to the start of the connection, that each accepted message advances by its cost. */
-    private long messagesPaidNanos;
-
-    private long bytesPaidNanos;
-
     /**
-     * Creates a rate limiter.
-     *
      * @param repeatsMax the maximum number of unacknowledged publishes that an earlier connection can have left to
      *     resend
      */
-    PublishRateLimiter(SessionSettings.RateLimit rate, int repeatsMax, long nowMillis) {
-        this.rate = rate;
+    PublishQuota(SessionSettings.RateLimit rate, int repeatsMax) {
+        this.limiter = new RateLimiter(rate.messagesPerSecond(), rate.bytesPerSecond());
         this.repeatsLeft = repeatsMax;
-        this.beginMillis = nowMillis;
     }
 
     /** Returns whether the message is within the rate limit, and if so charges it. */
     boolean tryAcquire(Publish packet, String topic, long nowMillis) {
-        long now = (nowMillis - beginMillis) * NANOS_PER_MILLI;
-        long messagesPaid = Math.max(messagesPaidNanos, now);
-        long bytesPaid = Math.max(bytesPaidNanos, now);
-        if (Math.max(messagesPaid, bytesPaid) - now >= SECOND && !isResend(packet)) {
+        long now = nowMillis * NANOS_PER_MILLI;
+        if (limiter.debtNanos(now) >= RateLimiter.BURST_NANOS && !isResend(packet)) {
             return false;
         }
-        messagesPaidNanos = messagesPaid + share(1, rate.messagesPerSecond());
-        bytesPaidNanos = bytesPaid + share((long) topic.length() + packet.payload().length, rate.bytesPerSecond());
+        limiter.charge((long) topic.length() + packet.payload().length, now);
         return true;
     }
 
@@ -51,9 +39,5 @@ final class PublishRateLimiter {
      */
     private boolean isResend(Publish packet) {
         return packet.dup() && repeatsLeft-- > 0;
-    }
-
-    private static long share(long count, int perSecond) {
-        return perSecond == 0 ? 0 : (count * SECOND + perSecond - 1) / perSecond;
     }
 }
