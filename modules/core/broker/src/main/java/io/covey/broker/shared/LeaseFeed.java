@@ -1,5 +1,7 @@
 package io.covey.broker.shared;
 
+import io.covey.control.EventLoop;
+import io.covey.broker.delivery.ScheduledResequencer;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LeaseGrant;
 import io.covey.bucket.command.LeaseReport;
@@ -19,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * missing ones, and collects the next report. Confined to the shard's event loop.
  */
 final class LeaseFeed {
-    /** How long to wait for a lease that another shard may still be forwarding. */
-    private static final int GAP_MICROS = 10_000;
 
     private static final long NO_RECALL = Long.MAX_VALUE;
     private static final long[] NONE = {};
@@ -29,17 +29,12 @@ final class LeaseFeed {
     final GroupConsumer consumer;
     private final QueueReports reports;
     private final GroupConsumers shard;
+    private final LeaseStream stream;
     private State state = State.ATTACHING;
 
-    /** The sequence of the next lease to arrive, and the first that the queue is not known to have granted. */
-    private long expected = 1;
 
-    private long granted = 1;
 
-    /** The grants that cannot be used yet, by their first sequence. Bounded by the window. */
-    private @Nullable TreeMap<Long, LeaseGrant> early;
 
-    private boolean gapTimerSet;
 
     /** The messages that have arrived and are neither completed nor recalled. */
     private int held;
@@ -79,6 +74,7 @@ final class LeaseFeed {
         this.consumer = consumer;
         this.reports = reports;
         this.shard = shard;
+        this.stream = new LeaseStream(shard.loop);
     }
 
     QueueName queue() {
@@ -101,7 +97,7 @@ final class LeaseFeed {
                         state = State.ATTACHED;
                         consumer.attached();
                         report(true);
-                        advance();
+                        advance(stream.nowMillis());
                     } else {
                         detach();
                     }
@@ -127,22 +123,18 @@ final class LeaseFeed {
             consumer.setBacklogged(this, true);
             report(true);
         }
-        granted = Math.max(granted, grant.nextSequence());
+        stream.expect(grant.nextSequence());
         if (grant.messages().isEmpty()) {
             reminded(grant);
-        } else if (isReceiving() && grant.firstSequence() <= expected) {
-            receive(grant);
-        } else {
-            early = early == null ? new TreeMap<>() : early;
-            early.merge(
-                    grant.firstSequence(),
-                    grant,
-                    (one, other) -> one.messages().size() > other.messages().size() ? one : other);
+        }
+        long now = stream.nowMillis();
+        for (int i = 0; i < grant.messages().size(); i++) {
+            stream.offer(grant.firstSequence() + i, grant, now);
         }
         if (grant.firstSequence() + grant.messages().size() < grant.nextSequence()) {
             fetchMissing(); // the grant was too large
         }
-        advance();
+        advance(now);
     }
 
     private void reminded(LeaseGrant grant) {
@@ -159,44 +151,41 @@ final class LeaseFeed {
         return isAttached() && recallFrom == NO_RECALL && !recallInFlight && consumer.isSubscribed();
     }
 
-    private void receive(LeaseGrant grant) {
-        for (long index = expected - grant.firstSequence();
-                index < grant.messages().size();
-                index++) {
+    /** The leases in order. Each is represented by the grant that contains it. */
+    private final class LeaseStream extends ScheduledResequencer<LeaseGrant> {
+        LeaseStream(EventLoop loop) {
+            super(loop, 1);
+        }
+
+        @Override
+        protected void deliver(long sequence, LeaseGrant grant, long nowMillis) {
+            int index = (int) (sequence - grant.firstSequence());
             held++;
             delivering = true;
-            consumer.arrived(this, expected++, grant.messages().get((int) index), grant.slots()[(int) index]);
+            consumer.arrived(LeaseFeed.this, sequence, grant.messages().get(index), grant.slots()[index]);
+        }
+
+        @Override
+        protected void fetch(long fromSequence) {
+            fetchMissing();
+        }
+
+        @Override
+        protected boolean isPaused() {
+            return !isReceiving();
         }
     }
 
     /** Delivers what has arrived in order, and fetches the rest unless it follows soon. */
-    private void advance() {
-        while (isReceiving() && early != null && early.firstKey() <= expected) {
-            receive(Objects.requireNonNull(early.pollFirstEntry()).getValue());
-            early = early.isEmpty() ? null : early;
-        }
-        if (isBehind() && !gapTimerSet) {
-            gapTimerSet = true;
-            long awaited = expected;
-            shard.loop.schedule(GAP_MICROS, () -> gapTimedOut(awaited));
-        }
+    private void advance(long nowMillis) {
+        stream.responded(nowMillis);
         consumer.pumpAll();
     }
 
     private boolean isBehind() {
-        return isReceiving() && expected < granted;
+        return isReceiving() && stream.isBehind();
     }
 
-    private void gapTimedOut(long awaited) {
-        gapTimerSet = false;
-        if (expected == awaited) {
-            fetchMissing();
-        } else if (isBehind()) {
-            gapTimerSet = true;
-            long next = expected;
-            shard.loop.schedule(GAP_MICROS, () -> gapTimedOut(next));
-        }
-    }
 
     private void fetchMissing() {
         if (isBehind()) {
@@ -229,7 +218,7 @@ final class LeaseFeed {
 
     /** Returns the leases in transit, and these unsent ones. */
     void recall(List<LeasedMessage> unsent) {
-        recallFrom = Math.min(recallFrom, expected);
+        recallFrom = Math.min(recallFrom, stream.nextSequence());
         returned = LongStream.concat(LongStream.of(returned), unsent.stream().mapToLong(each -> each.sequence))
                 .sorted()
                 .toArray();
@@ -274,13 +263,13 @@ final class LeaseFeed {
     LeaseReport takeReport() {
         recallInFlight = recallFrom != NO_RECALL;
         reportedWindow = consumer.window(this);
-        reportedFlags = consumer.flags() | (fetch && expected < granted ? LeaseReport.FETCH : 0);
+        reportedFlags = consumer.flags() | (fetch && stream.isBehind() ? LeaseReport.FETCH : 0);
         begunInFlight = begun;
         LeaseReport report = new LeaseReport(
                 id,
                 reportedWindow,
                 reportedFlags,
-                expected,
+                stream.nextSequence(),
                 Arrays.copyOf(completed, completedCount),
                 begunSequences(false),
                 begunSequences(true),
@@ -311,7 +300,9 @@ final class LeaseFeed {
             return;
         }
         if (outcome != null) {
-            expected = recallInFlight ? outcome.nextSequence() : expected;
+            if (recallInFlight) {
+                stream.skipTo(outcome.nextSequence());
+            }
             recallInFlight = false;
             List<LeasedMessage> confirmed = begunInFlight;
             begunInFlight = List.of();
@@ -320,7 +311,7 @@ final class LeaseFeed {
         if ((reportedFlags & LeaseReport.CLOSED) != 0) {
             detach();
         } else if (outcome != null) {
-            advance();
+            advance(stream.nowMillis());
         }
     }
 

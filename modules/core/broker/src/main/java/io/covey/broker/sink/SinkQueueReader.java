@@ -1,6 +1,7 @@
 package io.covey.broker.sink;
 
 import io.covey.broker.delivery.HintRouter;
+import io.covey.broker.delivery.ScheduledResequencer;
 import io.covey.broker.lane.Lane;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -10,9 +11,7 @@ import io.covey.bucket.publish.SinkQueues;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
@@ -21,31 +20,21 @@ import java.util.stream.LongStream;
  * reader. Confined to the shard's event loop.
  */
 public final class SinkQueueReader implements HintRouter.Reader {
-    /** How long a hint from another shard may lag before its message is fetched [persist before delivery]. */
-    private static final int GAP_MICROS = 20_000;
 
     private static final long NOT_OPEN = -1;
     private static final long[] NONE = {};
 
     private final ShardAddress self;
-    private final EventLoop loop;
     private final HintRouter hints;
     private final String id;
     private final Lane lane;
     private final Listener listener;
-
-    /** Messages that have overtaken an earlier one. The session's window bounds them. */
-    private final Map<Long, Message> early = new HashMap<>();
+    private final RowStream stream;
 
     private long epoch = NOT_OPEN;
-    private long nextSequence;
-
-    /** The sequence below which the bucket is known to have dispatched every message. */
-    private long dispatchedBelow;
 
     private boolean fetching;
     private boolean fetchAgain;
-    private boolean gapTimerSet;
     private boolean closed;
 
     /** Receives the events of a reader on its event loop. No method is called after {@link #close}. */
@@ -66,7 +55,7 @@ public final class SinkQueueReader implements HintRouter.Reader {
 
     SinkQueueReader(ShardAddress self, EventLoop loop, HintRouter hints, Lane lane, String id, Listener listener) {
         this.self = self;
-        this.loop = loop;
+        this.stream = new RowStream(loop);
         this.hints = hints;
         this.id = id;
         this.lane = lane;
@@ -101,8 +90,7 @@ public final class SinkQueueReader implements HintRouter.Reader {
             lane.submit(new Command.CompleteTakeover(id, epoch), false, completed -> {});
         }
         List<QueueEntry> entries = opened.entries();
-        nextSequence =
-                entries.isEmpty() ? opened.nextSequence() : entries.get(0).sequence();
+        stream.skipTo(entries.isEmpty() ? opened.nextSequence() : entries.get(0).sequence());
         listener.opened(opened.incarnation(), epoch);
         dispatched(entries, opened.nextSequence());
         if (fetchAgain) {
@@ -159,8 +147,9 @@ public final class SinkQueueReader implements HintRouter.Reader {
         if (epoch == NOT_OPEN) {
             fetchAgain = true;
         } else if (hintEpoch == epoch) {
-            accept(sequence, message);
-            dispatched(List.of(), sequence + 1);
+            long now = stream.nowMillis();
+            stream.offer(sequence, message, now);
+            stream.advance(now);
         }
     }
 
@@ -171,7 +160,7 @@ public final class SinkQueueReader implements HintRouter.Reader {
             return;
         }
         fetching = true;
-        lane.submit(new Command.Fetch(id, epoch, nextSequence), true, result -> {
+        lane.submit(new Command.Fetch(id, epoch, stream.nextSequence()), true, result -> {
             fetching = false;
             confirmed(result);
             if (fetchAgain) {
@@ -189,35 +178,34 @@ public final class SinkQueueReader implements HintRouter.Reader {
     }
 
     private void dispatched(List<QueueEntry> entries, long below) {
+        long now = stream.nowMillis();
         for (int i = 0; i < entries.size(); i++) {
-            accept(entries.get(i).sequence(), entries.get(i).message());
+            stream.offer(entries.get(i).sequence(), entries.get(i).message(), now);
         }
-        dispatchedBelow = Math.max(dispatchedBelow, below);
-        if (nextSequence < dispatchedBelow && !gapTimerSet && !closed) {
-            gapTimerSet = true;
-            long awaitedBelow = dispatchedBelow;
-            loop.schedule(GAP_MICROS, () -> checkGap(awaitedBelow));
-        }
+        stream.expect(below);
+        stream.responded(now);
     }
 
-    private void checkGap(long awaitedBelow) {
-        gapTimerSet = false;
-        if (nextSequence >= awaitedBelow) {
-            dispatched(List.of(), dispatchedBelow);
-        } else if (!fetching) {
-            fetch();
+    private final class RowStream extends ScheduledResequencer<Message> {
+        RowStream(EventLoop loop) {
+            super(loop, 0);
         }
-    }
 
-    private void accept(long sequence, Message message) {
-        if (sequence > nextSequence) {
-            early.put(sequence, message);
-            return;
+        @Override
+        protected void deliver(long sequence, Message message, long nowMillis) {
+            listener.received(sequence, message);
         }
-        Message next = sequence == nextSequence ? message : null;
-        while (next != null && !closed) {
-            listener.received(nextSequence++, next);
-            next = early.isEmpty() ? null : early.remove(nextSequence);
+
+        @Override
+        protected void fetch(long fromSequence) {
+            if (!fetching) {
+                SinkQueueReader.this.fetch();
+            }
+        }
+
+        @Override
+        protected boolean isPaused() {
+            return closed;
         }
     }
 }
