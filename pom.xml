@@ -30,6 +30,7 @@
     <module>modules/node/observability</module>
     <module>modules/node/server</module>
     <module>modules/features/bridge</module>
+    <module>modules/features/dead-letters</module>
     <module>modules/features/rules</module>
     <module>modules/features/sink</module>
     <module>modules/features/validation</module>
@@ -427,6 +428,11 @@
       <dependency>
         <groupId>io.covey</groupId>
         <artifactId>covey-sink</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.covey</groupId>
+        <artifactId>covey-dead-letters</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -578,6 +578,11 @@ public final class Node {
         return shards.size() - 1;
     }
 
+    /** Returns the event loop of {@link #operatorShard}, on which the callbacks of operator requests run. */
+    public EventLoop operatorLoop() {
+        return shards.get(operatorShard()).loop;
+    }
+
     private void abandonShards() {
         eachShard(Shard::abandon);
     }

@@ -17,6 +17,7 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Permissions;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
+import io.covey.deadletter.DeadLetterBudget;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.routing.Subscription;
@@ -54,7 +55,7 @@ public final class Bridges {
     private final RemoteBrokers network;
     private final List<EventLoop> loops;
     private final Function<String, BridgeEvents> events;
-    private final LongSupplier deadLetterBytesMax;
+    private final LongSupplier sharedBytesMax;
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, Bridge> running = new HashMap<>();
     private final Placement placement = new Placement(FAILOVER_POLLS);
@@ -65,7 +66,7 @@ public final class Bridges {
     /**
      * @param loops the event loops, one per shard
      * @param events returns the event listener for a bridge name
-     * @param deadLetterBytesMax the budget for dead letters, of which each bridge gets an equal share; must not block
+     * @param sharedBytesMax the limit from which {@link DeadLetterBudget} derives the shares; must not block
      */
     public Bridges(
             List<BridgeSettings> all,
@@ -73,8 +74,8 @@ public final class Bridges {
             List<EventLoop> loops,
             int packetBytesMax,
             Function<String, BridgeEvents> events,
-            LongSupplier deadLetterBytesMax) {
-        this.deadLetterBytesMax = deadLetterBytesMax;
+            LongSupplier sharedBytesMax) {
+        this.sharedBytesMax = sharedBytesMax;
         this.all = List.copyOf(all);
         this.network = network;
         this.loops = List.copyOf(loops);
@@ -283,7 +284,7 @@ public final class Bridges {
                 bytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()),
-                () -> deadLetterBytesMax.getAsLong() / Math.max(1, all.size()));
+                () -> DeadLetterBudget.BRIDGES.share(sharedBytesMax.getAsLong(), all.size()));
         Bridge started = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), environment);
         running.put(bridge.name(), started);
         started.start();

@@ -1,5 +1,6 @@
 package io.covey.sink;
 
+import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.Message;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ final class DeadLetterLimit {
     /** Records an entry of the sink's queue that has become a dead letter. */
     void add(Message entry) {
         if (added.size() < PUBLISHERS_MAX) {
-            count(DeadLetter.ofEntry(0, "", entry), added);
+            count(SinkLetters.ofEntry(0, "", entry), added);
         }
     }
 

@@ -201,7 +201,7 @@ final class RuleRouter implements SinkRouter {
             trace(tracer, source, sink, Outcome.RULE_FAILED, label);
             Message entry = QueuedRow.encode(input, source.republishedBy(), Row.ofMessage(input));
             rows.add(new Command.AppendToSinks.Row(
-                    QueueId.deadLettersOf(sink.settings().name), DeadLetter.ofRuleFailure(entry, failure)));
+                    QueueId.deadLettersOf(sink.settings().name), SinkLetters.ofRuleFailure(entry, failure)));
             return Outcome.RULE_FAILED;
         }
         if (output.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.covey.sink;
 
+import io.covey.deadletter.DeadLetterBudget;
+
 /**
  * Divides the space for backlogs and dead letters among the sinks.
  *
@@ -14,9 +16,6 @@ record SinkBudget(int sinks, long usedBytes, long sharedBytesMax, long diskBytes
     /** Dead letters may always take this much, so that a few invalid rows do not keep a full sink from draining. */
     private static final int DEAD_LETTER_PERCENT = 10;
 
-    /** By default, the dead letters of all sinks may take this fraction of the shared limit, in addition to it. */
-    private static final int DEAD_LETTER_DIVISOR = 8;
-
     SinkBudget withUsed(long bytes) {
         return new SinkBudget(sinks, bytes, sharedBytesMax, diskBytesMax);
     }
@@ -29,7 +28,7 @@ record SinkBudget(int sinks, long usedBytes, long sharedBytesMax, long diskBytes
 
     /** Returns the effective limit of a sink's dead letters. */
     long deadLetterLimit(long configuredBytes) {
-        return configuredBytes > 0 ? configuredBytes : sharedBytesMax / DEAD_LETTER_DIVISOR / sinks;
+        return configuredBytes > 0 ? configuredBytes : DeadLetterBudget.SINKS.share(sharedBytesMax, sinks);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.covey.sink;
 
+import io.covey.deadletter.DeadLetter;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import io.covey.broker.sink.SinkQueueReader;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
+import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.targets.QueueIdentity;
@@ -331,7 +332,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
         }
         if (isolated && attempts >= BLOCKED_ATTEMPTS) {
             long position = entries.first().position();
-            DeadLetter row = DeadLetter.ofEntry(
+            DeadLetter row = SinkLetters.ofEntry(
                     failingSinceMillis, retry.reason(), entries.first().message());
             monitor.blocked(
                     id.index(),
@@ -393,7 +394,7 @@ final class SinkWorker implements SinkQueueReader.Listener {
                     1,
                     port,
                     identity,
-                    entry -> new QueueEntries.Append(queue, List.of(DeadLetter.wrap(entry, reason))),
+                    entry -> new QueueEntries.Append(queue, List.of(SinkLetters.wrap(entry, reason))),
                     (copied, rejection) -> deadLettered(reason, rejection));
         }
     }

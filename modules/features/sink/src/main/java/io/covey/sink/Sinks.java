@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.deadletter.DeadLetterQueue;
 import io.covey.targets.SinkExtensions;
 import java.util.Collections;
 import java.util.List;
@@ -26,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * operator's requests. Only {@link #checkChange} may block. Thread-safe.
  */
 public final class Sinks {
-    /** The most dead letters that one request lists. */
-    public static final int LISTED_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Sinks.class);
 
@@ -195,7 +194,7 @@ public final class Sinks {
         return new DeadLetterQueue(
                 QueueId.deadLettersOf(name),
                 () -> running == null ? null : node,
-                DeadLetter::ofSink,
+                SinkLetters::ofSink,
                 (serving, max) -> Objects.requireNonNull(running).replay(sink.settings(), max));
     }
 }

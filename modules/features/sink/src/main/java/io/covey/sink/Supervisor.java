@@ -6,6 +6,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
+import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.ReplayResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -42,7 +44,7 @@ final class Supervisor {
     /** The groups that are stopping. The next group of the same sink waits, so that it does not repeat their writes. */
     private final Map<String, CompletableFuture<Void>> stopping = new TreeMap<>();
 
-    private final Map<String, DeadLetterReplay> replays = new TreeMap<>();
+    private final Map<String, SinkReplay> replays = new TreeMap<>();
     private final List<List<Result.SinkQueueList.Queue>> listings;
     private final boolean[] polling;
     private final Set<String> loggedOrphans = new HashSet<>();
@@ -108,15 +110,13 @@ final class Supervisor {
 
     /** Starts a replay of dead letters, unless this node is running one for the sink. Thread-safe. */
     CompletableFuture<ReplayResult> replay(SinkSettings sink, long max) {
-        DeadLetterReplay replay = new DeadLetterReplay(sink, max, port, environment);
+        SinkReplay replay = new SinkReplay(sink, max, port, environment);
         loop.submit(() -> {
             replays.values().removeIf(each -> each.result().isDone());
             if (stopped) {
                 replay.fail("this node has stopped serving");
-            } else if (replays.putIfAbsent(sink.name, replay) == null) {
-                replay.start();
-            } else {
-                replay.fail("another replay is running");
+            } else if (replay.startAfter(replays.get(sink.name))) {
+                replays.put(sink.name, replay);
             }
         });
         return replay.result();
@@ -183,7 +183,7 @@ final class Supervisor {
         }
         WorkerGroup group = groups.get(id.sink());
         if (id.index() == QueueId.DEAD_LETTERS) {
-            DeadLetterReplay replay = replays.get(id.sink());
+            SinkReplay replay = replays.get(id.sink());
             if (replay != null) {
                 replay.reconcile(queue);
             }
@@ -248,10 +248,10 @@ final class Supervisor {
         limit.update(bytes, budget.deadLetterLimit(selection.deadLetterBytesMax()));
         if (limit.isExceeded() && !limit.drops() && (!wasExceeded || ticks % SAMPLE_POLLS == 0)) {
             String id = QueueId.deadLettersOf(sink.settings().name);
-            node.command(id, new MaintenanceCommand.ReadQueue(id, false, Sinks.LISTED_MAX), result -> {
+            node.command(id, new MaintenanceCommand.ReadQueue(id, false, DeadLetterQueue.LISTED_MAX), result -> {
                 if (result instanceof Result.QueueContents contents) {
                     limit.sample(contents.first().stream()
-                            .map(entry -> DeadLetter.ofSink(entry.message()))
+                            .map(entry -> SinkLetters.ofSink(entry.message()))
                             .toList());
                 }
             });

@@ -8,6 +8,7 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
+import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -60,7 +61,7 @@ class RuleRouterTest {
         assertThat(publish("c", "not JSON")).isNull();
         assertThat(rows)
                 .filteredOn(row -> row.queue().equals("$sink/hot/dead-letters"))
-                .map(row -> DeadLetter.ofSink(row.message()))
+                .map(row -> SinkLetters.ofSink(row.message()))
                 .singleElement()
                 .satisfies(letter -> {
                     assertThat(letter.reason()).contains("the rule failed", "invalid JSON");
@@ -119,8 +120,8 @@ class RuleRouterTest {
         Message stored = QueuedRow.withPayload(
                 new Message("a/b", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER),
                 HexFormat.of().parseHex("01026e6f" + "0101630701017201007b7d"));
-        assertThat(DeadLetter.ofSink(stored).reason()).isEqualTo("no");
-        QueuedRow row = QueuedRow.decode(5, DeadLetter.unwrap(stored));
+        assertThat(SinkLetters.ofSink(stored).reason()).isEqualTo("no");
+        QueuedRow row = QueuedRow.decode(5, SinkLetters.unwrap(stored));
         assertThat(row.republishedBy()).containsExactly("r");
         assertThat(List.of(
                         row.record().clientId(),
@@ -143,8 +144,8 @@ class RuleRouterTest {
     void onlyTheDeadLetterOfARuleFailureHasTheOriginalMessage() {
         publish("c", "not JSON", "all");
         publish("c", "{\"t\":81}", "all");
-        assertThat(List.of(rows.get(0).message(), DeadLetter.wrap(rows.get(1).message(), "rejected")))
-                .map(letter -> Objects.requireNonNull(DeadLetter.ofSink(letter).content())
+        assertThat(List.of(rows.get(0).message(), SinkLetters.wrap(rows.get(1).message(), "rejected")))
+                .map(letter -> Objects.requireNonNull(SinkLetters.ofSink(letter).content())
                         .original())
                 .containsExactly(true, false);
     }

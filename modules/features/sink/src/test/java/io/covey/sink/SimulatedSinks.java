@@ -2,6 +2,9 @@ package io.covey.sink;
 
 import io.covey.broker.Node;
 import io.covey.bucket.command.Command;
+import io.covey.deadletter.DeadLetter;
+import io.covey.deadletter.DeadLetterQueue;
+import io.covey.deadletter.ReplayResult;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.Rule;
 import io.covey.testkit.scenario.SimulationAddOn;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.SessionKind;
+import io.covey.deadletter.DeadLetter;
 import io.covey.testkit.ClusterSimulation;
 import io.covey.testkit.scenario.Tampering;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.covey.server;
 
+import io.covey.deadletter.DeadLetterQueue;
 import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.WillAcl;
@@ -42,7 +43,6 @@ import io.covey.server.settings.FileDescriptors;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ListenerCertificates;
 import io.covey.server.settings.ServerSettings;
-import io.covey.sink.DeadLetterQueue;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.validation.Validations;
 import io.covey.wire.MqttListeners;
@@ -213,7 +213,7 @@ final class CoveyServer implements Drain, Reload.Reloadable {
                     deployed,
                     metrics,
                     managementVertx,
-                    sinks::bridgeDeadLetterBytesMax);
+                    sinks::sharedBytesMax);
             bridges = opened;
             Authenticator users = opened.before(withFlappingThrottle(chain));
             health.watch(opened);

@@ -1,5 +1,6 @@
 package io.covey.server.integration;
 
+import io.covey.bridge.BridgeReplay;
 import io.covey.bridge.BridgeState;
 import io.covey.bridge.Bridges;
 import io.covey.bridge.ConnectionProbe;
@@ -11,13 +12,13 @@ import io.covey.broker.spi.Authenticator;
 import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;
+import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.integration.BridgeStatus;
 import io.covey.observability.BridgeMetrics;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.server.settings.CertificateExpiryLog;
 import io.covey.server.settings.ServerSettings;
-import io.covey.sink.DeadLetterQueue;
 import io.covey.tls.ClientCertificate;
 import io.covey.wire.loop.VertxEventLoops;
 import io.covey.wire.remote.RemoteBrokers;
@@ -75,7 +76,7 @@ public final class NodeBridges {
             VertxEventLoops deployed,
             BrokerMetrics metrics,
             Vertx timers,
-            LongSupplier deadLetterBytesMax) {
+            LongSupplier sharedBytesMax) {
         List<EventLoop> loops = deployed.loops();
         Bridges bridges = new Bridges(
                 settings.bridges(),
@@ -83,7 +84,7 @@ public final class NodeBridges {
                 loops,
                 settings.configuration().get(MqttKeys.MAX_PACKET_SIZE),
                 name -> events(metrics.bridge(name)),
-                deadLetterBytesMax);
+                sharedBytesMax);
         timers.setPeriodic(Bridges.POLL_MILLIS, timer -> bridges.poll());
         return new NodeBridges(settings, clusterId, bridges, metrics);
     }
@@ -171,7 +172,7 @@ public final class NodeBridges {
     public @Nullable DeadLetterQueue deadLetterQueue(String name) {
         for (BridgeSettings bridge : current) {
             if (bridge.name().equals(name)) {
-                return deadLetters.computeIfAbsent(name, first -> DeadLetterQueue.ofBridge(name, () -> serving));
+                return deadLetters.computeIfAbsent(name, first -> BridgeReplay.queueOf(name, () -> serving));
             }
         }
         return null;

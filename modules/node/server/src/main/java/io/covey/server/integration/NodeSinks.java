@@ -53,14 +53,9 @@ public final class NodeSinks {
     }
 
     /** Sinks are never evicted, so they must leave space for the queues of sessions. */
-    private long sharedBytesMax() {
+    public long sharedBytesMax() {
         QueueSpill spill = backend.spill();
         return (spill != null && spills ? spill.diskLimit() : settings.bucketMemoryBytes()) / 2;
-    }
-
-    /** Returns the budget for the dead letters of all bridges: half of what the sinks leave by default. */
-    public long bridgeDeadLetterBytesMax() {
-        return sharedBytesMax() / 2;
     }
 
     private long diskBytesMax() {

@@ -9,6 +9,9 @@ import io.covey.api.DeadLettersApi.PurgeRequest;
 import io.covey.api.DeadLettersApi.Purged;
 import io.covey.api.DeadLettersApi.ReplayRequest;
 import io.covey.api.DeadLettersApi.Replayed;
+import io.covey.deadletter.DeadLetter;
+import io.covey.deadletter.DeadLetterException;
+import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -18,9 +21,6 @@ import io.covey.management.http.Routes;
 import io.covey.management.messages.PayloadText;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
-import io.covey.sink.DeadLetter;
-import io.covey.sink.DeadLetterQueue;
-import io.covey.sink.SinkException;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import java.time.Instant;
@@ -139,7 +139,7 @@ public final class DeadLetterRoutes implements Routes {
                     }
                 })
                 .onFailure(failure -> {
-                    if (Responses.causeOf(failure) instanceof SinkException cause) {
+                    if (Responses.causeOf(failure) instanceof DeadLetterException cause) {
                         AuditLog.setWhat(reply.context(), "failed: " + cause.getMessage());
                         reply.error(RunningBroker.UNAVAILABLE, String.valueOf(cause.getMessage()));
                     } else {

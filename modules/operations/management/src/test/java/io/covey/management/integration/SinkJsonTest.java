@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.api.Missing;
 import io.covey.api.binding.ApiJson;
-import io.covey.sink.DeadLetter;
+import io.covey.deadletter.DeadLetter;
 import io.covey.sink.SinkStatus;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

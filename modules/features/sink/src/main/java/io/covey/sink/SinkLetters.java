@@ -1,39 +1,16 @@
 package io.covey.sink;
 
+import io.covey.deadletter.DeadLetter;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.targets.SinkRecord;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A row or message that the target of a sink or the remote broker of a bridge did not accept.
- *
- * @param failedAtMillis when it became a dead letter, in cluster time, or {@link #UNKNOWN_TIME}
- * @param content null if this release cannot read it
- */
-public record DeadLetter(long failedAtMillis, String reason, @Nullable Content content) {
-    /** A bridge stores its messages unchanged, so only its log has the time and the reason. */
-    public static final long UNKNOWN_TIME = -1;
-
+/** Encodes and decodes the dead letters of sinks. */
+final class SinkLetters {
     private static final int VERSION = 1;
 
-    /**
-     * What was rejected.
-     *
-     * @param clientId the publisher, or the empty string if it is unknown
-     * @param timestamp when the broker received the message, in milliseconds since 1970
-     * @param original whether the body is the payload of the message, and not the output of a rule
-     */
-    @SuppressWarnings("ArrayRecordComponent") // the body is never changed or compared
-    public record Content(String clientId, String topic, long timestamp, byte[] body, boolean original) {}
-
-    static DeadLetter ofBridge(Message message) {
-        return new DeadLetter(
-                UNKNOWN_TIME,
-                "see the bridge's log",
-                new Content("", message.topic(), message.publishedAtMillis(), message.payload(), true));
-    }
+    private SinkLetters() {}
 
     /** Returns the entry for the dead-letter queue, which contains the entry of the sink's queue unchanged. */
     static Message wrap(Message entry, String reason) {
@@ -70,7 +47,7 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
             return new DeadLetter(
                     failedAtMillis,
                     reason,
-                    new Content(
+                    new DeadLetter.Content(
                             row.clientId(),
                             row.topic(),
                             row.timestamp(),

@@ -1,4 +1,4 @@
-package io.covey.sink;
+package io.covey.deadletter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param error why the replay has failed, or null
  */
 public record ReplayResult(long replayed, long failed, long filtered, long remaining, @Nullable String error) {
-    ReplayResult(long replayed, long remaining, @Nullable String error) {
+    public ReplayResult(long replayed, long remaining, @Nullable String error) {
         this(replayed, 0, 0, remaining, error);
-    }
-
-    ReplayResult withRuleOutcomes(long failedAgain, long filteredOut) {
-        return new ReplayResult(replayed, failedAgain, filteredOut, remaining, error);
-    }
-
-    /** Returns the result of a replay that has ended. An empty failure means success. */
-    static ReplayResult of(long replayed, long wanted, String failure) {
-        return new ReplayResult(
-                replayed,
-                wanted - replayed,
-                failure.isEmpty() ? null : failure + "; replayed " + replayed + " dead letters");
     }
 }

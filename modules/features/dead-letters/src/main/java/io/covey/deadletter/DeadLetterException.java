@@ -1,8 +1,8 @@
-package io.covey.sink;
+package io.covey.deadletter;
 
 /** An operation on dead letters could not be completed now. The message is meant for the operator. */
-public final class SinkException extends RuntimeException {
-    SinkException(String message) {
+public final class DeadLetterException extends RuntimeException {
+    DeadLetterException(String message) {
         super(message, null, false, false);
     }
 }

@@ -1,16 +1,14 @@
-package io.covey.sink;
+package io.covey.deadletter;
 
 import io.covey.broker.Node;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
-import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,46 +17,44 @@ import org.slf4j.LoggerFactory;
  * Lists, replays and purges the dead letters of a sink or a bridge. Both keep them in the queue of an offline session
  * that is never evicted, so any node can serve a request. No method blocks. Thread-safe.
  *
- * <p>The futures fail with a {@link SinkException}. A replay reports its failure in the result instead.
+ * <p>The futures fail with a {@link DeadLetterException}. A replay reports its failure in the result instead.
  */
 public final class DeadLetterQueue {
+    /** The most dead letters that one request lists. */
+    public static final int LISTED_MAX = 1_000;
+
     private static final String NOT_SERVING = "this node is not serving";
-    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.sink.DeadLetterQueue"); // a released name
 
     private final String id;
-    private final Supplier<@Nullable Node> serving;
+    private final ServingNode serving;
     private final Function<Message, DeadLetter> decoder;
     private final Replay replay;
 
     /** The oldest dead letters, and the number of all. */
     public record Listing(List<DeadLetter> oldest, long total) {}
 
+    /** Provides the node's incarnation, or null while it is not serving. */
+    public interface ServingNode {
+        @Nullable
+        Node get();
+    }
+
     /** Moves letters back to where they came from. */
-    interface Replay {
+    public interface Replay {
         CompletableFuture<ReplayResult> start(Node node, long max);
     }
 
-    DeadLetterQueue(String id, Supplier<@Nullable Node> serving, Function<Message, DeadLetter> decoder, Replay replay) {
+    public DeadLetterQueue(String id, ServingNode serving, Function<Message, DeadLetter> decoder, Replay replay) {
         this.id = id;
         this.serving = serving;
         this.decoder = decoder;
         this.replay = replay;
     }
 
-    /**
-     * Returns the dead-letter queue of a bridge. The instance runs one replay at a time.
-     *
-     * @param serving returns the node's incarnation, or null while it is not serving
-     */
-    public static DeadLetterQueue ofBridge(String name, Supplier<@Nullable Node> serving) {
-        String id = SessionKind.BRIDGE_DEAD_LETTERS.clientId(name);
-        return new DeadLetterQueue(
-                id, serving, DeadLetter::ofBridge, new BridgeReplay(id, SessionKind.BRIDGE.clientId(name)));
-    }
-
-    /** Lists the oldest dead letters: at most {@code max}, {@link Sinks#LISTED_MAX} and about 1 MiB. */
+    /** Lists the oldest dead letters: at most {@code max}, {@link #LISTED_MAX} and about 1 MiB. */
     public CompletableFuture<Listing> list(int max) {
-        return command(new MaintenanceCommand.ReadQueue(id, false, Math.max(1, Math.min(max, Sinks.LISTED_MAX))))
+        return command(new MaintenanceCommand.ReadQueue(id, false, Math.max(1, Math.min(max, LISTED_MAX))))
                 .thenApply(Result.QueueContents.class::cast)
                 .thenApply(queue -> new Listing(
                         queue.first().stream()
@@ -89,7 +85,7 @@ public final class DeadLetterQueue {
 
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {
         if (after != null && (after.owner() != null || after.epoch() == before.epoch())) {
-            throw new SinkException("a replay is running; retry when it has finished");
+            throw new DeadLetterException("a replay is running; retry when it has finished");
         }
         LOG.info("dead letters purged; queue={} count={}", id, before.queue().messages());
         return before.queue().messages();
@@ -103,12 +99,13 @@ public final class DeadLetterQueue {
     private CompletableFuture<Result> command(Command command) {
         Node current = serving.get();
         if (current == null) {
-            return CompletableFuture.failedFuture(new SinkException(NOT_SERVING));
+            return CompletableFuture.failedFuture(new DeadLetterException(NOT_SERVING));
         }
         CompletableFuture<Result> response = new CompletableFuture<>();
         current.command(id, command, result -> {
             if (result == null) {
-                response.completeExceptionally(new SinkException("the dead-letter queue did not respond in time"));
+                response.completeExceptionally(
+                        new DeadLetterException("the dead-letter queue did not respond in time"));
             } else {
                 response.complete(result);
             }
