@@ -89,7 +89,7 @@ public final class ServerProcess {
      * @return the handler for SIGHUP
      */
     public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
-        Reload reload = new Reload(source, server, settings.configuration());
+        Reload reload = new Reload(source, server.reloadable(), settings.configuration());
         server.useRunningSettings(reload);
         return () -> {
             logOutput.reopen();
@@ -139,7 +139,7 @@ public final class ServerProcess {
                 && server.health().isLeased()) {
             systemd.extendStopTimeout(drainSeconds);
             try {
-                new ShutdownDrain(server).run(drainSeconds);
+                new ShutdownDrain(server.drain()).run(drainSeconds);
             } catch (InterruptedException sooner) {
                 Thread.currentThread().interrupt();
             }

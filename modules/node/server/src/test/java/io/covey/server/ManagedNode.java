@@ -66,7 +66,9 @@ final class ManagedNode implements Environment, AutoCloseable {
         Configuration configuration = ConfigurationLoader.load(null, Map.of(), all);
         server = new CoveyServer(ServerSettings.of(configuration), this);
         server.useRunningSettings(new Reload(
-                overrides -> ConfigurationLoader.load(null, Map.of(), all, overrides), server, configuration));
+                overrides -> ConfigurationLoader.load(null, Map.of(), all, overrides),
+                server.reloadable(),
+                configuration));
         Thread thread = new Thread(server::run, "managed-node");
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((failed, cause) -> management.completeExceptionally(cause));

@@ -1,0 +1,261 @@
+package io.covey.server;
+
+import io.covey.auth.WillAcl;
+import io.covey.broker.Node;
+import io.covey.broker.spi.Authenticator;
+import io.covey.cluster.ClusterSettings;
+import io.covey.control.EventLoop;
+import io.covey.control.NodeLifecycle;
+import io.covey.management.cluster.Drain;
+import io.covey.routing.RouteTableWriter;
+import io.covey.wire.MqttListeners;
+import io.covey.wire.loop.VertxEventLoops;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one incarnation of the node after another: opens the listeners when it is ready, and ends it after a lost lease,
+ * a drain or a shutdown. Runs on the server thread; other threads send it events through a queue.
+ */
+final class IncarnationLoop implements Drain {
+    private static final Logger LOG = LoggerFactory.getLogger(CoveyServer.class);
+    private static final long START_SECONDS_MAX = 60;
+    private static final long REPLICAS_POLL_MILLIS = 100;
+    private static final long PROBE_POLL_MILLIS = 5;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private enum Event {
+        SERVING,
+        RESTART,
+        DRAIN,
+        STOP
+    }
+
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+
+    private final AtomicReference<RouteTableWriter> keptRoutes = new AtomicReference<>(new RouteTableWriter());
+    private final NodeParts node;
+
+    IncarnationLoop(NodeParts node) {
+        this.node = node;
+    }
+
+    /** Ends the current incarnation and starts no other. Thread-safe. */
+    void requestStop() {
+        events.add(Event.STOP);
+    }
+
+    /** Runs one incarnation of the node. Returns true if the node must restart with a new incarnation. */
+    boolean run(long incarnation, Authenticator authenticator, VertxEventLoops loops) throws InterruptedException {
+        MqttListeners listeners = null;
+        Node current = attach(incarnation, authenticator, loops);
+        boolean mayOpen = false;
+        while (true) {
+            long pollMillis = node.health.hasReplicas() ? PROBE_POLL_MILLIS : REPLICAS_POLL_MILLIS;
+            Event event = mayOpen ? events.poll(pollMillis, TimeUnit.MILLISECONDS) : events.take();
+            if (event == null || event == Event.SERVING) {
+                if (event != null) {
+                    node.backend.clock().hold();
+                    node.readinessProbe.probe(current);
+                    node.administration.state().load();
+                }
+                boolean configured = node.administration.state().pending().isEmpty();
+                current.state().setConfigured(configured);
+                node.health.replicasBehind(node.backend.replicasBehind());
+                node.readinessProbe.poll();
+                boolean complete = node.health.hasReplicas() && node.readinessProbe.hasSucceeded() && configured;
+                mayOpen =
+                        !complete && (!configured || node.gracefulLeave.acceptsClients()) && !node.running.isStopping();
+                if (complete && node.gracefulLeave.acceptsClients() && !node.running.isStopping()) {
+                    listeners = serve(current, loops);
+                }
+            } else if (event == Event.DRAIN) {
+                drain(current, listeners);
+            } else if (event == Event.STOP || !node.gracefulLeave.isDrained()) {
+                endIncarnation(event, current, listeners);
+                // Discard stale events of this incarnation, so that the next one does not act on them.
+                events.removeIf(late -> late != Event.STOP && late != Event.DRAIN);
+                return event == Event.RESTART && !node.running.isStopping();
+            }
+        }
+    }
+
+    private Node attach(long incarnation, Authenticator authenticator, VertxEventLoops loops) {
+        Node current = newIncarnation(incarnation, authenticator, loops.loops());
+        current.setHosts(loops.hosts());
+        current.setName(node.settings.nodeName());
+        current.state().setConfigured(false);
+        current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));
+        current.validateWith(node.validations::newValidator);
+        node.running.use(current, loops.loops());
+        node.sinks.sinks().attach(current);
+        node.health.markJoining();
+        node.backend.attach(current);
+        return current;
+    }
+
+    private MqttListeners serve(Node current, VertxEventLoops loops) throws InterruptedException {
+        node.bridges().serve(current);
+        node.settings.plugins().serve(current, node.running.operatorLoop());
+        node.sinks.serve();
+        node.descriptors.measure();
+        MqttListeners listeners = await(MqttListeners.open(
+                loops, node.settings.listeners(), node.environment.acceptor(current, loops.loops()), node.gate));
+        reportReady(listeners);
+        return listeners;
+    }
+
+    private void drain(Node current, @Nullable MqttListeners listeners) throws InterruptedException {
+        ClusterSettings cluster = node.settings.cluster();
+        int nodesMin = cluster == null
+                ? 0
+                : Math.max(
+                        node.settings.node().membership().minimumMembers(),
+                        cluster.buckets().backupCount() + 1);
+        if (node.gracefulLeave.drain(
+                current, listeners, nodesMin, node.bridges()::suspend)) { // another node takes over the bridges
+            node.health.listening(false);
+            node.readinessProbe.probe(null);
+            node.sinks.suspend();
+            node.settings.plugins().suspend();
+            stop(current);
+            node.gracefulLeave.markDrained(node.backend.leavePermanently());
+        }
+    }
+
+    private void stop(Node current) throws InterruptedException {
+        CountDownLatch stopped = new CountDownLatch(1);
+        current.stop(stopped::countDown);
+        if (!stopped.await(Math.max(1_000, node.gracefulLeave.millisLeft()), TimeUnit.MILLISECONDS)) {
+            LOG.warn("timed out persisting pending session changes; stopping anyway");
+        }
+    }
+
+    private void restart(String reason) {
+        LOG.warn("disconnecting all clients and rejoining the cluster; reason={}", reason);
+        events.add(Event.RESTART);
+    }
+
+    private Node newIncarnation(long incarnation, Authenticator authenticator, List<EventLoop> loops) {
+        return new Node(
+                node.limits.node(),
+                incarnation,
+                loops,
+                shard -> node.backend.gateway(loops.get(shard)),
+                node.backend.link(),
+                authenticator,
+                node.metrics,
+                new NodeLifecycle() {
+                    @Override
+                    public void peerTime(long clusterMillis) {
+                        node.backend.clock().holdAtLeast(clusterMillis);
+                    }
+
+                    @Override
+                    public void keepRoutes(RouteTableWriter routes) {
+                        keptRoutes.set(routes);
+                    }
+
+                    @Override
+                    public RouteTableWriter takeRoutes() {
+                        return keptRoutes.getAndSet(new RouteTableWriter());
+                    }
+
+                    @Override
+                    public void serving() {
+                        events.add(Event.SERVING);
+                    }
+
+                    @Override
+                    public void restart(String reason) {
+                        IncarnationLoop.this.restart(reason);
+                    }
+                });
+    }
+
+    private void reportReady(MqttListeners listeners) {
+        if (!node.health.hasStarted()) {
+            node.descriptors.watch(
+                    node.managementVertx, node.settings.connections().connectionsMax());
+        }
+        node.management.setListeners(listeners);
+        node.health.listening(true);
+        node.statistics.publish();
+        node.environment.ready(
+                node.settings, listeners::port, node.management.address(), node.statistics.uptimeMillis());
+    }
+
+    /**
+     * Ends an incarnation. On shutdown, it first disconnects clients and persists the disconnects. A restart skips that
+     * step, because a node without a lease must not write.
+     */
+    private void endIncarnation(Event event, Node incarnation, @Nullable MqttListeners listeners)
+            throws InterruptedException {
+        node.health.listening(false);
+        node.readinessProbe.probe(null);
+        node.bridges().suspend();
+        node.sinks.suspend();
+        node.settings.plugins().suspend();
+        if (event == Event.RESTART) {
+            node.environment.waitingForCluster();
+        }
+        if (event == Event.STOP && !node.gracefulLeave.isDrained()) {
+            node.environment.logProgress("stopping; node=" + node.settings.nodeName());
+            node.gracefulLeave.disconnectClients(incarnation, listeners);
+            if (incarnation.state().serving()) {
+                String problem = node.gracefulLeave.migrateDataForRestart();
+                if (!problem.isEmpty()) {
+                    LOG.warn("leaving the cluster without migrating all partitions; reason={}", problem);
+                }
+            }
+            stop(incarnation);
+        }
+        if (listeners != null) {
+            node.management.setListeners(null);
+            try {
+                await(listeners.close(event == Event.STOP ? CLOSE_TIMEOUT : Duration.ZERO));
+            } catch (IllegalStateException e) {
+                LOG.warn("the listeners did not close cleanly; reason={}", e.getMessage());
+            }
+        }
+    }
+
+    static <T> T await(Future<T> future) throws InterruptedException {
+        try {
+            return future.toCompletionStage().toCompletableFuture().get(START_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(String.valueOf(e.getCause()), e.getCause());
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "a startup or shutdown step timed out after " + START_SECONDS_MAX + " s", e);
+        }
+    }
+
+    @Override
+    public Progress drainProgress() {
+        return node.gracefulLeave.progress();
+    }
+
+    @Override
+    public Progress drain(int deadlineSeconds) {
+        if (!node.running.isStopping() && node.gracefulLeave.begin(Duration.ofSeconds(deadlineSeconds))) {
+            events.add(Event.DRAIN);
+        }
+        return drainProgress();
+    }
+}

@@ -1,0 +1,134 @@
+package io.covey.server;
+
+import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.provider.VerifiedPasswordCache;
+import io.covey.broker.Node;
+import io.covey.config.NodeKeys;
+import io.covey.local.BucketMemoryTracker;
+import io.covey.observability.BrokerMetrics;
+import io.covey.server.backend.Backend;
+import io.covey.server.backend.GracefulLeave;
+import io.covey.server.backend.LocalBackend;
+import io.covey.server.backend.NodeStorage;
+import io.covey.server.backend.RunningNode;
+import io.covey.server.health.ConnectionReport;
+import io.covey.server.health.NodeHealth;
+import io.covey.server.health.NodeStatistics;
+import io.covey.server.health.ReadinessProbe;
+import io.covey.server.integration.NodeBridges;
+import io.covey.server.integration.NodeSinks;
+import io.covey.server.management.AuthCacheSync;
+import io.covey.server.management.ManagementPort;
+import io.covey.server.management.NodeAdministration;
+import io.covey.server.reload.ActiveLimits;
+import io.covey.server.settings.FileDescriptors;
+import io.covey.server.settings.LimitReader;
+import io.covey.server.settings.ServerSettings;
+import io.covey.storage.chunk.ChunkStore;
+import io.covey.validation.Validations;
+import io.covey.wire.channel.ConnectionGate;
+import io.vertx.core.Vertx;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the components that live as long as the process, and closes them. Each receives the collaborators that it
+ * uses; only the classes that start, stop and reload the node read these fields.
+ */
+final class NodeParts {
+    final ServerSettings settings;
+    final Environment environment;
+    final BrokerMetrics metrics = new BrokerMetrics();
+    /** A separate Vert.x instance, so that requests to the management port do not delay clients. */
+    final Vertx managementVertx;
+
+    final BucketMemoryTracker load;
+    final ConnectionGate gate;
+    final FileDescriptors descriptors;
+    final RunningNode running;
+    final ActiveLimits limits;
+    final Backend backend;
+    final NodeSinks sinks;
+    final Validations validations;
+    final GracefulLeave gracefulLeave;
+    final ReadinessProbe readinessProbe = new ReadinessProbe(System::nanoTime);
+    final NodeHealth health;
+    final NodeStatistics statistics;
+    final VerifiedPasswordCache passwords;
+    final NodeAdministration administration;
+    final ManagementPort management;
+
+    // Null until the server thread has opened them.
+    volatile @Nullable AuthenticatorChain authenticatorChain;
+    volatile @Nullable NodeBridges bridges;
+
+    NodeParts(ServerSettings settings, Environment environment) {
+        this.settings = settings;
+        this.environment = environment;
+        this.managementVertx = LocalBackend.vertx(1, 1, !environment.hasManagementPort());
+        this.load = new BucketMemoryTracker(
+                settings.partitions(),
+                settings.bucketMemoryBytes(),
+                metrics::countDropped,
+                metrics::countExpiredSessions,
+                settings.sessionMaintenance(metrics::reportEvictions));
+        load.logDropsTo(metrics::logDrop);
+        metrics.hideUserNames(settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES));
+        this.gate = new ConnectionGate(
+                settings.connections(),
+                settings.clients(),
+                new ConnectionReport(metrics, this::onDescriptorsExhausted));
+        this.descriptors = FileDescriptors.ofProcess(
+                gate,
+                LimitReader.spills(settings.configuration()) ? ChunkStore.descriptorsMax(settings.partitions()) : 0);
+        this.running =
+                new RunningNode(settings.node().membership().minimumMembers(), load::setObserver, this::clusterMillis);
+        this.limits = new ActiveLimits(settings, gate, load, running);
+        metrics.lookUpLimitsIn(limits::value);
+        this.passwords = AuthCacheSync.passwords(settings.cluster());
+        this.backend = environment.backend(settings, load, metrics);
+        this.sinks = new NodeSinks(settings, backend);
+        metrics.addSinks(sinks::report);
+        metrics.addPlugins(settings.plugins().meters());
+        this.administration = new NodeAdministration(running, settings.cluster() != null);
+        this.validations = new Validations(
+                settings.configuration(), settings.plugins().functions(), settings.nodeName(), metrics.meters());
+        load.dropOnlyIf(() -> administration.state().pending().isEmpty());
+        this.management = new ManagementPort(
+                managementVertx, settings, metrics, passwords, administration, sinks.sinks(), validations, backend);
+        this.gracefulLeave = new GracefulLeave(backend, gate::connections, environment::logProgress);
+        this.health = new NodeHealth(running, backend, gracefulLeave, readinessProbe, administration.state());
+        this.statistics = new NodeStatistics(settings, metrics, load, gate, running, backend);
+        load.delivery().limitLoadsTo(this::loadBytesMax);
+    }
+
+    private long loadBytesMax() {
+        Node current = running.node();
+        return NodeStorage.loadBytesMax(
+                settings, backend.spill(), current != null && current.state().storageFull());
+    }
+
+    private void onDescriptorsExhausted() {
+        descriptors.refused();
+    }
+
+    private long clusterMillis() {
+        return backend.clock().millis();
+    }
+
+    void close() {
+        AuthenticatorChain users = authenticatorChain;
+        if (users != null) {
+            users.close();
+        }
+        administration.state().close();
+        settings.plugins().close();
+        management.close();
+        LocalBackend.close(managementVertx);
+        metrics.close();
+    }
+
+    NodeBridges bridges() {
+        return Objects.requireNonNull(bridges, "the bridges must be created before the first incarnation");
+    }
+}
