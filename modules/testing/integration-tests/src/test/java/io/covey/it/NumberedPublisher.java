@@ -30,13 +30,12 @@ final class NumberedPublisher extends RoamingClient {
     final int qos;
     private final Thread pacing;
     private final Map<Integer, Sent> unacknowledged = new LinkedHashMap<>();
-    private final BitSet acknowledged = new BitSet();
+    private final MessageLedger ledger;
+    private final MessageStream stream;
     private int acknowledgedCount;
     /** What {@link #acknowledgedCount} was when the first connection since {@link #mark} began; negative before. */
     private int acknowledgedBefore;
 
-    private int refused;
-    private int number;
     private long lastAcknowledgedNanos;
     private long longestGapNanos;
     private @Nullable Instant longestGapEnd;
@@ -44,9 +43,12 @@ final class NumberedPublisher extends RoamingClient {
     private volatile boolean resting;
     private @Nullable Wire open;
 
-    NumberedPublisher(String clientId, Mqtt mqtt, int qos, List<Integer> ports) {
+    NumberedPublisher(String clientId, Mqtt mqtt, List<Integer> ports, MessageLedger ledger, MessageStream stream) {
         super(clientId, mqtt, ports);
-        this.qos = qos;
+        this.qos = stream.shape().qos();
+        this.ledger = ledger;
+        this.stream = stream;
+        ledger.nextNumber(stream); // numbers start at 1
         pacing = new Thread(this::pace, clientId + " paces");
         pacing.setDaemon(true);
     }
@@ -71,7 +73,7 @@ final class NumberedPublisher extends RoamingClient {
 
     private synchronized void publishNext() {
         if (!resting && open != null && unacknowledged.size() < WINDOW) {
-            int mine = ++number;
+            int mine = ledger.nextNumber(stream);
             int id = 1 + (mine - 1) % IDS;
             Sent sent = new Sent(mine);
             unacknowledged.put(id, sent);
@@ -98,7 +100,7 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     private String topic() {
-        return NumberedTraffic.TOPICS + "/" + clientId;
+        return stream.topic();
     }
 
     // [MQTT-4.4.0-1] What was not acknowledged comes first, in its order.
@@ -125,7 +127,7 @@ final class NumberedPublisher extends RoamingClient {
                 if (sent == null) {
                     fault("acknowledges what was not sent: " + packet);
                 } else if (packet.code() >= ERROR) {
-                    refused++;
+                    ledger.rejected();
                     unacknowledged.remove(packet.id());
                 } else {
                     acknowledged(sent);
@@ -153,8 +155,8 @@ final class NumberedPublisher extends RoamingClient {
             longestGapEnd = Instant.now();
         }
         lastAcknowledgedNanos = now;
-        if (!acknowledged.get(sent.number)) {
-            acknowledged.set(sent.number);
+        if (!sent.received) {
+            ledger.acknowledged(stream, sent.number);
             acknowledgedCount++;
         }
     }
@@ -187,14 +189,9 @@ final class NumberedPublisher extends RoamingClient {
         return acknowledgedBefore;
     }
 
-    /** How many were answered with a Reason Code that says no. */
-    synchronized int refused() {
-        return refused;
-    }
-
     /** The numbers that were acknowledged, by PUBACK or PUBREC. */
     synchronized BitSet acknowledged() {
-        return (BitSet) acknowledged.clone();
+        return ledger.acknowledged(stream);
     }
 
     /** Publishes nothing new until {@link #resume}, and waits until all handshakes are over. */

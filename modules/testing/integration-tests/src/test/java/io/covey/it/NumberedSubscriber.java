@@ -1,36 +1,33 @@
 package io.covey.it;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Notes which numbers of which publishers came, and whether they came in order and, at QoS 2, once. */
+/** Receives the messages of all {@link NumberedPublisher}s, and records them in the ledger. */
 final class NumberedSubscriber extends RoamingClient {
-    private static final int EXAMPLES_MAX = 20;
-
-    /** What came of one publisher. */
-    private static final class Received {
-        final BitSet numbers = new BitSet();
-        int highest;
-    }
 
     private final int qos;
-    private final Map<String, Received> byPublisher = new HashMap<>();
+    private final MessageLedger ledger;
+    private final Map<String, MessageStream> streams;
     /** Messages at QoS 2 that were received and not yet released, by Packet Identifier. */
     private final Map<Integer, String> unreleased = new HashMap<>();
 
-    private final List<String> examples = new ArrayList<>();
     private boolean subscribed;
-    private int again;
-    private int reordered;
-    private int twice;
 
-    NumberedSubscriber(String clientId, Mqtt mqtt, int qos, List<Integer> ports) {
+    /** @param streams by the client id of their publisher */
+    NumberedSubscriber(
+            String clientId,
+            Mqtt mqtt,
+            int qos,
+            List<Integer> ports,
+            MessageLedger ledger,
+            Map<String, MessageStream> streams) {
         super(clientId, mqtt, ports);
         this.qos = qos;
+        this.ledger = ledger;
+        this.streams = streams;
     }
 
     @Override
@@ -77,59 +74,6 @@ final class NumberedSubscriber extends RoamingClient {
 
     private void note(Packet packet) {
         String[] parts = packet.text().split(" ", 2);
-        int number = Integer.parseInt(parts[1]);
-        Received received = byPublisher.computeIfAbsent(parts[0], name -> new Received());
-        if (received.numbers.get(number)) {
-            if (packet.qos() == 2) {
-                twice++;
-                example("twice: ", packet, received);
-            } else {
-                again++;
-            }
-        } else {
-            received.numbers.set(number);
-            if (number < received.highest) {
-                reordered++;
-                example("out of order: ", packet, received);
-            }
-            received.highest = Math.max(received.highest, number);
-        }
-    }
-
-    private void example(String what, Packet packet, Received received) {
-        if (examples.size() < EXAMPLES_MAX) {
-            examples.add(what + clientId + " at " + port() + " got " + packet.text() + " (id " + packet.id() + ", dup "
-                    + packet.dup() + ") after " + received.highest);
-        }
-    }
-
-    /** Of these numbers of a publisher those that did not come. */
-    synchronized BitSet missing(String publisher, BitSet acknowledged) {
-        BitSet missing = (BitSet) acknowledged.clone();
-        Received received = byPublisher.get(publisher);
-        if (received != null) {
-            missing.andNot(received.numbers);
-        }
-        return missing;
-    }
-
-    /** Messages at QoS 1 that came more than once, as they may. */
-    synchronized int again() {
-        return again;
-    }
-
-    /** Messages at QoS 2 that came more than once. */
-    synchronized int twice() {
-        return twice;
-    }
-
-    /** Messages that came for the first time when a later one of the same publisher had come. */
-    synchronized int reordered() {
-        return reordered;
-    }
-
-    /** A few of the messages that came twice or out of order. */
-    synchronized List<String> examples() {
-        return List.copyOf(examples);
+        ledger.received(clientId, streams.get(parts[0]), Integer.parseInt(parts[1]));
     }
 }

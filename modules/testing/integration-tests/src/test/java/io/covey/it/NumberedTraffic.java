@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,9 @@ final class NumberedTraffic implements AutoCloseable {
     });
 
     private final Entrance entrance;
+    final MessageLedger ledger = new MessageLedger(System::currentTimeMillis);
+    private final List<LedgerReceiver> receivers = new ArrayList<>();
+    private final Map<String, MessageStream> streams = new ConcurrentHashMap<>();
 
     /** Of clients on this machine. */
     NumberedTraffic() {
@@ -72,8 +77,15 @@ final class NumberedTraffic implements AutoCloseable {
     /** Adds a subscriber at each QoS, each with a session that is kept. */
     void subscribe(String name, List<Integer> ports) throws InterruptedException {
         for (int qos = 1; qos <= 2; qos++) {
-            NumberedSubscriber subscriber =
-                    new NumberedSubscriber(name + "-qos" + qos, version(subscribers.size() / 2), qos, ports);
+            NumberedSubscriber subscriber = new NumberedSubscriber(
+                    name + "-qos" + qos, version(subscribers.size() / 2), qos, ports, ledger, streams);
+            LedgerReceiver receiver = new LedgerReceiver(
+                    "sessions",
+                    subscriber.clientId,
+                    qos == 2 ? LedgerReceiver.Guarantee.ORDERED : LedgerReceiver.Guarantee.AT_LEAST_ONCE,
+                    () -> true);
+            receivers.add(receiver);
+            ledger.expect(receiver, List.copyOf(streams.values()));
             subscriber.enterBy(entrance);
             subscriber.begin();
             synchronized (this) {
@@ -84,7 +96,11 @@ final class NumberedTraffic implements AutoCloseable {
 
     /** Adds a publisher, which publishes at once. */
     NumberedPublisher publish(String name, int qos, List<Integer> ports) throws InterruptedException {
-        NumberedPublisher publisher = new NumberedPublisher(name, version(publishers.size() / 2), qos, ports);
+        MessageStream stream = ledger.newStream(TOPICS + "/" + name, MessageStream.Shape.of(qos, 0, 0));
+        streams.put(name, stream);
+        receivers.forEach(receiver -> ledger.expect(receiver, List.of(stream)));
+        NumberedPublisher publisher =
+                new NumberedPublisher(name, version(publishers.size() / 2), ports, ledger, stream);
         publisher.enterBy(entrance);
         publisher.begin();
         synchronized (this) {
@@ -187,7 +203,7 @@ final class NumberedTraffic implements AutoCloseable {
             publisher.stopPublishing();
         }
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
-        while (System.nanoTime() < limit && !(pending().isEmpty() && lost() == 0)) {
+        while (System.nanoTime() < limit && !(pending().isEmpty() && lost(ledger.checkpoint()) == 0)) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
         // What would come twice gets the time to do so.
@@ -197,8 +213,7 @@ final class NumberedTraffic implements AutoCloseable {
 
     /** Waits until everything that was acknowledged before this call has come, while publishing goes on; what became of everything. */
     Tally settle() throws InterruptedException {
-        List<BitSet> wanted =
-                publishers.stream().map(NumberedPublisher::acknowledged).toList();
+        List<BitSet> wanted = ledger.checkpoint();
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS_MAX);
         while (System.nanoTime() < limit && lost(wanted) > 0) {
             TimeUnit.MILLISECONDS.sleep(100);
@@ -217,25 +232,14 @@ final class NumberedTraffic implements AutoCloseable {
         return pending;
     }
 
-    private long lost() {
-        return lost(publishers.stream().map(NumberedPublisher::acknowledged).toList());
-    }
-
-    private long lost(List<BitSet> acknowledged) {
-        long lost = 0;
-        for (int i = 0; i < acknowledged.size(); i++) {
-            for (NumberedSubscriber subscriber : subscribers) {
-                lost += subscriber
-                        .missing(publishers.get(i).clientId, acknowledged.get(i))
-                        .cardinality();
-            }
-        }
-        return lost;
+    private long lost(List<BitSet> checkpoint) {
+        return ledger.missing(checkpoint).values().stream()
+                .mapToLong(List::size)
+                .sum();
     }
 
     private Tally tally() {
-        Tally tally =
-                tally(publishers.stream().map(NumberedPublisher::acknowledged).toList());
+        Tally tally = tally(ledger.checkpoint());
         tally.faults().addAll(pending());
         return tally;
     }
@@ -243,24 +247,17 @@ final class NumberedTraffic implements AutoCloseable {
     private Tally tally(List<BitSet> acknowledged) {
         List<String> faults = new ArrayList<>();
         clients().forEach(client -> faults.addAll(client.faults()));
-        subscribers.forEach(subscriber -> faults.addAll(subscriber.examples()));
-        for (int i = 0; i < acknowledged.size(); i++) {
-            for (NumberedSubscriber subscriber : subscribers) {
-                BitSet missing = subscriber.missing(publishers.get(i).clientId, acknowledged.get(i));
-                if (!missing.isEmpty()) {
-                    faults.add(subscriber.clientId + " lacks of " + publishers.get(i).clientId + ": "
-                            + missing.stream().limit(EXAMPLES_MAX).boxed().toList() + " of "
-                            + missing.cardinality());
-                }
-            }
-        }
+        faults.addAll(ledger.violations());
+        ledger.missing(acknowledged)
+                .forEach((account, numbers) -> faults.add("lost: " + account + " count=" + numbers.size() + " first="
+                        + numbers.stream().limit(EXAMPLES_MAX).toList()));
         return new Tally(
                 acknowledged(),
                 lost(acknowledged),
-                subscribers.stream().mapToLong(NumberedSubscriber::twice).sum(),
-                subscribers.stream().mapToLong(NumberedSubscriber::reordered).sum(),
-                subscribers.stream().mapToLong(NumberedSubscriber::again).sum(),
-                publishers.stream().mapToLong(NumberedPublisher::refused).sum(),
+                ledger.count(LedgerAccount.DUPLICATED),
+                ledger.count(LedgerAccount.REORDERED),
+                ledger.redeliveries(),
+                ledger.rejections(),
                 clients().stream().mapToInt(RoamingClient::reconnects).sum(),
                 faults);
     }

@@ -68,7 +68,7 @@ class RebalanceTest {
             served("left", traffic);
 
             traffic.finishAndVerify(100);
-            assertThat(traffic.publishers()).as("refused").allMatch(publisher -> publisher.refused() == 0);
+            assertThat(traffic.ledger.rejections()).as("refused").isZero();
             ballast.isThere(probe);
         }
     }

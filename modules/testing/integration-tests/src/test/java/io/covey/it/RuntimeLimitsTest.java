@@ -54,7 +54,10 @@ class RuntimeLimitsTest {
 
     /** Returns the number of acknowledged messages. */
     private static int publishDuringRestarts(ClusterProcesses cluster) throws Exception {
-        try (NumberedPublisher publisher = new NumberedPublisher("publisher", Mqtt.V5, 2, cluster.portsFrom(0))) {
+        MessageLedger ledger = new MessageLedger(System::currentTimeMillis);
+        MessageStream stream = ledger.newStream(NumberedTraffic.TOPICS + "/publisher", MessageStream.Shape.of(2, 0, 0));
+        try (NumberedPublisher publisher =
+                new NumberedPublisher("publisher", Mqtt.V5, cluster.portsFrom(0), ledger, stream)) {
             publisher.begin();
             awaitProgress(publisher);
             cluster.node(2).kill();
@@ -66,7 +69,7 @@ class RuntimeLimitsTest {
             publisher.stopPublishing();
             Waiting.until(
                     "all publishes are acknowledged", () -> publisher.pending().isEmpty());
-            assertThat(publisher.refused()).isZero();
+            assertThat(ledger.rejections()).isZero();
             return publisher.acknowledgedCount();
         }
     }

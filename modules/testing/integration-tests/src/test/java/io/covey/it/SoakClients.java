@@ -46,7 +46,7 @@ final class SoakClients implements AutoCloseable {
     }
 
     /** Subscribes all consumers, and then starts to publish. */
-    void start(SoakTasks tasks, SoakLedger ledger) throws InterruptedException {
+    void start(SoakTasks tasks, MessageLedger ledger) throws InterruptedException {
         local.forEach(client -> client.enterBy(USER));
         for (RoamingClient client : all()) {
             client.begin();

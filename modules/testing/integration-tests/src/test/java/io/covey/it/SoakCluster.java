@@ -18,12 +18,12 @@ import org.jspecify.annotations.NullMarked;
 final class SoakCluster {
     private final ClusterProcesses processes;
     private final List<SmallVolume> volumes;
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
     private final SoakTasks tasks;
     private final SoakDropReports drops;
     private final Map<Integer, NodeProcess> running = new ConcurrentHashMap<>();
 
-    SoakCluster(ClusterProcesses processes, List<SmallVolume> volumes, SoakLedger ledger, SoakTasks tasks)
+    SoakCluster(ClusterProcesses processes, List<SmallVolume> volumes, MessageLedger ledger, SoakTasks tasks)
             throws IOException {
         this.processes = processes;
         this.volumes = volumes;

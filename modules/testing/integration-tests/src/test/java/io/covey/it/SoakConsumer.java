@@ -26,7 +26,7 @@ final class SoakConsumer extends RoamingClient {
     }
 
     private final Profile profile;
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
 
     /** The header of each QoS 2 message that awaits its PUBREL, by Packet Identifier. */
     private final Map<Integer, byte[]> unreleased = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class SoakConsumer extends RoamingClient {
     private volatile boolean subscribed;
     private volatile long stalledUntilNanos = System.nanoTime();
 
-    SoakConsumer(String clientId, Profile profile, List<Integer> ports, SoakLedger ledger) {
+    SoakConsumer(String clientId, Profile profile, List<Integer> ports, MessageLedger ledger) {
         super(clientId, profile.mqtt(), ports);
         this.profile = profile;
         this.ledger = ledger;
@@ -84,7 +84,7 @@ final class SoakConsumer extends RoamingClient {
     }
 
     private void consume(Wire connection, Packet packet) throws IOException {
-        byte[] header = Arrays.copyOf(packet.payload(), SoakStream.HEADER_BYTES);
+        byte[] header = Arrays.copyOf(packet.payload(), MessageStream.HEADER_BYTES);
         byte[] previous = packet.qos() == 2 ? unreleased.putIfAbsent(packet.id(), header) : null;
         if (previous == null) {
             ledger.received(profile.receiver(), packet.payload());

@@ -19,10 +19,10 @@ final class SoakDropReports {
     private static final Pattern LOG =
             Pattern.compile("dropped acknowledged messages.* count=(?<count>\\d+).* reason=(?<reason>\\w+)");
 
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
     private final Map<String, Long> counted = new HashMap<>();
 
-    SoakDropReports(SoakLedger ledger) {
+    SoakDropReports(MessageLedger ledger) {
         this.ledger = ledger;
     }
 

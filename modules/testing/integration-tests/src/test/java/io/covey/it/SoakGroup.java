@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** A shared group whose messages the {@link SoakLedger} checks for the order that its strategy promises. */
+/** A shared group whose messages the {@link MessageLedger} checks for the order that its strategy promises. */
 @NullMarked
 final class SoakGroup {
     static final String ROUND_ROBIN = "round-robin";
@@ -23,11 +23,11 @@ final class SoakGroup {
 
     private final String name;
     private final String strategy;
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
     private volatile boolean firstRevoked;
 
     /** @param topics the first level of the group's topics */
-    SoakGroup(String strategy, String topics, SoakLedger ledger) {
+    SoakGroup(String strategy, String topics, MessageLedger ledger) {
         this.filter = "$share/" + strategy + "/" + topics + "/#";
         this.name = strategy + "-" + topics;
         this.strategy = strategy;
@@ -42,11 +42,12 @@ final class SoakGroup {
     }
 
     /** Declares the group's streams to the ledger. Call it after adding the members. */
-    void expect(List<SoakStream> streams) {
+    void expect(List<MessageStream> streams) {
         boolean ordered = !strategy.equals(ROUND_ROBIN) || members.size() == 1;
-        SoakReceiver.Guarantee guarantee = ordered ? SoakReceiver.Guarantee.ORDERED : SoakReceiver.Guarantee.UNORDERED;
+        LedgerReceiver.Guarantee guarantee =
+                ordered ? LedgerReceiver.Guarantee.ORDERED : LedgerReceiver.Guarantee.UNORDERED;
         ledger.expectProgressOfEachStream(
-                new SoakReceiver(members.size() == 1 ? "one member" : strategy, filter, guarantee, this::isReady),
+                new LedgerReceiver(members.size() == 1 ? "one member" : strategy, filter, guarantee, this::isReady),
                 streams);
     }
 

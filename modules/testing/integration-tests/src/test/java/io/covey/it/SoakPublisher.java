@@ -14,10 +14,10 @@ final class SoakPublisher extends RoamingClient {
     private static final int WINDOW = 32;
     private static final int QUOTA_EXCEEDED = 0x97;
 
-    private record InFlight(SoakStream stream, int number, boolean released) {}
+    private record InFlight(MessageStream stream, int number, boolean released) {}
 
-    private final SoakLedger ledger;
-    private final Map<SoakStream, Long> sentBytes = new LinkedHashMap<>();
+    private final MessageLedger ledger;
+    private final Map<MessageStream, Long> sentBytes = new LinkedHashMap<>();
     private final Map<Integer, InFlight> inFlight = new LinkedHashMap<>();
     private @Nullable Wire open;
     private int lastId;
@@ -25,7 +25,7 @@ final class SoakPublisher extends RoamingClient {
     private volatile boolean paused;
     private volatile boolean flooding;
 
-    SoakPublisher(String clientId, List<SoakStream> streams, List<Integer> ports, SoakLedger ledger) {
+    SoakPublisher(String clientId, List<MessageStream> streams, List<Integer> ports, MessageLedger ledger) {
         super(clientId, Mqtt.V5, ports);
         this.ledger = ledger;
         streams.forEach(stream -> sentBytes.put(stream, 0L));
@@ -34,7 +34,7 @@ final class SoakPublisher extends RoamingClient {
     /** Publishes one message, or a whole window while flooding. Blocks if the node does not read. */
     synchronized void publish() {
         while (!paused && open != null && inFlight.size() < WINDOW) {
-            SoakStream stream = Collections.min(sentBytes.entrySet(), Map.Entry.comparingByValue())
+            MessageStream stream = Collections.min(sentBytes.entrySet(), Map.Entry.comparingByValue())
                     .getKey();
             InFlight message = new InFlight(stream, ledger.nextNumber(stream), false);
             lastId = lastId % 65_535 + 1;
@@ -57,7 +57,7 @@ final class SoakPublisher extends RoamingClient {
         if (message.released()) {
             return make.acknowledge(Packet.PUBREL, id);
         }
-        SoakStream.Shape shape = message.stream().shape();
+        MessageStream.Shape shape = message.stream().shape();
         String prefix = shape.delaySeconds() == 0 ? "" : "$delayed/" + shape.delaySeconds() + "/";
         return make.publish(
                 (duplicate ? 8 : 0) | shape.qos() << 1,

@@ -10,7 +10,7 @@ final class SoakRun {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(90);
 
     private final SoakSite site;
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
 
     SoakRun(SoakSite site) {
         this.site = site;

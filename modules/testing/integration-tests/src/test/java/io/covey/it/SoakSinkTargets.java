@@ -85,7 +85,7 @@ final class SoakSinkTargets {
     }
 
     /** Moves the rows that have arrived to the ledger. */
-    synchronized void collect(SoakLedger ledger) throws Exception {
+    synchronized void collect(MessageLedger ledger) throws Exception {
         plugin.takeRows().forEach(row -> ledger.received(PLUGIN, Bytes.utf8(row)));
         for (String line : webhook.takeLines()) {
             ledger.received(HTTP, Bytes.utf8(line.substring("{\"p\":\"".length(), line.length() - "\"}".length())));

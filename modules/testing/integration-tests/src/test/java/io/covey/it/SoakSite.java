@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 /** Everything that a soak run operates: the cluster, the systems around it, the clients and the ledger. */
 @NullMarked
 final class SoakSite {
-    final SoakLedger ledger = new SoakLedger(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    final MessageLedger ledger = new MessageLedger(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     final SoakTasks tasks = new SoakTasks(ledger);
     final SoakClients clients = new SoakClients();
     final SoakOptions options;

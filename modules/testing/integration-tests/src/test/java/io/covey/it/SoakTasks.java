@@ -16,10 +16,10 @@ final class SoakTasks implements AutoCloseable {
         private static final long serialVersionUID = 1L;
     }
 
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
     private volatile boolean closed;
 
-    SoakTasks(SoakLedger ledger) {
+    SoakTasks(MessageLedger ledger) {
         this.ledger = ledger;
     }
 

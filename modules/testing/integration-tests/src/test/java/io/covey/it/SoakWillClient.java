@@ -6,12 +6,12 @@ import org.jspecify.annotations.NullMarked;
 /** Connects with the next message of a stream as its will. The message is due when an accepted connection breaks. */
 @NullMarked
 final class SoakWillClient extends RoamingClient {
-    private final SoakStream stream;
-    private final SoakLedger ledger;
+    private final MessageStream stream;
+    private final MessageLedger ledger;
     private int number;
     private boolean accepted;
 
-    SoakWillClient(String clientId, SoakStream stream, List<Integer> ports, SoakLedger ledger) {
+    SoakWillClient(String clientId, MessageStream stream, List<Integer> ports, MessageLedger ledger) {
         super(clientId, Mqtt.V5, ports);
         this.stream = stream;
         this.ledger = ledger;

@@ -20,7 +20,7 @@ final class SoakWorkload {
     private static final int STREAMS_PER_BULK_PUBLISHER = 24;
 
     private final SoakSite site;
-    private final SoakLedger ledger;
+    private final MessageLedger ledger;
     private final SoakClients clients;
     private final Random random;
 
@@ -51,17 +51,19 @@ final class SoakWorkload {
     /** Adds consumers with a topic each, whose queues make up most of a backlog. */
     private void backlog() {
         for (int p = 0; p < BULK_PUBLISHERS; p++) {
-            List<SoakStream> streams = new ArrayList<>();
+            List<MessageStream> streams = new ArrayList<>();
             for (int s = 0; s < STREAMS_PER_BULK_PUBLISHER; s++) {
                 String name = "meter-" + p + "-" + s;
                 int qos = 1 + random.nextInt(2);
-                SoakStream.Shape shape =
+                MessageStream.Shape shape =
                         switch (s) {
                             case 0 ->
-                                SoakStream.Shape.of(qos, SoakStream.PAYLOAD_BYTES_MAX, SoakStream.PAYLOAD_BYTES_MAX);
+                                MessageStream.Shape.of(
+                                        qos, MessageStream.PAYLOAD_BYTES_MAX, MessageStream.PAYLOAD_BYTES_MAX);
                             case 1, 2 ->
-                                SoakStream.Shape.of(qos, SoakStream.HEADER_BYTES, SoakStream.PAYLOAD_BYTES_MAX);
-                            default -> SoakStream.Shape.of(qos, 5_000, 20_000 + random.nextInt(60_000));
+                                MessageStream.Shape.of(
+                                        qos, MessageStream.HEADER_BYTES, MessageStream.PAYLOAD_BYTES_MAX);
+                            default -> MessageStream.Shape.of(qos, 5_000, 20_000 + random.nextInt(60_000));
                         };
                 streams.add(ledger.newStream(name, shape));
                 clients.intermittent.add(session("backlog", name, name, List.of(streams.get(s))));
@@ -71,13 +73,13 @@ final class SoakWorkload {
     }
 
     private void fanOut() {
-        List<SoakStream> streams = bothQos("news");
+        List<MessageStream> streams = bothQos("news");
         publisher("news", streams, 10);
         onlineAndIntermittent("fan-out", "news/#", streams);
     }
 
     private void sharedGroups() {
-        List<SoakStream> streams = new ArrayList<>(bothQos("jobs"));
+        List<MessageStream> streams = new ArrayList<>(bothQos("jobs"));
         streams.add(ledger.newStream("jobs/urgent", small(1).expiring(10)));
         publisher("jobs", streams, 6);
         group("online", streams, List.of(1, 20, 0));
@@ -87,23 +89,23 @@ final class SoakWorkload {
     }
 
     private void strategies() {
-        List<SoakStream> orders = keyed("orders", "state", 2);
+        List<MessageStream> orders = keyed("orders", "state", 2);
         // QoS 1 only, because the specification lets a QoS 2 message end with the session of a transient member.
-        List<SoakStream> clicks = keyed("clicks", "state", 1);
+        List<MessageStream> clicks = keyed("clicks", "state", 1);
         for (String strategy : SoakGroup.STRATEGIES) {
             strategyGroup(strategy, "orders", orders, 3, 0);
             strategyGroup(strategy, "clicks", clicks, 1, 2);
         }
         // Each of these publishers rotates through several topics, so order by topic is not enough.
-        List<SoakStream> trips = keyed("trips", "+", 2);
+        List<MessageStream> trips = keyed("trips", "+", 2);
         clients.intermittent.addAll(strategyGroup("hash-client-id", "trips", trips, 2, 0));
         clients.intermittent.addAll(strategyGroup("sticky", "trips", trips, 2, 0));
         strategyGroup(SoakGroup.ROUND_ROBIN, "trips", trips, 1, 0);
     }
 
     /** Adds streams with a publisher each, so that each is one key of a hashed group. */
-    private List<SoakStream> keyed(String firstLevel, String lastLevel, int qosMax) {
-        List<SoakStream> streams = new ArrayList<>();
+    private List<MessageStream> keyed(String firstLevel, String lastLevel, int qosMax) {
+        List<MessageStream> streams = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             streams.add(ledger.newStream(firstLevel + "/" + i + "/" + lastLevel, small(1 + i % qosMax)));
             publisher(firstLevel + "-" + i, List.of(streams.get(i)), 2);
@@ -112,7 +114,7 @@ final class SoakWorkload {
     }
 
     private List<SoakConsumer> strategyGroup(
-            String strategy, String topics, List<SoakStream> streams, int persistent, int transients) {
+            String strategy, String topics, List<MessageStream> streams, int persistent, int transients) {
         SoakGroup group = new SoakGroup(strategy, topics, ledger);
         for (int i = 0; i < persistent + transients; i++) {
             group.addMember(i < 2 ? 1 + random.nextInt(2) : receiveMaximum(), i < persistent, ports());
@@ -125,7 +127,7 @@ final class SoakWorkload {
     }
 
     private void expiry() {
-        List<SoakStream> streams = List.of(
+        List<MessageStream> streams = List.of(
                 ledger.newStream("offers/short", small(1).expiring(3 + random.nextInt(10))),
                 ledger.newStream("offers/long", small(2).expiring(86_400)));
         publisher("offers", streams, 6);
@@ -133,7 +135,7 @@ final class SoakWorkload {
     }
 
     private void delayed() {
-        List<SoakStream> streams = new ArrayList<>();
+        List<MessageStream> streams = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             streams.add(ledger.newStream("timers/" + i, small(2).delayed(2 + random.nextInt(4))));
             publisher("timers-" + i, List.of(streams.get(i)), 3);
@@ -142,8 +144,8 @@ final class SoakWorkload {
     }
 
     private void wills() {
-        List<SoakStream> streams = bothQos("wills");
-        for (SoakStream stream : streams) {
+        List<MessageStream> streams = bothQos("wills");
+        for (MessageStream stream : streams) {
             SoakWillClient client = new SoakWillClient("will-" + stream.id(), stream, ports(), ledger);
             clients.willClients.add(client);
             clients.local.add(client);
@@ -153,72 +155,75 @@ final class SoakWorkload {
 
     private void bridge() {
         List<Integer> remote = List.of(site.remotePort());
-        List<SoakStream> outgoing = bothQos("out");
+        List<MessageStream> outgoing = bothQos("out");
         clients.bridged.add(publisher("out", outgoing, 5));
         SoakConsumer far = new SoakConsumer(
                 "bridge-out", new SoakConsumer.Profile("bridge-out", "out/#", Mqtt.V5, 0), remote, ledger);
         clients.consumers.add(far);
-        ledger.expect(new SoakReceiver(BRIDGE, far.clientId, SoakReceiver.Guarantee.ORDERED, far::isReady), outgoing);
+        ledger.expect(
+                new LedgerReceiver(BRIDGE, far.clientId, LedgerReceiver.Guarantee.ORDERED, far::isReady), outgoing);
 
-        List<SoakStream> incoming = bothQos("in");
+        List<MessageStream> incoming = bothQos("in");
         SoakPublisher publisher = new SoakPublisher("in-publisher", incoming, remote, ledger);
         clients.add(publisher, 5);
         clients.bridged.add(publisher);
         SoakConsumer near = consumer(BRIDGE_IN, new SoakConsumer.Profile(BRIDGE_IN, "in/#", Mqtt.V5, 0));
         // A full cluster rejects the bridge like any publisher, and the messages wait at the remote broker.
         BooleanSupplier ready = () -> near.isReady() && !site.diskFull;
-        ledger.expect(new SoakReceiver(BRIDGE, near.clientId, SoakReceiver.Guarantee.ORDERED, ready), incoming);
+        ledger.expect(new LedgerReceiver(BRIDGE, near.clientId, LedgerReceiver.Guarantee.ORDERED, ready), incoming);
     }
 
     private void sinks() {
-        List<SoakStream> streams = bothQos("sinks");
+        List<MessageStream> streams = bothQos("sinks");
         streams.forEach(stream -> publisher("sinks-" + stream.id(), List.of(stream), 5));
         String sql = SoakSinkTargets.SQL;
         String http = SoakSinkTargets.HTTP;
-        ledger.expect(new SoakReceiver(sql, sql, SoakReceiver.Guarantee.ORDERED, site.targets::isUp), streams);
-        ledger.expect(new SoakReceiver(http, http, SoakReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp), streams);
+        ledger.expect(new LedgerReceiver(sql, sql, LedgerReceiver.Guarantee.ORDERED, site.targets::isUp), streams);
+        ledger.expect(
+                new LedgerReceiver(http, http, LedgerReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp), streams);
         if (site.options.distribution == null) { // another distribution may not support plugins
             String plugin = SoakSinkTargets.PLUGIN;
             ledger.expect(
-                    new SoakReceiver(plugin, plugin, SoakReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp),
+                    new LedgerReceiver(plugin, plugin, LedgerReceiver.Guarantee.AT_LEAST_ONCE, site.targets::isUp),
                     streams);
         }
     }
 
     private void acl() {
-        List<SoakStream> streams = List.of(ledger.newStream(RESTRICTED, small(1)));
+        List<MessageStream> streams = List.of(ledger.newStream(RESTRICTED, small(1)));
         publisher(RESTRICTED, streams, 4);
         session("acl", RESTRICTED, RESTRICTED, streams);
     }
 
-    private static SoakStream.Shape small(int qos) {
-        return SoakStream.Shape.of(qos, SoakStream.HEADER_BYTES, 2_000);
+    private static MessageStream.Shape small(int qos) {
+        return MessageStream.Shape.of(qos, MessageStream.HEADER_BYTES, 2_000);
     }
 
-    private List<SoakStream> bothQos(String prefix) {
+    private List<MessageStream> bothQos(String prefix) {
         return List.of(ledger.newStream(prefix + "/qos1", small(1)), ledger.newStream(prefix + "/qos2", small(2)));
     }
 
-    private SoakPublisher publisher(String name, List<SoakStream> streams, int perSecond) {
+    private SoakPublisher publisher(String name, List<MessageStream> streams, int perSecond) {
         SoakPublisher publisher = new SoakPublisher(name + "-publisher", streams, ports(), ledger);
         clients.add(publisher, perSecond);
         clients.local.add(publisher);
         return publisher;
     }
 
-    private void onlineAndIntermittent(String feature, String filter, List<SoakStream> streams) {
+    private void onlineAndIntermittent(String feature, String filter, List<MessageStream> streams) {
         session(feature, feature + "-online", filter, streams);
         clients.intermittent.add(session(feature, feature + "-intermittent", filter, streams));
     }
 
-    private SoakConsumer session(String feature, String clientId, String filter, List<SoakStream> streams) {
+    private SoakConsumer session(String feature, String clientId, String filter, List<MessageStream> streams) {
         Mqtt mqtt = random.nextInt(10) == 0 ? Mqtt.V311 : Mqtt.V5;
         SoakConsumer consumer = consumer(clientId, new SoakConsumer.Profile(clientId, filter, mqtt, receiveMaximum()));
-        ledger.expect(new SoakReceiver(feature, clientId, SoakReceiver.Guarantee.ORDERED, consumer::isReady), streams);
+        ledger.expect(
+                new LedgerReceiver(feature, clientId, LedgerReceiver.Guarantee.ORDERED, consumer::isReady), streams);
         return consumer;
     }
 
-    private List<SoakConsumer> group(String name, List<SoakStream> streams, List<Integer> receiveMaximums) {
+    private List<SoakConsumer> group(String name, List<MessageStream> streams, List<Integer> receiveMaximums) {
         String filter = "$share/" + name + "/jobs/#";
         List<SoakConsumer> members = new ArrayList<>();
         for (int receiveMaximum : receiveMaximums) {
@@ -227,7 +232,7 @@ final class SoakWorkload {
                     new SoakConsumer.Profile(filter, filter, Mqtt.V5, receiveMaximum)));
         }
         BooleanSupplier ready = () -> members.stream().anyMatch(SoakConsumer::isReady);
-        ledger.expect(new SoakReceiver("shared", filter, SoakReceiver.Guarantee.UNORDERED, ready), streams);
+        ledger.expect(new LedgerReceiver("shared", filter, LedgerReceiver.Guarantee.UNORDERED, ready), streams);
         return members;
     }
 

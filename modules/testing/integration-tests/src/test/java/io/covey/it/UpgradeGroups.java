@@ -16,7 +16,7 @@ final class UpgradeGroups implements AutoCloseable {
     private static final int BACKLOG = 50;
     private static final Duration UNTIL_RELEASED = Duration.ofDays(1);
 
-    private final SoakLedger ledger = new SoakLedger(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private final MessageLedger ledger = new MessageLedger(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     private final SoakTasks tasks = new SoakTasks(ledger);
     private final SoakClients clients = new SoakClients();
     private final ClusterProcesses cluster;
@@ -40,7 +40,7 @@ final class UpgradeGroups implements AutoCloseable {
     }
 
     private List<SoakGroup> addGroups(String topics) {
-        List<SoakStream> streams = addStreams(topics);
+        List<MessageStream> streams = addStreams(topics);
         return new ArrayList<>(List.of(
                 addGroup(SoakGroup.ROUND_ROBIN, topics, streams, 1, 2, 20),
                 addGroup("hash-client-id", topics, streams, 1, 2, 20),
@@ -51,17 +51,17 @@ final class UpgradeGroups implements AutoCloseable {
         return addGroup(SoakGroup.ROUND_ROBIN, topics, addStreams(topics), 10);
     }
 
-    private List<SoakStream> addStreams(String topics) {
-        List<SoakStream> streams = new ArrayList<>();
+    private List<MessageStream> addStreams(String topics) {
+        List<MessageStream> streams = new ArrayList<>();
         for (int i = 0; i < PUBLISHERS; i++) {
-            streams.add(
-                    ledger.newStream(topics + "/" + i, SoakStream.Shape.of(1 + i % 2, SoakStream.HEADER_BYTES, 2_000)));
+            streams.add(ledger.newStream(
+                    topics + "/" + i, MessageStream.Shape.of(1 + i % 2, MessageStream.HEADER_BYTES, 2_000)));
             clients.add(new SoakPublisher(topics + "-publisher-" + i, List.of(streams.get(i)), nextPorts(), ledger), 4);
         }
         return streams;
     }
 
-    private SoakGroup addGroup(String strategy, String topics, List<SoakStream> streams, int... receiveMaximums) {
+    private SoakGroup addGroup(String strategy, String topics, List<MessageStream> streams, int... receiveMaximums) {
         SoakGroup group = new SoakGroup(strategy, topics, ledger);
         for (int receiveMaximum : receiveMaximums) {
             clients.consumers.add(group.addMember(receiveMaximum, true, nextPorts()));

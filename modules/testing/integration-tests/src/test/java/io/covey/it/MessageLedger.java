@@ -13,76 +13,76 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Accounts for every message of a soak run, and collects the run's violations. An acknowledged message must reach each
- * of its receivers intact and without a stall, or be dropped and reported for a reason that the workload called for.
+ * Accounts for every message of a test with real processes, and collects the violations. An acknowledged message must
+ * reach each of its receivers intact and without a stall, or be dropped and reported for a reason that the workload called for.
  *
  * <p>Thread-safe.
  */
 @NullMarked
-final class SoakLedger {
+final class MessageLedger {
     /** Above the longest failover that docs/guarantees.md allows for the failure of one node. */
     static final long STALL_MILLIS = 30_000;
 
     private static final int VIOLATIONS_MAX = 20;
 
     private static final class Inbox {
-        final SoakReceiver receiver;
-        final Map<Integer, SoakAccount> accounts = new TreeMap<>();
+        final LedgerReceiver receiver;
+        final Map<Integer, LedgerAccount> accounts = new TreeMap<>();
         long waitingSinceMillis;
         long longestWaitMillis;
         boolean checksEachStream;
 
-        Inbox(SoakReceiver receiver, long nowMillis) {
+        Inbox(LedgerReceiver receiver, long nowMillis) {
             this.receiver = receiver;
             this.waitingSinceMillis = nowMillis;
         }
     }
 
     private final LongSupplier clockMillis;
-    private final List<SoakAccount.Source> sources = new ArrayList<>();
+    private final List<LedgerAccount.Source> sources = new ArrayList<>();
     private final Map<String, Inbox> inboxes = new LinkedHashMap<>();
     private final Map<String, Long> reported = new TreeMap<>();
     private final Map<String, Long> unverifiable = new TreeMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<String, Long> violationCounts = new TreeMap<>();
     private long purged;
     private long rejected;
     private boolean outage;
     private boolean wasDenied;
 
-    SoakLedger(LongSupplier clockMillis) {
+    MessageLedger(LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
     }
 
-    synchronized SoakStream newStream(String topic, SoakStream.Shape shape) {
-        SoakStream stream = new SoakStream(sources.size(), topic, shape);
-        sources.add(new SoakAccount.Source(stream));
+    synchronized MessageStream newStream(String topic, MessageStream.Shape shape) {
+        MessageStream stream = new MessageStream(sources.size(), topic, shape);
+        sources.add(new LedgerAccount.Source(stream));
         return stream;
     }
 
-    /** Declares that a receiver gets all messages of these streams, and no others. */
-    synchronized void expect(SoakReceiver receiver, List<SoakStream> streams) {
-        Inbox inbox = new Inbox(receiver, clockMillis.getAsLong());
-        for (SoakStream stream : streams) {
-            inbox.accounts.put(stream.id(), new SoakAccount(sources.get(stream.id()), receiver.guarantee()));
+    /** Declares that a receiver gets all messages of these streams, and none of an undeclared one. */
+    synchronized void expect(LedgerReceiver receiver, List<MessageStream> streams) {
+        Inbox inbox = inboxes.computeIfAbsent(receiver.name(), name -> new Inbox(receiver, clockMillis.getAsLong()));
+        for (MessageStream stream : streams) {
+            inbox.accounts.put(stream.id(), new LedgerAccount(sources.get(stream.id()), receiver.guarantee()));
         }
-        inboxes.put(receiver.name(), inbox);
     }
 
     /** Like {@link #expect}, but other messages do not count as progress while the oldest one of a stream waits. */
-    synchronized void expectProgressOfEachStream(SoakReceiver receiver, List<SoakStream> streams) {
+    synchronized void expectProgressOfEachStream(LedgerReceiver receiver, List<MessageStream> streams) {
         expect(receiver, streams);
         inboxes.get(receiver.name()).checksEachStream = true;
     }
 
     /** Returns the number of a message that is about to be sent. */
-    synchronized int nextNumber(SoakStream stream) {
+    synchronized int nextNumber(MessageStream stream) {
         List<Long> sent = sources.get(stream.id()).sentMillis;
         sent.add(clockMillis.getAsLong());
         return sent.size() - 1;
     }
 
-    synchronized void acknowledged(SoakStream stream, int number) {
-        SoakAccount.Source source = sources.get(stream.id());
+    synchronized void acknowledged(MessageStream stream, int number) {
+        LedgerAccount.Source source = sources.get(stream.id());
         if (number >= source.restoredBelow) {
             source.acknowledged.set(number);
         }
@@ -98,16 +98,23 @@ final class SoakLedger {
 
     synchronized void received(String receiver, byte[] payload) {
         Inbox inbox = inboxes.get(receiver);
-        SoakAccount account = inbox.accounts.get(SoakStream.idOf(payload));
-        int number = SoakStream.numberOf(payload);
+        LedgerAccount account = inbox.accounts.get(MessageStream.idOf(payload));
+        int number = MessageStream.numberOf(payload);
         if (account == null
                 || number < 0
                 || number >= account.source.sentMillis.size()
                 || !Arrays.equals(payload, account.source.stream.payload(number))) {
             violation("corrupt or misrouted: receiver=%s stream=%d number=%d bytes=%d"
-                    .formatted(receiver, SoakStream.idOf(payload), number, payload.length));
+                    .formatted(receiver, MessageStream.idOf(payload), number, payload.length));
             return;
         }
+        received(receiver, account.source.stream, number);
+    }
+
+    /** Records an arrival whose payload the caller has checked. */
+    synchronized void received(String receiver, MessageStream stream, int number) {
+        Inbox inbox = inboxes.get(receiver);
+        LedgerAccount account = inbox.accounts.get(stream.id());
         long now = clockMillis.getAsLong();
         // A redelivery loop is not progress, but a restore legitimately redelivers whole queues.
         if ((!account.has(number) && !inbox.checksEachStream) || number < account.source.restoredBelow) {
@@ -115,6 +122,7 @@ final class SoakLedger {
         }
         String violated = account.receive(number, now);
         if (violated != null) {
+            violationCounts.merge(violated, 1L, Long::sum);
             violation(describe(violated, inbox, account, number));
         }
     }
@@ -122,7 +130,7 @@ final class SoakLedger {
     /** Checks for lost messages and stalled receivers. Call it about once a second. */
     synchronized void check() {
         for (Inbox inbox : inboxes.values()) {
-            for (SoakAccount account : inbox.accounts.values()) {
+            for (LedgerAccount account : inbox.accounts.values()) {
                 BitSet lost = account.lost();
                 if (!lost.isEmpty()) {
                     violation(describe("lost", inbox, account, lost.nextSetBit(0)) + " count=" + lost.cardinality());
@@ -136,7 +144,7 @@ final class SoakLedger {
         boolean waiting = false;
         if (!outage && inbox.receiver.ready().getAsBoolean()) {
 
-            for (SoakAccount account : inbox.accounts.values()) {
+            for (LedgerAccount account : inbox.accounts.values()) {
                 int first = account.outstanding(now).findFirst().orElse(-1);
                 if (first >= 0 && account.dueMillis(first) <= now) {
                     waiting = true;
@@ -156,7 +164,7 @@ final class SoakLedger {
         }
     }
 
-    private static String describe(String what, Inbox inbox, SoakAccount account, int number) {
+    private static String describe(String what, Inbox inbox, LedgerAccount account, int number) {
         return "%s: receiver=%s topic=%s number=%d"
                 .formatted(what, inbox.receiver.name(), account.source.stream.topic(), number);
     }
@@ -214,14 +222,14 @@ final class SoakLedger {
 
     /** Returns to a checkpoint: later messages need not arrive, and all that were sent so far may arrive again. */
     synchronized void restore(List<BitSet> checkpoint) {
-        for (SoakAccount.Source source : sources) {
+        for (LedgerAccount.Source source : sources) {
             source.acknowledged.and(checkpoint.get(source.stream.id()));
             source.restoredBelow = source.sentMillis.size();
         }
     }
 
     /** Counts the acknowledged messages that must still reach the selected receivers. */
-    synchronized long outstanding(Predicate<SoakReceiver> receivers) {
+    synchronized long outstanding(Predicate<LedgerReceiver> receivers) {
         long now = clockMillis.getAsLong();
         return accounts(receivers)
                 .mapToLong(account -> account.outstanding(now).count())
@@ -235,13 +243,37 @@ final class SoakLedger {
                 .noneMatch(checkpoint.get(account.source.stream.id())::get));
     }
 
+    /** Returns the messages that were acknowledged at a {@link #checkpoint} and have not arrived, for each account. */
+    synchronized Map<String, List<Integer>> missing(List<BitSet> checkpoint) {
+        long now = clockMillis.getAsLong();
+        Map<String, List<Integer>> missing = new TreeMap<>();
+        inboxes.forEach((name, inbox) -> inbox.accounts.forEach((id, account) -> missing.put(
+                "receiver=" + name + " topic=" + account.source.stream.topic(),
+                account.outstanding(now).filter(checkpoint.get(id)::get).boxed().toList())));
+        missing.values().removeIf(List::isEmpty);
+        return missing;
+    }
+
+    /** Counts the arrivals that were {@link LedgerAccount#DUPLICATED} or {@link LedgerAccount#REORDERED}. */
+    synchronized long count(String violation) {
+        return violationCounts.getOrDefault(violation, 0L);
+    }
+
+    synchronized long redeliveries() {
+        return accounts(receiver -> true).mapToLong(LedgerAccount::redelivered).sum();
+    }
+
+    synchronized BitSet acknowledged(MessageStream stream) {
+        return (BitSet) sources.get(stream.id()).acknowledged.clone();
+    }
+
     synchronized long acknowledgements() {
         return sources.stream()
                 .mapToLong(source -> source.acknowledged.cardinality())
                 .sum();
     }
 
-    private Stream<SoakAccount> accounts(Predicate<SoakReceiver> receivers) {
+    private Stream<LedgerAccount> accounts(Predicate<LedgerReceiver> receivers) {
         return inboxes.values().stream()
                 .filter(inbox -> receivers.test(inbox.receiver))
                 .flatMap(inbox -> inbox.accounts.values().stream());
@@ -267,7 +299,7 @@ final class SoakLedger {
         inboxes.values().forEach(inbox -> waits.merge(inbox.receiver.feature(), inbox.longestWaitMillis, Math::max));
         long now = clockMillis.getAsLong();
         waits.forEach((feature, wait) -> {
-            List<SoakAccount> all =
+            List<LedgerAccount> all =
                     accounts(receiver -> receiver.feature().equals(feature)).toList();
             long acknowledged = all.stream()
                     .mapToLong(each -> each.source.acknowledged.cardinality())
@@ -276,7 +308,8 @@ final class SoakLedger {
             long missing = all.stream()
                     .mapToLong(each -> each.outstanding(now).count())
                     .sum();
-            long redelivered = all.stream().mapToLong(SoakAccount::redelivered).sum();
+            long redelivered =
+                    all.stream().mapToLong(LedgerAccount::redelivered).sum();
             long arrived = acknowledged - dropped - missing;
             table.append(row.formatted(feature, acknowledged, arrived, dropped, missing, redelivered, wait + " ms"));
         });

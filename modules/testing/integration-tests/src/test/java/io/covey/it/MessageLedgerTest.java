@@ -14,30 +14,30 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 @Tag("smoke")
 @BesideOthers
-class SoakLedgerTest {
-    private static final SoakStream.Shape QOS_1 = SoakStream.Shape.of(1, 10, 100);
-    private static final SoakStream.Shape QOS_2 = SoakStream.Shape.of(2, 20, 100);
+class MessageLedgerTest {
+    private static final MessageStream.Shape QOS_1 = MessageStream.Shape.of(1, 10, 100);
+    private static final MessageStream.Shape QOS_2 = MessageStream.Shape.of(2, 20, 100);
 
     private long now;
     private boolean ready = true;
-    private final SoakLedger ledger = new SoakLedger(() -> now);
+    private final MessageLedger ledger = new MessageLedger(() -> now);
 
-    private SoakStream threeMessages(SoakStream.Shape shape) {
-        return threeMessages(shape, SoakReceiver.Guarantee.ORDERED);
+    private MessageStream threeMessages(MessageStream.Shape shape) {
+        return threeMessages(shape, LedgerReceiver.Guarantee.ORDERED);
     }
 
-    private SoakStream threeMessages(SoakStream.Shape shape, SoakReceiver.Guarantee guarantee) {
-        SoakStream stream = ledger.newStream("t", shape);
-        ledger.expect(new SoakReceiver("plain", "r", guarantee, () -> ready), List.of(stream));
+    private MessageStream threeMessages(MessageStream.Shape shape, LedgerReceiver.Guarantee guarantee) {
+        MessageStream stream = ledger.newStream("t", shape);
+        ledger.expect(new LedgerReceiver("plain", "r", guarantee, () -> ready), List.of(stream));
         IntStream.range(0, 3).forEach(number -> publish(stream));
         return stream;
     }
 
-    private void publish(SoakStream stream) {
+    private void publish(MessageStream stream) {
         ledger.acknowledged(stream, ledger.nextNumber(stream));
     }
 
-    private void receive(SoakStream stream, int... numbers) {
+    private void receive(MessageStream stream, int... numbers) {
         IntStream.of(numbers).forEach(number -> ledger.received("r", stream.payload(number)));
         ledger.check();
     }
@@ -49,12 +49,12 @@ class SoakLedgerTest {
 
     @Test
     void acceptsRedeliveryAtQos1AndTheLossOfAnUnacknowledgedMessage() {
-        SoakStream stream = threeMessages(QOS_1);
+        MessageStream stream = threeMessages(QOS_1);
         ledger.nextNumber(stream);
         publish(stream);
 
         receive(stream, 0, 1, 0, 1, 2, 4);
-        pass(2 * SoakLedger.STALL_MILLIS);
+        pass(2 * MessageLedger.STALL_MILLIS);
 
         assertThat(ledger.violations()).isEmpty();
         assertThat(ledger.table()).containsPattern("plain +4 +4 +0 +0 +2 ");
@@ -94,9 +94,9 @@ class SoakLedgerTest {
 
     @Test
     void catchesAStallDespiteRedeliveries() {
-        SoakStream stream = threeMessages(QOS_1);
+        MessageStream stream = threeMessages(QOS_1);
         receive(stream, 0);
-        pass(SoakLedger.STALL_MILLIS);
+        pass(MessageLedger.STALL_MILLIS);
         receive(stream, 0);
         assertThat(ledger.violations()).isEmpty();
 
@@ -110,21 +110,21 @@ class SoakLedgerTest {
         threeMessages(QOS_1);
 
         ready = false;
-        pass(2 * SoakLedger.STALL_MILLIS);
+        pass(2 * MessageLedger.STALL_MILLIS);
         ready = true;
         ledger.setOutage(true);
-        pass(2 * SoakLedger.STALL_MILLIS);
+        pass(2 * MessageLedger.STALL_MILLIS);
         ledger.setOutage(false);
-        pass(SoakLedger.STALL_MILLIS);
+        pass(MessageLedger.STALL_MILLIS);
 
         assertThat(ledger.violations()).isEmpty();
     }
 
     @Test
     void letsAGroupReorderButNotDuplicateOrLose() {
-        receive(threeMessages(QOS_2, SoakReceiver.Guarantee.UNORDERED), 2, 0, 2);
+        receive(threeMessages(QOS_2, LedgerReceiver.Guarantee.UNORDERED), 2, 0, 2);
 
-        pass(SoakLedger.STALL_MILLIS + 1);
+        pass(MessageLedger.STALL_MILLIS + 1);
 
         assertThat(ledger.violations())
                 .containsExactly(
@@ -148,7 +148,7 @@ class SoakLedgerTest {
 
     @Test
     void requiresAReportForEachExpiredMessage() {
-        SoakStream stream = threeMessages(QOS_1.expiring(5));
+        MessageStream stream = threeMessages(QOS_1.expiring(5));
         pass(5_000);
         receive(stream, 2);
 
@@ -162,7 +162,7 @@ class SoakLedgerTest {
 
     @Test
     void waivesOnlyTheReportsThatAFailedNodeMayHaveLost() {
-        SoakStream stream = threeMessages(QOS_1.expiring(5));
+        MessageStream stream = threeMessages(QOS_1.expiring(5));
         pass(5_000);
 
         ledger.nodeFailed();
@@ -181,7 +181,7 @@ class SoakLedgerTest {
 
     @Test
     void allowsDropsOnlyWhileTheAclDeniesTheReceiver() {
-        SoakStream stream = threeMessages(QOS_1);
+        MessageStream stream = threeMessages(QOS_1);
         ledger.setDenied("r", true);
         ledger.setDenied("r", false);
         publish(stream);
@@ -195,7 +195,7 @@ class SoakLedgerTest {
 
     @Test
     void requiresAfterARestoreWhatWasAcknowledgedBeforeTheBackup() {
-        SoakStream stream = threeMessages(QOS_2);
+        MessageStream stream = threeMessages(QOS_2);
         List<BitSet> checkpoint = ledger.checkpoint();
         publish(stream);
         receive(stream, 0);
@@ -212,14 +212,14 @@ class SoakLedgerTest {
 
     @Test
     void catchesALateMessageOfAGroupWhileOthersArrive() {
-        SoakStream stream = ledger.newStream("t", QOS_1);
+        MessageStream stream = ledger.newStream("t", QOS_1);
         ledger.expectProgressOfEachStream(
-                new SoakReceiver("shared", "r", SoakReceiver.Guarantee.UNORDERED, () -> true), List.of(stream));
+                new LedgerReceiver("shared", "r", LedgerReceiver.Guarantee.UNORDERED, () -> true), List.of(stream));
         IntStream.range(0, 4).forEach(number -> publish(stream));
 
-        pass(SoakLedger.STALL_MILLIS);
+        pass(MessageLedger.STALL_MILLIS);
         receive(stream, 0);
-        pass(SoakLedger.STALL_MILLIS);
+        pass(MessageLedger.STALL_MILLIS);
         receive(stream, 2);
         assertThat(ledger.violations()).isEmpty();
 

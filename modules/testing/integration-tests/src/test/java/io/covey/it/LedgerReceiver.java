@@ -4,13 +4,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A destination of messages in the {@link SoakLedger}: a session, a shared group or the target of a sink.
+ * A destination of messages in the {@link MessageLedger}: a session, a shared group or the target of a sink.
  *
  * @param feature the row of the ledger's table that includes this receiver
  * @param ready whether the receiver currently accepts messages, so that it must not wait for a stored one
  */
 @NullMarked
-record SoakReceiver(String feature, String name, Guarantee guarantee, BooleanSupplier ready) {
+record LedgerReceiver(String feature, String name, Guarantee guarantee, BooleanSupplier ready) {
     /** What Covey promises in addition to delivery. */
     enum Guarantee {
         /** Each stream in order, and QoS 2 exactly once. */

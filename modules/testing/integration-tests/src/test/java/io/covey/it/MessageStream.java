@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * and the rest follows from these, so a receiver can verify every byte.
  */
 @NullMarked
-record SoakStream(int id, String topic, Shape shape) {
+record MessageStream(int id, String topic, Shape shape) {
     static final int HEADER_BYTES = 10;
     static final int PAYLOAD_BYTES_MAX = 1_000_000;
 

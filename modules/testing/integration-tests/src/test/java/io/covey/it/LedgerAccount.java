@@ -7,28 +7,31 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** What one receiver has got of one stream. Guarded by the lock of the {@link SoakLedger}. */
+/** What one receiver has got of one stream. Guarded by the lock of the {@link MessageLedger}. */
 @NullMarked
-final class SoakAccount {
+final class LedgerAccount {
+    static final String DUPLICATED = "duplicated at QoS 2";
+    static final String REORDERED = "reordered";
+
     /** Allows for the whole seconds of a Message Expiry Interval, and for adjustments of the cluster time. */
     private static final long CLOCK_TOLERANCE_MILLIS = 1_000;
 
     /** The publisher's side of a stream, which all of its accounts share. */
     static final class Source {
-        final SoakStream stream;
+        final MessageStream stream;
         final List<Long> sentMillis = new ArrayList<>();
         final BitSet acknowledged = new BitSet();
 
         /** Messages below this number predate a restore, which may deliver them again. */
         int restoredBelow;
 
-        Source(SoakStream stream) {
+        Source(MessageStream stream) {
             this.stream = stream;
         }
     }
 
     final Source source;
-    private final SoakReceiver.Guarantee guarantee;
+    private final LedgerReceiver.Guarantee guarantee;
     private final BitSet received = new BitSet();
     private final BitSet skipped = new BitSet();
     private int deniedBelow;
@@ -36,7 +39,7 @@ final class SoakAccount {
     private int oldest = -1;
     private long oldestSinceMillis;
 
-    SoakAccount(Source source, SoakReceiver.Guarantee guarantee) {
+    LedgerAccount(Source source, LedgerReceiver.Guarantee guarantee) {
         this.source = source;
         this.guarantee = guarantee;
     }
@@ -51,21 +54,21 @@ final class SoakAccount {
         boolean restored = number < source.restoredBelow;
         if (received.get(number)) {
             redelivered++;
-            boolean once = source.stream.shape().qos() == 2 && guarantee != SoakReceiver.Guarantee.AT_LEAST_ONCE;
-            return once && !restored ? "duplicated at QoS 2" : null;
+            boolean once = source.stream.shape().qos() == 2 && guarantee != LedgerReceiver.Guarantee.AT_LEAST_ONCE;
+            return once && !restored ? DUPLICATED : null;
         }
         int next = received.length();
         received.set(number);
         if (nowMillis + CLOCK_TOLERANCE_MILLIS < dueMillis(number)) {
             return "delivered before its delay";
         }
-        if (guarantee == SoakReceiver.Guarantee.UNORDERED) {
+        if (guarantee == LedgerReceiver.Guarantee.UNORDERED) {
             return null;
         }
         IntStream.range(next, number).filter(gap -> !mayDrop(gap, nowMillis)).forEach(skipped::set);
         skipped.clear(number);
         boolean rolledBack = restored && !source.acknowledged.get(number);
-        return number < next && !rolledBack ? "reordered" : null;
+        return number < next && !rolledBack ? REORDERED : null;
     }
 
     /** Returns the acknowledged messages that a later one has overtaken while there was no reason to drop them. */
