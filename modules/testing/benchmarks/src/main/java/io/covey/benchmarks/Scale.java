@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * at ten times that count. It fills the broker's data structures directly, without network or disk.
  */
 @CommandLine.Command(
-        name = "scale",
+        name = "scripts/bench footprint",
         mixinStandardHelpOptions = true,
         description =
                 "Measures the memory and CPU time per connection, session, subscription and message, at N and at 10 N.")

@@ -14,7 +14,7 @@ class DocumentedStepsTest {
     @Test
     void theScriptRunsEveryCommandOfThePage() throws IOException {
         String script = (Files.readString(Chart.repository("scripts/kubernetes-test"))
-                        + Files.readString(Chart.repository("scripts/kubernetes-steps.sh")))
+                        + Files.readString(Chart.repository("scripts/lib/kubernetes-steps.sh")))
                 .replace("\\$(", "$(");
         boolean block = false;
         int commands = 0;
@@ -36,7 +36,7 @@ class DocumentedStepsTest {
         String page = Files.readString(Chart.repository("docs/kubernetes.md"));
         String table = page.substring(page.indexOf("## Test your cluster"));
 
-        assertThat(Files.readAllLines(Chart.repository("scripts/kubernetes-steps.sh")))
+        assertThat(Files.readAllLines(Chart.repository("scripts/lib/kubernetes-steps.sh")))
                 .filteredOn(line -> line.startsWith("step_"))
                 .hasSizeGreaterThan(20)
                 .allSatisfy(line ->

@@ -50,7 +50,7 @@ class ComposeTest {
         String images = NodeImage.root().resolve("scripts/program-image").toString();
         run(Map.of(), images, "haproxy", HAPROXY);
         run(Map.of(), images, "prometheus", PROMETHEUS);
-        run(Map.of(), NodeImage.root().resolve("scripts/postgres-image").toString(), POSTGRES);
+        run(Map.of(), images, "postgres", POSTGRES);
         InetSocketAddress proxy =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(environment.get(PORT)));
         try {

@@ -63,8 +63,8 @@ fleet_mosquitto() {
 }
 
 if [ "$scenario" = replicated ]; then
-  # shellcheck source=scripts/bench-replicated.sh
-  . "$root/scripts/bench-replicated.sh"
+  # shellcheck source=scripts/lib/bench-replicated.sh
+  . "$root/scripts/lib/bench-replicated.sh"
   return
 fi
 [ "$scenario" = fleet ] || brokers=covey

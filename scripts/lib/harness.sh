@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Runs a program of modules/testing/integration-tests against a build of this checkout. Sourced by soak and upgrade-test.
+# Runs a program of the module integration-tests against a build of this checkout. Sourced by soak and upgrade-test.
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 module=$root/modules/testing/integration-tests
 
 is_fresh() {
