@@ -1,11 +1,5 @@
 package io.covey.broker;
 
-import io.covey.broker.session.ClientPublisher;
-import io.covey.broker.session.ClientReceiver;
-import io.covey.broker.legacy.Format8Groups;
-import io.covey.broker.shared.LegacyGroups;
-import io.covey.broker.session.NetworkInput;
-import org.jspecify.annotations.Nullable;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPublisher;
 import io.covey.broker.delivery.DeliveryMonitor;
@@ -23,6 +17,7 @@ import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.legacy.Format8Groups;
 import io.covey.broker.link.Channels;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientSearch;
@@ -43,7 +38,6 @@ import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.publish.SpreadAppends;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.registry.ConnectionRegistry;
-import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedLocator;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.retained.RetainedReads;
@@ -57,14 +51,18 @@ import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.session.ClientEffects;
+import io.covey.broker.session.ClientPublisher;
+import io.covey.broker.session.ClientReceiver;
 import io.covey.broker.session.ConnectionParts;
 import io.covey.broker.session.ConnectionTeardown;
+import io.covey.broker.session.NetworkInput;
 import io.covey.broker.session.SessionOpener;
 import io.covey.broker.session.ShardConnection;
 import io.covey.broker.session.WireOutput;
 import io.covey.broker.shared.GroupCommands;
 import io.covey.broker.shared.GroupConsumers;
 import io.covey.broker.shared.GroupMember;
+import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.sink.RepublishBatch;
@@ -85,7 +83,7 @@ import io.covey.broker.takeover.SessionOwnership;
 import io.covey.broker.will.WillDelivery;
 import io.covey.broker.will.WillPublisher;
 import io.covey.broker.will.WillQueues;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.connection.Connection;
@@ -97,6 +95,7 @@ import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires the components of one event loop. Each receives the collaborators that it uses, and none knows this class.
@@ -371,7 +370,7 @@ final class Shard implements ShardLifecycle {
         }
 
         @Override
-        public void leased(List<LeaseGrant> grants) {
+        public void lent(List<LoanGrant> grants) {
             consumers.granted(grants);
         }
     }
@@ -413,7 +412,18 @@ final class Shard implements ShardLifecycle {
         public PublishPipeline pipeline(ShardConnection client, WireOutput output, ClientConnection wire) {
             Publisher publisher = new ClientPublisher(client, clock, status, eventReports, output);
             return new PublishPipeline(
-                    client, publisher, clock, wheel, status, wire, admission, limits, lanes, fanOut, certificates, willQueues);
+                    client,
+                    publisher,
+                    clock,
+                    wheel,
+                    status,
+                    wire,
+                    admission,
+                    limits,
+                    lanes,
+                    fanOut,
+                    certificates,
+                    willQueues);
         }
 
         @Override
@@ -445,10 +455,10 @@ final class Shard implements ShardLifecycle {
                     client, self, loop, clock, status, lanes, ownership, authenticator, output, protocol);
         }
 
-
         @Override
         public ConnectionTeardown teardown(ShardConnection client, ClientReceiver receiver, PublishPipeline pipeline) {
-            return new ConnectionTeardown(client, loop, channels, ownership, eventReports, leaseMillis, receiver, pipeline);
+            return new ConnectionTeardown(
+                    client, loop, channels, ownership, eventReports, leaseMillis, receiver, pipeline);
         }
     }
 }

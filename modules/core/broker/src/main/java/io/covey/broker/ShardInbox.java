@@ -52,8 +52,8 @@ final class ShardInbox {
         }
         if (message instanceof ShardMessage.Hints arrived) {
             hints.hinted(arrived);
-        } else if (message instanceof ShardMessage.Leases leases) {
-            consumers.granted(leases.grants());
+        } else if (message instanceof ShardMessage.Loans loans) {
+            consumers.granted(loans.grants());
         } else if (message instanceof ShardMessage.QueueLoaded loaded) {
             hints.queueLoaded(loaded);
         } else if (message instanceof ShardMessage.Publishes publishes) {

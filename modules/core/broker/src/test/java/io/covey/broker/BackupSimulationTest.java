@@ -63,7 +63,7 @@ class BackupSimulationTest {
 
         Set<Class<?>> effects = new HashSet<>(List.of(OutboxEffect.class.getPermittedSubclasses()));
         effects.remove(
-                format < FormatVersion.GROUP_LEASES
+                format < FormatVersion.GROUP_LOANS
                         ? OutboxEffect.UpdateGroup.class
                         : OutboxEffect.OfferToConnection.class);
         assertThat(inTransit).isEqualTo(effects);
@@ -177,7 +177,7 @@ class BackupSimulationTest {
                     .forEach(received -> expected.add(Objects.requireNonNull(published.get(received.packetId()))));
             List<Integer> partitions = new ArrayList<>(
                     IntStream.range(0, TestCluster.PARTITIONS).boxed().toList());
-            if (cluster.leases()) { // a member whose session ends notifies its group
+            if (cluster.loans()) { // a member whose session ends notifies its group
                 TestClient leaving = client().connect("leaving", true, 1);
                 leaving.subscribe("$share/idle/none", QoS.AT_LEAST_ONCE);
                 client().packet(new Connect(

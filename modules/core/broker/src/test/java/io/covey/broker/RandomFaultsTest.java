@@ -237,7 +237,7 @@ class RandomFaultsTest {
         cluster.lost = message -> false;
         cluster.buckets.script = submission -> Fault.NONE;
         cluster.time.pass(12_000);
-        cluster.tick(); // repeats lost notifications of leases
+        cluster.tick(); // repeats lost notifications of loans
 
         for (int round = 0; round < 400; round++) {
             for (Publisher publisher : publishers) {

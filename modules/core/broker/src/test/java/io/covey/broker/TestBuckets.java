@@ -15,7 +15,7 @@ import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkSource;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
@@ -57,8 +57,8 @@ public final class TestBuckets {
     /** The chunks that each partition's owner has written. */
     public final List<List<Chunk>> chunks = new ArrayList<>();
 
-    /** Whether results lose the messages of their leases, so that shards see a gap. */
-    public boolean losesLeases;
+    /** Whether results lose the messages of their loans, so that shards see a gap. */
+    public boolean losesLoans;
 
     /** The delivery budget of each owner, or null for none. */
     public @Nullable DeliveryBudget delivery;
@@ -145,15 +145,15 @@ public final class TestBuckets {
 
     private void give(BatchOutcome outcome, BucketGateway.BatchCallback answer) {
         if (outcome instanceof BatchOutcome.Applied applied) {
-            answer.confirmed(losesLeases ? withoutLeasedMessages(applied.result()) : applied.result());
+            answer.confirmed(losesLoans ? withoutLentMessages(applied.result()) : applied.result());
         } else if (outcome instanceof BatchOutcome.Rejected refused) {
             answer.refused(refused.rejection());
         }
     }
 
-    private static BatchResult withoutLeasedMessages(BatchResult result) {
-        List<LeaseGrant> reminders = result.leases().stream()
-                .map(grant -> new LeaseGrant(
+    private static BatchResult withoutLentMessages(BatchResult result) {
+        List<LoanGrant> reminders = result.loans().stream()
+                .map(grant -> new LoanGrant(
                         grant.shard(),
                         grant.feed(),
                         grant.nextSequence(),

@@ -325,8 +325,8 @@ public final class TestCluster {
     }
 
     /** Returns whether groups lease their messages at the current format version. */
-    public boolean leases() {
-        return buckets.format >= FormatVersion.GROUP_LEASES;
+    public boolean loans() {
+        return buckets.format >= FormatVersion.GROUP_LOANS;
     }
 
     /** Starts a node. */

@@ -12,7 +12,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.eviction.OfflineDropCounts;
@@ -144,8 +144,8 @@ public final class Bucket {
         long now = Math.max(timeMillis(), applyContext.timeMillis());
         now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
         int formatAfter = Math.max(format, applyContext.format());
-        if (formatAfter < FormatVersion.GROUP_LEASES && batch.hasGroupCommand()) {
-            formatAfter = FormatVersion.GROUP_LEASES; // the sender has learned of the new version before this node
+        if (formatAfter < FormatVersion.GROUP_LOANS && batch.hasGroupCommand()) {
+            formatAfter = FormatVersion.GROUP_LOANS; // the sender has learned of the new version before this node
         }
         if (formatAfter < FormatVersion.RETAINED_SHAPES
                 && batch.commands().stream().anyMatch(MaintenanceCommand.IndexRetained.class::isInstance)) {
@@ -227,11 +227,11 @@ public final class Bucket {
                         i, mayShowLater ? new Result.RoutesRead(RoutePage.RETRY) : state.apply(command, timeMillis()));
             }
         }
-        List<LeaseGrant> leases = state.groups().current().remind(batch.sender());
-        return results == null && leases.isEmpty()
+        List<LoanGrant> loans = state.groups().current().remind(batch.sender());
+        return results == null && loans.isEmpty()
                 ? cached
                 : new BatchResult(
-                        results == null ? cached.results() : results, cached.routes(), cached.outbox(), leases);
+                        results == null ? cached.results() : results, cached.routes(), cached.outbox(), loans);
     }
 
     private @Nullable BatchRejection rejection(Batch batch, ApplyContext applyContext) {
@@ -306,9 +306,9 @@ public final class Bucket {
         for (int i = 0; i < commands.size(); i++) {
             results.add(state.apply(commands.get(i), timeMillis));
         }
-        List<LeaseGrant> leases = state.groups().current().finishBatch(batch.sender(), timeMillis);
+        List<LoanGrant> loans = state.groups().current().finishBatch(batch.sender(), timeMillis);
         chunks = state.spiller().finishBatch(timeMillis);
-        BatchResult result = state.finishBatch(results, leases);
+        BatchResult result = state.finishBatch(results, loans);
         owner = step.owner();
         version = step.after();
         format = step.format();

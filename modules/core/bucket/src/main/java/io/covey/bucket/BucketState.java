@@ -1,10 +1,5 @@
 package io.covey.bucket;
 
-import io.covey.bucket.legacy.Format8Groups;
-import io.covey.bucket.group.GroupTable;
-import io.covey.bucket.group.LegacyGroups;
-import io.covey.bucket.group.SharedMessageTransfer;
-import io.covey.bucket.group.Groups;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.BatchRetryCache;
 import io.covey.bucket.batch.ReplicationStep;
@@ -15,7 +10,7 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -26,6 +21,11 @@ import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.eviction.OfflineQueueEviction;
 import io.covey.bucket.eviction.SessionMaintenance;
+import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.group.Groups;
+import io.covey.bucket.group.LegacyGroups;
+import io.covey.bucket.group.SharedMessageTransfer;
+import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.outbox.Outbox;
@@ -97,7 +97,8 @@ public final class BucketState {
         events = sessions.events();
         memoryAccount.drops().reportTo(events::dropped);
         Groups current = new Groups(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins);
-        LegacyGroups legacy = new Format8Groups(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins, current);
+        LegacyGroups legacy =
+                new Format8Groups(memoryAccount, spillIndex, index.routes(), outbox, appendOrigins, current);
         groups = new GroupTable(memoryAccount, outbox, appendOrigins, current, legacy);
         handOvers = new SharedMessageTransfer(memoryAccount, sessions, appendOrigins);
         queues = new MessageQueues(memoryAccount, spillIndex, index, sessions, appendOrigins, groups);
@@ -208,7 +209,7 @@ public final class BucketState {
             case TRANSFER_TO_SESSION -> handOvers.handOver((SharedCommand.TransferToSession) command, nowMillis);
             case APPEND_TO_GROUP -> appendToGroup((GroupCommand.Append) command, nowMillis);
             case ATTACH_TO_GROUP -> groups.attach((GroupCommand.Attach) command);
-            case SETTLE_LEASES -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);
+            case SETTLE_LOANS -> groups.queues().settle((GroupCommand.Settle) command, nowMillis);
             case UPDATE_GROUP -> groups.queues().update((GroupCommand.Update) command, nowMillis);
             case EVICT_MESSAGES -> maintenance.evict((MaintenanceCommand.EvictMessages) command);
             case ENFORCE_LIMITS -> maintenance.enforceLimits((MaintenanceCommand.EnforceLimits) command);
@@ -288,7 +289,7 @@ public final class BucketState {
     }
 
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
-    BatchResult finishBatch(List<Result> results, List<LeaseGrant> leases) {
+    BatchResult finishBatch(List<Result> results, List<LoanGrant> loans) {
         events.finishBatch(timeMillis);
         delayed.finishBatch(timeMillis);
         index.routes().feed().expire(timeMillis);
@@ -298,7 +299,7 @@ public final class BucketState {
             Result routes = new Result.RouteList(delta.version(), index.routes().filters());
             results.replaceAll(result -> result == ROUTES_PLACEHOLDER ? routes : result);
         }
-        return new BatchResult(results, delta, outbox.takeCreated(), leases);
+        return new BatchResult(results, delta, outbox.takeCreated(), loans);
     }
 
     long oldestQueuedAtMillis() {

@@ -4,7 +4,7 @@ import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Draws batches for groups that lease, with all their queues in one bucket. It learns sequences, layouts and outbox
+ * Draws batches for groups that lend, with all their queues in one bucket. It learns sequences, layouts and outbox
  * entries from the results, so that most commands have an effect.
  */
 @NullMarked
@@ -47,7 +47,7 @@ public final class RandomGroupCommands {
     }
 
     public void learn(BatchResult batch) {
-        batch.leases().forEach(grant -> nextSequences.put(grant.feed(), grant.nextSequence()));
+        batch.loans().forEach(grant -> nextSequences.put(grant.feed(), grant.nextSequence()));
         batch.outbox().forEach(entry -> outbox.put(entry.number(), entry.effect()));
         for (Result result : batch.results()) {
             if (result instanceof Result.Redirected redirected) {
@@ -156,17 +156,17 @@ public final class RandomGroupCommands {
         GroupCommand.Attach feed = close ? feeds.remove(index / 2) : feeds.get(index);
         long id = feed.connection().feed();
         long next = nextSequences.getOrDefault(id, 1L);
-        int flags = close ? LeaseReport.CLOSED : random.nextInt(1 << random.nextInt(8)) & ~LeaseReport.CLOSED;
-        LeaseReport.Recall recall = random.nextInt(4) > 0
+        int flags = close ? LoanReport.CLOSED : random.nextInt(1 << random.nextInt(8)) & ~LoanReport.CLOSED;
+        LoanReport.Recall recall = random.nextInt(4) > 0
                 ? null
-                : new LeaseReport.Recall(
+                : new LoanReport.Recall(
                         Math.max(1, next - random.nextInt(3)),
                         sequences(next),
                         1,
                         random.nextBoolean(),
                         random.nextBoolean() ? List.of() : List.of("a", "a/b", "b"),
                         random.nextInt(5) == 0 ? 30 : Long.MAX_VALUE);
-        LeaseReport report = new LeaseReport(
+        LoanReport report = new LoanReport(
                 id,
                 random.nextInt(8),
                 flags,

@@ -369,7 +369,7 @@ class RedistributionModelTest {
                         GROUP_WINDOW,
                         0);
                 home.run(join);
-                member = home.format < FormatVersion.GROUP_LEASES ? null : new TestMember(home, join, GROUP_WINDOW);
+                member = home.format < FormatVersion.GROUP_LOANS ? null : new TestMember(home, join, GROUP_WINDOW);
             }
         }
 

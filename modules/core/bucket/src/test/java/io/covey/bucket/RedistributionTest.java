@@ -109,7 +109,7 @@ class RedistributionTest {
     @Test
     void messageOfferedToATransientMemberReturnsToItsGroup() {
         String filter = "$share/g/t";
-        TestBucket group = before.ofShared(filter).beforeLeases();
+        TestBucket group = before.ofShared(filter).beforeLoans();
         group.run(new SharedCommand.Join(filter, "durable", 1, 1, before.shard, true, QoS.AT_LEAST_ONCE, 10, 0));
         group.run(new SharedCommand.MemberOffline(filter, "durable", 1));
         group.run(new SharedCommand.Join(filter, "transient", 1, 1, before.shard, false, QoS.AT_LEAST_ONCE, 10, 0));

@@ -152,7 +152,7 @@ class ReplicaTest {
             Command command = random.nextInt(5) == 0 ? commands.shared(now) : commands.next(model, sender.address, now);
             list.add(random.nextInt(20) == 0 ? commands.maintenance() : command);
         }
-        if (format >= FormatVersion.GROUP_LEASES) {
+        if (format >= FormatVersion.GROUP_LOANS) {
             list.addAll(groups.next(now));
         }
         sender.sequence++;

@@ -93,9 +93,9 @@ public final class TestBucket {
         backup = new Bucket(limits);
     }
 
-    /** Keeps a new bucket at format version 8, whose groups offer and transfer messages instead of leasing them. */
-    public TestBucket beforeLeases() {
-        format = FormatVersion.GROUP_LEASES - 1;
+    /** Keeps a new bucket at format version 8, whose groups offer and transfer messages instead of lending them. */
+    public TestBucket beforeLoans() {
+        format = FormatVersion.GROUP_LOANS - 1;
         return this;
     }
 

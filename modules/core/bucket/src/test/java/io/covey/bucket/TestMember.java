@@ -3,8 +3,8 @@ package io.covey.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseGrant;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.QueueName;
@@ -44,15 +44,15 @@ public final class TestMember {
         return new TestMember(bucket, join, window);
     }
 
-    /** Returns the payloads that were leased since the last call. */
+    /** Returns the payloads that were lent since the last call. */
     public List<String> fetch() {
         return fetch(window);
     }
 
-    /** Returns at most this many of the payloads that were leased since the last call. */
+    /** Returns at most this many of the payloads that were lent since the last call. */
     public List<String> fetch(int count) {
-        report(LeaseReport.FETCH, NONE, NONE, NONE);
-        LeaseGrant grant = bucket.lastResult.leases().stream()
+        report(LoanReport.FETCH, NONE, NONE, NONE);
+        LoanGrant grant = bucket.lastResult.loans().stream()
                 .filter(each -> each.feed() == connection.feed())
                 .findFirst()
                 .orElseThrow();
@@ -76,12 +76,12 @@ public final class TestMember {
     }
 
     void close() {
-        report(LeaseReport.CLOSED, NONE, NONE, NONE);
+        report(LoanReport.CLOSED, NONE, NONE, NONE);
     }
 
     private void report(int flags, long[] completed, long[] begun, long[] transferred) {
-        LeaseReport report =
-                new LeaseReport(connection.feed(), window, flags, received, completed, begun, transferred, null);
+        LoanReport report =
+                new LoanReport(connection.feed(), window, flags, received, completed, begun, transferred, null);
         bucket.runQuietly(new GroupCommand.Settle(queue, connection.shard(), List.of(report)));
     }
 }

@@ -2,7 +2,6 @@ package io.covey.connection;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.connection.delivery.LeasedDeliveries;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.connection.handshake.AuthExchange;
 import io.covey.connection.handshake.Handshake;
@@ -25,7 +24,6 @@ import io.covey.connection.transport.ClientOutput;
 import io.covey.connection.transport.KeepAlive;
 import io.covey.connection.transport.ReadingGate;
 import io.covey.protocol.Delivery;
-import io.covey.protocol.Message;
 import io.covey.protocol.PacketType;
 import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
@@ -503,13 +501,6 @@ public final class Connection {
     public @Nullable OutboundDeliveries deliveries() {
         return phase == ConnectionPhase.CONNECTED ? live().deliveries : null;
     }
-
-
-
-
-
-
-
 
     /** Returns whether a message could be sent immediately. Shared Subscriptions prefer such members. */
     public boolean canSendNow() {

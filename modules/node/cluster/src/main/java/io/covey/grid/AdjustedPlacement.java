@@ -97,7 +97,7 @@ final class AdjustedPlacement implements PartitionStateGenerator {
         return table;
     }
 
-    /** Returns whether a table since the last call had gaps, which need another rebalancing ({@link ReplicaRows}). */
+    /** Returns whether a table since the last call had gaps, which need another placement ({@link ReplicaRows}). */
     boolean takeGaps() {
         return hasGaps.getAndSet(false);
     }

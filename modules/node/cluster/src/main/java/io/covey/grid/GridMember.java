@@ -225,7 +225,7 @@ public final class GridMember {
     }
 
     /** Returns whether any migration is running or planned. Blocks on the master. */
-    public boolean isRebalancing() {
+    public boolean isMigrating() {
         return partitions.hasOnGoingMigration();
     }
 
@@ -335,8 +335,8 @@ public final class GridMember {
         placement = AdjustedPlacement.install(partitions.getPartitionStateManager(), policy);
     }
 
-    /** Starts the second rebalancing that some placements need, once the first has finished. Call periodically. */
-    public void continueRebalancing() {
+    /** Starts the second round of migrations that some placements need, once the first has finished. Call periodically. */
+    public void continueMigrations() {
         AdjustedPlacement installed = placement;
         if (installed != null && !partitions.hasOnGoingMigrationLocal() && installed.takeGaps()) {
             partitions.getMigrationManager().triggerControlTask();

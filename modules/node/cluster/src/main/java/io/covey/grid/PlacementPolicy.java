@@ -19,7 +19,7 @@ public interface PlacementPolicy {
      *
      * @param members the members that may hold replicas
      * @param current the member ids of each partition's first {@link #replicas} replicas, owner first
-     * @return the replicas after the rebalancing, in the same form
+     * @return the replicas after the migrations, in the same form
      */
     @Nullable
     List<List<UUID>> place(List<Member> members, List<List<UUID>> current);
@@ -30,7 +30,7 @@ public interface PlacementPolicy {
      *
      * @param members the members that may hold replicas
      * @param current the member ids of each partition's replicas, owner first
-     * @param proposed the replicas after the rebalancing, in the same form
+     * @param proposed the replicas after the migrations, in the same form
      * @return for each partition, the index of its list in {@code proposed}
      */
     int[] assign(List<Member> members, List<List<UUID>> current, List<List<UUID>> proposed);

@@ -16,7 +16,7 @@ final class ReplicaRows {
      * Returns a row that starts with the holders and continues with other members, which keep their index if possible.
      *
      * <p>Hazelcast silently skips changes in which members trade indexes, such as from ABC to ACB. The row then has a
-     * gap instead (AC-), which the next rebalancing fills.
+     * gap instead (AC-), which the next placement fills.
      *
      * @param current the present row, with null for a gap
      */

@@ -26,7 +26,7 @@
  * <tr><td>{@link GridMember#migrationDestination}</td><td>the owner serializes a migrating entry while the migration is
  * active, and the destination deserializes it once, on the partition thread</td></tr>
  * <tr><td>{@link AdjustedPlacement}</td><td>one generator in a private field computes every partition table</td></tr>
- * <tr><td>{@link ReplicaRows}, {@link GridMember#continueRebalancing}</td><td>the migration planner reaches any row from
+ * <tr><td>{@link ReplicaRows}, {@link GridMember#continueMigrations}</td><td>the migration planner reaches any row from
  * any other unless members trade indexes in a cycle; the control task computes a new table</td></tr>
  * <tr><td>{@link FastLeaderFailover}</td><td>a new master pauses migrations until the member list is agreed, and before
  * resuming notifies the hot restart service of each departed member; the thread that assigns partitions sleeps for 250

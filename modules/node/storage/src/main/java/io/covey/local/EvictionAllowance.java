@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * <p>The backlog is the size of the waiting messages on disk and in memory, so a spill does not add to it.
  */
 final class EvictionAllowance {
-    /** A node that evicts continuously is at its limit, and must keep evicting after a slightly uneven rebalancing. */
+    /** A node that evicts continuously is at its limit, and must keep evicting after a slightly uneven placement. */
     private static final int TOLERANCE_PERCENT = 110;
 
     /** A published message may reach the disk only with a later batch. */

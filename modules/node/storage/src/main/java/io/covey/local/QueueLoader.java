@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads spilled messages ahead of their consumers, on its own threads, and submits them to the buckets that this node
- * owns. Each partition has one load in flight, and {@link LoadAdmission} bounds their sum. Thread-safe.
+ * owns. Each partition has one load in flight, and {@link LoadThrottle} bounds their sum. Thread-safe.
  */
 final class QueueLoader {
     /** More than the cores of a small machine, because the threads mostly wait for disks and other nodes. */
@@ -32,7 +32,7 @@ final class QueueLoader {
     private final SpillPolicy policy;
     private final BucketMemoryTracker load;
     private final QueueReader reader;
-    private final LoadAdmission admission;
+    private final LoadThrottle throttle;
     private final ScheduledThreadPoolExecutor threads =
             new ScheduledThreadPoolExecutor(THREADS, task -> QueueSpill.daemon(task, "covey-spill-reader"));
 
@@ -46,7 +46,7 @@ final class QueueLoader {
         this.policy = policy;
         this.load = load;
         this.reader = reader;
-        this.admission = new LoadAdmission(load.delivery(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this.throttle = new LoadThrottle(load.delivery(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         this.inFlight = new AtomicReferenceArray<>(partitions);
     }
 
@@ -58,15 +58,15 @@ final class QueueLoader {
     void poll(int partition, Bucket bucket) {
         QueueSpill.Submitter current = submitter;
         SpillPlanner planner = bucket.spilled();
-        if (!planner.mayNeedReads() && admission.isIdle() || current == null || inFlight.get(partition) == current) {
+        if (!planner.mayNeedReads() && throttle.isIdle() || current == null || inFlight.get(partition) == current) {
             return;
         }
         Pending pending = planner.pendingLoads();
         if (!planner.mayNeedReads() || load.pressure(partition) == MemoryPressure.NOTHING) {
-            admission.release(partition, 0, pending);
-        } else if (admission.tryAcquire(partition, pending)) {
+            throttle.release(partition, 0, pending);
+        } else if (throttle.tryAcquire(partition, pending)) {
             List<QueueRead> reads = planner.plan(policy.budget(partition));
-            admission.release(partition, planner.plannedBytes(), pending);
+            throttle.release(partition, planner.plannedBytes(), pending);
             if (!reads.isEmpty()) {
                 inFlight.set(partition, current);
                 schedule(0, () -> read(partition, reads, current));
@@ -76,8 +76,8 @@ final class QueueLoader {
     }
 
     private void pollNext() {
-        int next = admission.next();
-        if (next != LoadAdmission.NONE) {
+        int next = throttle.next();
+        if (next != LoadThrottle.NONE) {
             pollLater(next);
         }
     }
@@ -96,7 +96,7 @@ final class QueueLoader {
                         LOG.debug("read postponed until the next maintenance; partition={}", partition, failure);
                     }
                     if (failure != null || !polled) {
-                        admission.release(partition, 0, Pending.NONE);
+                        throttle.release(partition, 0, Pending.NONE);
                         pollNext();
                     }
                 });

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * of clients arrive together, and setting them all up in one iteration would delay the clients that are already
  * connected.
  *
- * <p>Nothing is spent on a client that has given up waiting, and one that has waited for the admission timeout is
+ * <p>Nothing is spent on a client that has given up waiting, and one that has waited for mqtt.admission-timeout is
  * refused. Otherwise a long queue would serve only clients that are gone.
  *
  * <p>A connection also waits while too many others are half-open (have not sent CONNECT). In a reconnect storm they
@@ -96,12 +96,12 @@ final class AcceptThrottle {
         hasWaiting = true;
         int pendingMax = 0;
         for (LoopLoad loop : loops) {
-            pendingMax += loop.admissions();
+            pendingMax += loop.acceptsMax();
         }
         while (!waiting.isEmpty()) {
             WaitingConnection next = waiting.element();
             long waitedNanos = gate.nanos() - next.sinceNanos;
-            Verdict verdict = waitedNanos < gate.admissionTimeoutNanos() ? Verdict.ADMIT : Verdict.BUSY;
+            Verdict verdict = waitedNanos < gate.acceptTimeoutNanos() ? Verdict.ADMIT : Verdict.BUSY;
             if (pending.get() >= pendingMax + (verdict == Verdict.BUSY ? REFUSALS_MAX : 0)) {
                 break;
             }

@@ -58,7 +58,7 @@ class EntranceTest {
             loop.submit(() -> loop.atEndOfTurn(done::countDown));
             done.await();
             assertThat(turns.stream().mapToInt(Integer::intValue).sum()).isEqualTo(CLIENTS);
-            assertThat(turns).allMatch(taken -> taken <= LoopLoad.ADMISSIONS_MAX);
+            assertThat(turns).allMatch(taken -> taken <= LoopLoad.ACCEPTS_MAX);
             assertThat(turns)
                     .as("a storm is not accepted one connection per turn")
                     .hasSizeLessThan(CLIENTS * 2 / 3);

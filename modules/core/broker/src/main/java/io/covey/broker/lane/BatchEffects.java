@@ -56,8 +56,8 @@ final class BatchEffects {
         for (int i = 0; i < result.outbox().size(); i++) {
             outbox.publish(partition, result.outbox().get(i));
         }
-        if (!result.leases().isEmpty()) {
-            outbox.leased(result.leases());
+        if (!result.loans().isEmpty()) {
+            outbox.lent(result.loans());
         }
     }
 }

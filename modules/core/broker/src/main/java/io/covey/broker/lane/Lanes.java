@@ -5,7 +5,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -29,7 +29,7 @@ public final class Lanes {
     private final LaneBudget budget;
     private volatile String stuck = "";
 
-    /** Receives the outbox entries and leases that this shard's confirmed batches have created. */
+    /** Receives the outbox entries and loans that this shard's confirmed batches have created. */
     public interface OutboxHandler {
         /** Called for an entry before the results of its batch are handled. */
         void created(int partition, OutboxEntry entry);
@@ -37,8 +37,8 @@ public final class Lanes {
         /** Publishes an entry after the results of its batch have been handled. */
         void publish(int partition, OutboxEntry entry);
 
-        /** Forwards the leases of a batch after its results have been handled. */
-        void leased(List<LeaseGrant> grants);
+        /** Forwards the loans of a batch after its results have been handled. */
+        void lent(List<LoanGrant> grants);
     }
 
     /** @param leadingCommand returns the command that must lead the next batch, or null */

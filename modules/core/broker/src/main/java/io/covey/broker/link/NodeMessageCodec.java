@@ -1,7 +1,7 @@
 package io.covey.broker.link;
 
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
@@ -49,7 +49,7 @@ public final class NodeMessageCodec {
         QUESTION,
         REPLY,
         QUEUE_LOADED,
-        LEASES,
+        LOANS,
         ROUTE_PAGE_REQUEST,
         ROUTE_PAGE_RESPONSE;
 
@@ -84,8 +84,8 @@ public final class NodeMessageCodec {
             publishes.from().write(kind(Kind.PUBLISHES, out));
             out.varLong(publishes.sequence());
             ListCodec.write(publishes.items(), NodeMessageCodec::writeItem, out);
-        } else if (message instanceof ShardMessage.Leases leases) {
-            ListCodec.write(leases.grants(), LeaseGrant::write, kind(Kind.LEASES, out));
+        } else if (message instanceof ShardMessage.Loans loans) {
+            ListCodec.write(loans.grants(), LoanGrant::write, kind(Kind.LOANS, out));
         } else if (message instanceof ShardMessage.QueueLoaded loaded) {
             kind(Kind.QUEUE_LOADED, out).string(loaded.clientId()).varLong(loaded.epoch());
         } else if (message instanceof ShardMessage.PublishesReceived received) {
@@ -242,7 +242,7 @@ public final class NodeMessageCodec {
                         ListCodec.read(in, NodeMessageCodec::readPartitionDigest),
                         ListCodec.read(in, NodeMessageCodec::readShardDigest),
                         ListCodec.read(in, ByteReader::i64));
-            case LEASES -> new ShardMessage.Leases(ListCodec.read(in, LeaseGrant::read));
+            case LOANS -> new ShardMessage.Loans(ListCodec.read(in, LoanGrant::read));
             case HINTS -> new ShardMessage.Hints(ListCodec.read(in, from -> readHint(from, target)));
             case QUEUE_LOADED -> new ShardMessage.QueueLoaded(in.string(), in.varLong());
             case PUBLISHES ->

@@ -1,7 +1,7 @@
 package io.covey.broker.link;
 
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.control.NodeMessage;
 import io.covey.protocol.Message;
@@ -17,8 +17,8 @@ public sealed interface ShardMessage extends NodeMessage {
         public record Hint(Message message, List<Result.Recipient> recipients) {}
     }
 
-    /** Messages that groups have leased to connections of the receiving shard. */
-    record Leases(List<LeaseGrant> grants) implements ShardMessage {}
+    /** Messages that groups have lent to connections of the receiving shard. */
+    record Loans(List<LoanGrant> grants) implements ShardMessage {}
 
     /** Notifies a connection that messages of its queue were loaded from disk, so that it fetches them. */
     record QueueLoaded(String clientId, long epoch) implements ShardMessage {}

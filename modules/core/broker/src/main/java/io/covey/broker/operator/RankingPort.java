@@ -35,7 +35,7 @@ public final class RankingPort {
 
     /** Returns whether all nodes can decode a query. Otherwise, it must not be sent. */
     public boolean supports(RankedQuery<?> query) {
-        return !(query instanceof GroupQueuesQuery) || state.members().formatVersion() >= FormatVersion.GROUP_LEASES;
+        return !(query instanceof GroupQueuesQuery) || state.members().formatVersion() >= FormatVersion.GROUP_LOANS;
     }
 
     /** Queries all buckets that may have results. Calls {@code done} once, within seconds. */

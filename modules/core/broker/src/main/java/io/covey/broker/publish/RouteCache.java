@@ -148,7 +148,7 @@ public final class RouteCache {
         if (spread.isSpread(route.filter())) {
             return SharedAppends.SPREAD;
         }
-        return state.members().formatVersion() >= FormatVersion.GROUP_LEASES
+        return state.members().formatVersion() >= FormatVersion.GROUP_LOANS
                         || policies.strategy(route.filter()).isOrdered()
                 ? lanes.partitionOfShared(route.filter())
                 : route.partition();

@@ -1,55 +1,29 @@
 package io.covey.broker.session;
 
-import io.covey.broker.takeover.Contender;
-import io.covey.broker.event.EventSource;
-import io.covey.broker.delivery.Receiver;
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.QueueConsumer;
+import io.covey.broker.delivery.Receiver;
 import io.covey.broker.event.EventReports;
+import io.covey.broker.event.EventSource;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.publish.PublishPipeline;
-import io.covey.broker.publish.Publisher;
 import io.covey.broker.runtime.ActiveTracer;
-import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
-import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.runtime.TimerWheel;
-import io.covey.broker.shared.GroupMember;
-import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientConnection;
-import io.covey.broker.spi.ClientInput;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.Tracer;
-import io.covey.broker.subscribe.ConnectionSubscriptions;
-import io.covey.broker.subscribe.SubscribingClient;
+import io.covey.broker.takeover.Contender;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.connection.Connection;
-import io.covey.connection.ConnectionSnapshot;
-import io.covey.connection.delivery.LeasedDeliveries;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.connection.spi.OpenRequest;
-import io.covey.connection.spi.Permissions;
-import io.covey.connection.spi.SharedDeliveryCallback;
-import io.covey.connection.subscribe.SubscriptionChange;
-import io.covey.protocol.Delivery;
-import io.covey.protocol.Message;
-import io.covey.protocol.ProtocolVersion;
-import io.covey.protocol.ProtocolViolation;
-import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
-import io.covey.protocol.packet.ControlPacket;
-import io.covey.protocol.packet.Publish;
-import io.covey.routing.Subscription;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +76,6 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         DRAINING,
         REPORTING,
         OVER
-
     }
 
     public ShardConnection(
@@ -188,7 +161,6 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         return epoch;
     }
 
-
     @Override
     public @Nullable Tracer tracer() {
         Tracer tracer = tracing.get();
@@ -229,26 +201,15 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         return phase == Phase.DRAINING || phase == Phase.REPORTING;
     }
 
-
-
-
-
-
     boolean isBeforeOpen() {
         return phase == Phase.NEW || phase == Phase.OPENING || phase == Phase.WAITING;
     }
-
-
-
-
 
     @Override
     public void settle() {
         pipeline.run();
         drain();
     }
-
-
 
     // Opening.
 
@@ -320,7 +281,6 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         }
     }
 
-
     @Override
     public long openingNumber() {
         return opening.number();
@@ -336,41 +296,10 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         opening.beginWaiting();
     }
 
-
     @Override
     public @Nullable ClientDetails takeDetails() {
         return effects.takeDetails();
     }
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 
     // Closing.
 
@@ -418,7 +347,6 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         return leaving;
     }
 
-
     /** Reports the close once all publishes are complete. */
     void drain() {
         ConnectionTeardown leaving = departure;
@@ -447,8 +375,4 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         output.close();
         input.stopTimer();
     }
-
-
-
-
 }

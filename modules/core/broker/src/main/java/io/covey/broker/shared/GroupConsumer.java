@@ -1,10 +1,10 @@
 package io.covey.broker.shared;
 
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
-import io.covey.connection.delivery.LeasedDeliveries;
+import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's subscription to a group (ADR 0008). Leased messages wait here until the client can take them, so that
+ * One connection's subscription to a group (ADR 0008). Lent messages wait here until the client can take them, so that
  * they can still go to another member. Confined to the shard's event loop.
  */
 final class GroupConsumer {
@@ -39,23 +39,23 @@ final class GroupConsumer {
     private final SharedMemberships owner;
     private final GroupMember connection;
     private final GroupConsumers shard;
-    private final ArrayDeque<LeasedMessage> prefetched = new ArrayDeque<>(1);
-    private final BoundLeases bound;
+    private final ArrayDeque<LentMessage> prefetched = new ArrayDeque<>(1);
+    private final BoundLoans bound;
     private Subscription subscription;
     private int[] subscriptionIds;
 
     /** By part; null where a feed has to be attached. */
-    private @Nullable LeaseFeed[] feeds = new @Nullable LeaseFeed[1];
+    private @Nullable LoanFeed[] feeds = new @Nullable LoanFeed[1];
 
     private int backloggedFeeds;
 
-    /** The state flags of {@link LeaseReport}. */
+    /** The state flags of {@link LoanReport}. */
     private int flags;
 
     /** The messages that are sent or begun, and not completed. */
     private int inFlight;
 
-    /** How many messages in flight are {@link LeasedMessage#downgraded}. */
+    /** How many messages in flight are {@link LentMessage#downgraded}. */
     private int downgraded;
 
     /** The session's sequences below this one may be older messages of the group. */
@@ -83,7 +83,7 @@ final class GroupConsumer {
         this.owner = owner;
         this.connection = connection;
         this.shard = shard;
-        this.bound = new BoundLeases(this, connection, shard);
+        this.bound = new BoundLoans(this, connection, shard);
         this.subscription = subscription;
         this.subscriptionIds = LocalSubscriptions.idsOf(subscription);
     }
@@ -99,14 +99,14 @@ final class GroupConsumer {
     }
 
     boolean isSubscribed() {
-        return !has(LeaseReport.LEAVING | LeaseReport.CLOSED);
+        return !has(LoanReport.LEAVING | LoanReport.CLOSED);
     }
 
     boolean isClosed() {
-        return has(LeaseReport.CLOSED);
+        return has(LoanReport.CLOSED);
     }
 
-    /** Returns whether the group leases its messages, and so needs no progress reports of the session. */
+    /** Returns whether the group lends its messages, and so needs no progress reports of the session. */
     boolean isAttached() {
         return inheritedBelow != UNKNOWN;
     }
@@ -126,8 +126,8 @@ final class GroupConsumer {
         }
     }
 
-    private void forEachFeed(Consumer<LeaseFeed> action) {
-        for (LeaseFeed feed : feeds) {
+    private void forEachFeed(Consumer<LoanFeed> action) {
+        for (LoanFeed feed : feeds) {
             if (feed != null) {
                 action.accept(feed);
             }
@@ -144,10 +144,10 @@ final class GroupConsumer {
             }
             wake();
             if (shard.isEnabled()) {
-                LeaseFeed feed = shard.open(this, QueueName.ofGroup(subscription.filter(), part));
+                LoanFeed feed = shard.open(this, QueueName.ofGroup(subscription.filter(), part));
                 feeds[part] = feed;
                 // Before the first tick, the messages that the session returns may follow this command in the lane.
-                LeasedDeliveries client = connection.leased();
+                LentDeliveries client = connection.lent();
                 feed.attach(connection, ticks > 0 && client != null && client.isIdle());
             }
         }
@@ -161,14 +161,14 @@ final class GroupConsumer {
 
     void spread() {
         if (feeds.length == 1) {
-            set(LeaseReport.SPREAD, true);
+            set(LoanReport.SPREAD, true);
             feeds = Arrays.copyOf(feeds, GroupLayout.PARTS + 1);
             attach();
         }
     }
 
     /** Forgets a feed that has ended, or whose queue does not exist. */
-    void detached(LeaseFeed feed) {
+    void detached(LoanFeed feed) {
         setBacklogged(feed, false);
         feeds[feed.queue().part()] = null;
         take(prefetched, feed);
@@ -179,14 +179,14 @@ final class GroupConsumer {
     /** Returns the unsent messages after UNSUBSCRIBE. The client may still complete the others [MQTT-3.10.4-3]. */
     void leave() {
         if (!isClosed()) {
-            flags |= LeaseReport.LEAVING;
+            flags |= LoanReport.LEAVING;
             forEachFeed(this::recall);
             closeIfComplete();
         }
     }
 
     private void closeIfComplete() {
-        if (has(LeaseReport.LEAVING) && inFlight == 0) {
+        if (has(LoanReport.LEAVING) && inFlight == 0) {
             close();
         }
     }
@@ -194,9 +194,9 @@ final class GroupConsumer {
     /** Returns all messages that are not completed or transferred. */
     void close() {
         if (!isClosed()) {
-            flags |= LeaseReport.CLOSED;
+            flags |= LoanReport.CLOSED;
             prefetched.clear();
-            forEachFeed(LeaseFeed::recallAll);
+            forEachFeed(LoanFeed::recallAll);
         }
     }
 
@@ -206,8 +206,8 @@ final class GroupConsumer {
      * Returns how many messages of one queue this member may hold. In total, that is what the client can have in flight,
      * and what it handles in about one tick. Queues with a backlog divide that among them.
      */
-    int window(LeaseFeed feed) {
-        if (has(LeaseReport.OVERDUE) && has(LeaseReport.BUSY)) {
+    int window(LoanFeed feed) {
+        if (has(LoanReport.OVERDUE) && has(LoanReport.BUSY)) {
             return 0;
         }
         int total = Math.min(IN_FLIGHT_MAX, 2 * connection.receiveMaximum())
@@ -216,7 +216,7 @@ final class GroupConsumer {
         return (total + queues - 1) / queues;
     }
 
-    void setBacklogged(LeaseFeed feed, boolean now) {
+    void setBacklogged(LoanFeed feed, boolean now) {
         if (feed.backlogged != now) {
             feed.backlogged = now;
             backloggedFeeds += now ? 1 : -1;
@@ -224,15 +224,15 @@ final class GroupConsumer {
         }
     }
 
-    void arrived(LeaseFeed feed, long sequence, Message message, int slot) {
+    void arrived(LoanFeed feed, long sequence, Message message, int slot) {
         if (inFlight == 0 && prefetched.isEmpty()) {
             progressAtTick = ticks;
         }
-        prefetched.add(new LeasedMessage(feed, sequence, message, slot, ticks));
+        prefetched.add(new LentMessage(feed, sequence, message, slot, ticks));
         wake();
     }
 
-    void completed(LeasedMessage message) {
+    void completed(LentMessage message) {
         inFlight--;
         downgraded -= message.downgraded ? 1 : 0;
         handled++;
@@ -240,7 +240,7 @@ final class GroupConsumer {
         message.feed.complete(message.sequence);
     }
 
-    void begun(List<LeasedMessage> messages, Result.Settled.Outcome outcome) {
+    void begun(List<LentMessage> messages, Result.Settled.Outcome outcome) {
         bound.begun(messages, outcome);
     }
 
@@ -248,31 +248,31 @@ final class GroupConsumer {
         return bound.isTransferring(message);
     }
 
-    void declined(LeasedMessage message) {
+    void declined(LentMessage message) {
         inFlight--;
         paused = true;
         message.feed.declined();
         if (isSubscribed()) {
-            set(LeaseReport.BUSY, true);
+            set(LoanReport.BUSY, true);
             recall(message.feed);
             wake();
         }
     }
 
     /** Returns a queue's unsent messages for an idle member, unless the client has caught up. */
-    void yieldPrefetched(LeaseFeed feed) {
-        List<LeasedMessage> unsent = has(LeaseReport.BUSY) ? take(prefetched, feed) : List.of();
+    void yieldPrefetched(LoanFeed feed) {
+        List<LentMessage> unsent = has(LoanReport.BUSY) ? take(prefetched, feed) : List.of();
         if (!unsent.isEmpty()) {
             feed.recall(unsent);
         }
     }
 
-    private void recall(LeaseFeed feed) {
+    private void recall(LoanFeed feed) {
         feed.recall(take(prefetched, feed));
     }
 
-    private static List<LeasedMessage> take(ArrayDeque<LeasedMessage> from, LeaseFeed feed) {
-        List<LeasedMessage> taken = new ArrayList<>();
+    private static List<LentMessage> take(ArrayDeque<LentMessage> from, LoanFeed feed) {
+        List<LentMessage> taken = new ArrayList<>();
         from.removeIf(message -> message.feed == feed && taken.add(message));
         return taken;
     }
@@ -293,37 +293,37 @@ final class GroupConsumer {
         active = !isClosed()
                 && (inFlight > 0
                         || !prefetched.isEmpty()
-                        || has(LeaseReport.BUSY | LeaseReport.OVERDUE)
-                        || !has(LeaseReport.RESUMED));
+                        || has(LoanReport.BUSY | LoanReport.OVERDUE)
+                        || !has(LoanReport.RESUMED));
         return !active;
     }
 
     /** Sends what the client can take now. Returns whether it has sent anything. */
-    boolean pump(LeasedDeliveries client) {
+    boolean pump(LentDeliveries client) {
         if (!isAttached() || isClosed()) {
             return false;
         }
         if (connection.persistent()) {
             bound.follow(client);
         }
-        if (!has(LeaseReport.RESUMED)) {
-            set(LeaseReport.RESUMED, client.hasCompleted(0, inheritedBelow));
+        if (!has(LoanReport.RESUMED)) {
+            set(LoanReport.RESUMED, client.hasCompleted(0, inheritedBelow));
         }
         boolean sent = false;
         while (sendBound(client) || (!prefetched.isEmpty() && hasCapacity(client) && sendNext(client))) {
             sent = true;
         }
-        if (has(LeaseReport.BUSY | LeaseReport.OVERDUE) && prefetched.isEmpty() && hasCapacity(client)) {
-            set(LeaseReport.BUSY, false);
+        if (has(LoanReport.BUSY | LoanReport.OVERDUE) && prefetched.isEmpty() && hasCapacity(client)) {
+            set(LoanReport.BUSY, false);
         }
-        if (has(LeaseReport.OVERDUE) && (progressAtTick == ticks || inFlight == 0) && !has(LeaseReport.BUSY)) {
-            set(LeaseReport.OVERDUE, false);
+        if (has(LoanReport.OVERDUE) && (progressAtTick == ticks || inFlight == 0) && !has(LoanReport.BUSY)) {
+            set(LoanReport.OVERDUE, false);
         }
         closeIfComplete();
         return sent;
     }
 
-    private boolean hasCapacity(LeasedDeliveries client) {
+    private boolean hasCapacity(LentDeliveries client) {
         return !paused
                 && !awaitsSession
                 && !awaitsDowngraded()
@@ -341,9 +341,9 @@ final class GroupConsumer {
     }
 
     /** Returns whether the member needs a place of the Receive Maximum, and has less than half of them. */
-    boolean wantsPlace(LeasedDeliveries client) {
+    boolean wantsPlace(LentDeliveries client) {
         boolean waits = bound.unsent.isEmpty()
-                ? !prefetched.isEmpty() || has(LeaseReport.BUSY)
+                ? !prefetched.isEmpty() || has(LoanReport.BUSY)
                 : !bound.unsent.element().isTransferred();
         return waits
                 && 2 * (inFlight - bound.unsent.size()) < connection.receiveMaximum()
@@ -351,8 +351,8 @@ final class GroupConsumer {
     }
 
     /** Sends the next message that is not transferred, once its queue has bound it to this member. */
-    private boolean sendBound(LeasedDeliveries client) {
-        LeasedMessage next = bound.unsent.peek();
+    private boolean sendBound(LentDeliveries client) {
+        LentMessage next = bound.unsent.peek();
         Delivery delivery = next == null ? null : next.delivery;
         if (next == null || delivery == null || !next.bound || client.quota() <= 0) {
             return false;
@@ -361,7 +361,7 @@ final class GroupConsumer {
             client.send(bound.unsent.remove(), delivery, shard.clock.nowMillis());
             bound.follow(client);
         } else {
-            List<LeasedMessage> unsent = new ArrayList<>();
+            List<LentMessage> unsent = new ArrayList<>();
             bound.unsent.removeIf(each -> each.feed == next.feed && !each.isTransferred() && unsent.add(each));
             inFlight -= unsent.size();
             unsent.addAll(take(prefetched, next.feed));
@@ -370,8 +370,8 @@ final class GroupConsumer {
         return true;
     }
 
-    private boolean sendNext(LeasedDeliveries client) {
-        LeasedMessage next = bound.nextSendable(prefetched, subscription.qos());
+    private boolean sendNext(LentDeliveries client) {
+        LentMessage next = bound.nextSendable(prefetched, subscription.qos());
         if (next == null) {
             return false;
         }
@@ -394,13 +394,13 @@ final class GroupConsumer {
         return true;
     }
 
-    private static boolean accepts(Delivery delivery, LeasedDeliveries client) {
+    private static boolean accepts(Delivery delivery, LentDeliveries client) {
         return client.mayReceive(delivery.message().topic()) && client.fits(delivery);
     }
 
     /** Returns a message that the client cannot take, with the later ones of its queue, which must not overtake it. */
-    private void reject(List<LeasedMessage> unsent, LeasedDeliveries client) {
-        LeaseFeed feed = unsent.get(0).feed;
+    private void reject(List<LentMessage> unsent, LentDeliveries client) {
+        LoanFeed feed = unsent.get(0).feed;
         unsent.forEach(each -> feed.rejections().examine(delivery(each.message), client));
         handled += unsent.size();
         feed.recall(unsent);
@@ -424,7 +424,7 @@ final class GroupConsumer {
 
     void tick() {
         ticking = false;
-        LeasedDeliveries client = connection.leased();
+        LentDeliveries client = connection.lent();
         if (client == null || isClosed()) {
             return;
         }
@@ -444,9 +444,9 @@ final class GroupConsumer {
         boolean pending = inFlight > 0
                 || !prefetched.isEmpty()
                 || handledBefore > 0
-                || has(LeaseReport.BUSY)
+                || has(LoanReport.BUSY)
                 || client.isWithholding();
-        for (LeaseFeed feed : feeds) {
+        for (LoanFeed feed : feeds) {
             if (feed != null) {
                 if (feed.hasRegainedAccess(client, true)) {
                     recall(feed);
@@ -460,14 +460,14 @@ final class GroupConsumer {
     }
 
     private void detectDelay() {
-        LeasedMessage oldest = prefetched.peek();
+        LentMessage oldest = prefetched.peek();
         if (oldest != null && ticks - oldest.arrivedAtTick >= BUSY_TICKS) {
-            set(LeaseReport.BUSY, true);
+            set(LoanReport.BUSY, true);
         }
         long idleMillis = (long) (ticks - progressAtTick - 1) * GroupConsumers.TICK_MILLIS;
         if ((inFlight > 0 || oldest != null) && idleMillis >= shard.policies.stallMillis()) {
-            if (!has(LeaseReport.OVERDUE) || (oldest != null && has(LeaseReport.BUSY))) {
-                flags |= LeaseReport.OVERDUE;
+            if (!has(LoanReport.OVERDUE) || (oldest != null && has(LoanReport.BUSY))) {
+                flags |= LoanReport.OVERDUE;
                 forEachFeed(this::recall);
             }
         }

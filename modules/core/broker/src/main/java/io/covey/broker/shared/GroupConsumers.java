@@ -6,7 +6,7 @@ import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.SharedPolicies;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.control.EventLoop;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The group members on this shard: forwards leases to them, merges their reports per queue, and runs their timer.
+ * The group members on this shard: forwards loans to them, merges their reports per queue, and runs their timer.
  * Confined to the shard's event loop.
  */
 public final class GroupConsumers {
@@ -39,9 +39,9 @@ public final class GroupConsumers {
     private final ShardStatus status;
     private final NodeState state;
     private final NodeLink link;
-    private final Map<Long, LeaseFeed> feeds = new HashMap<>();
+    private final Map<Long, LoanFeed> feeds = new HashMap<>();
     private final Map<QueueName, QueueReports> reports = new HashMap<>();
-    private final Map<ShardAddress, List<LeaseGrant>> outgoing = new LinkedHashMap<>();
+    private final Map<ShardAddress, List<LoanGrant>> outgoing = new LinkedHashMap<>();
     private long outgoingBytes;
     private long lastFeed;
 
@@ -69,42 +69,42 @@ public final class GroupConsumers {
         this.policies = policies;
     }
 
-    /** Returns whether the cluster's format version has leases. */
+    /** Returns whether the cluster's format version has loans. */
     boolean isEnabled() {
-        return state.members().formatVersion() >= FormatVersion.GROUP_LEASES;
+        return state.members().formatVersion() >= FormatVersion.GROUP_LOANS;
     }
 
-    LeaseFeed open(GroupConsumer consumer, QueueName queue) {
+    LoanFeed open(GroupConsumer consumer, QueueName queue) {
         QueueReports merged = reports.computeIfAbsent(queue, name -> new QueueReports(name, self, lanes.lane(name)));
         merged.feeds++;
-        LeaseFeed feed = new LeaseFeed(++lastFeed, consumer, merged, this);
+        LoanFeed feed = new LoanFeed(++lastFeed, consumer, merged, this);
         feeds.put(feed.id, feed);
         return feed;
     }
 
-    void close(LeaseFeed feed, QueueReports merged) {
+    void close(LoanFeed feed, QueueReports merged) {
         feeds.remove(feed.id);
         if (--merged.feeds == 0) {
             reports.remove(merged.queue);
         }
     }
 
-    /** Passes leases to their connections, on this or another shard. */
-    public void granted(List<LeaseGrant> grants) {
+    /** Passes loans to their connections, on this or another shard. */
+    public void granted(List<LoanGrant> grants) {
         for (int i = 0; i < grants.size(); i++) {
-            LeaseGrant grant = grants.get(i);
+            LoanGrant grant = grants.get(i);
             if (!grant.shard().equals(self)) {
                 forward(grant);
                 continue;
             }
-            LeaseFeed feed = feeds.get(grant.feed());
+            LoanFeed feed = feeds.get(grant.feed());
             if (feed != null) {
                 feed.granted(grant);
             }
         }
     }
 
-    private void forward(LeaseGrant grant) {
+    private void forward(LoanGrant grant) {
         if (outgoing.isEmpty()) {
             loop.atEndOfTurn(this::flush);
         }
@@ -118,7 +118,7 @@ public final class GroupConsumers {
     }
 
     private void flush() {
-        outgoing.forEach((shard, grants) -> link.send(shard, new ShardMessage.Leases(grants)));
+        outgoing.forEach((shard, grants) -> link.send(shard, new ShardMessage.Loans(grants)));
         outgoing.clear();
         outgoingBytes = 0;
     }

@@ -1,21 +1,21 @@
 package io.covey.broker.shared;
 
+import io.covey.broker.delivery.Receiver;
+import io.covey.broker.link.ShardMessage;
+import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.BackPressureSource;
-import io.covey.protocol.Delivery;
-import io.covey.protocol.Message;
-import org.jspecify.annotations.Nullable;
-import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
-import io.covey.broker.delivery.Receiver;
 import io.covey.bucket.command.Result;
-import io.covey.broker.registry.SessionHandle;
-import io.covey.broker.link.ShardMessage;
+import io.covey.connection.delivery.OutboundDeliveries;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.routing.SharedRoute;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shard's only access to the groups of format version 8. Those send QoS 1 and 2 messages to transient members
- * directly or as offers, instead of leasing them. Confined to the shard's event loop.
+ * directly or as offers, instead of lending them. Confined to the shard's event loop.
  */
 public interface LegacyGroups {
     /** Returns a full channel if the channels to all of a group's members are full, otherwise null. */

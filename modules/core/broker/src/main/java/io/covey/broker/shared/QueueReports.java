@@ -4,7 +4,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.MergedCommand;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
 import io.covey.routing.ShardAddress;
@@ -17,7 +17,7 @@ final class QueueReports implements MergedCommand {
     final QueueName queue;
     final Lane lane;
     private final ShardAddress self;
-    private List<LeaseFeed> pending = new ArrayList<>();
+    private List<LoanFeed> pending = new ArrayList<>();
 
     /** The number of open feeds. */
     int feeds;
@@ -29,7 +29,7 @@ final class QueueReports implements MergedCommand {
     }
 
     /** Includes a feed's report in the next batch. Must not be called again until that batch has taken it. */
-    void add(LeaseFeed feed) {
+    void add(LoanFeed feed) {
         pending.add(feed);
         if (pending.size() == 1) {
             lane.submit(this);
@@ -38,17 +38,17 @@ final class QueueReports implements MergedCommand {
 
     @Override
     public void take(List<Command> commands, List<Consumer<? super Result>> handlers) {
-        List<LeaseFeed> taken = pending;
+        List<LoanFeed> taken = pending;
         pending = new ArrayList<>();
-        List<LeaseReport> reports = new ArrayList<>(taken.size());
+        List<LoanReport> reports = new ArrayList<>(taken.size());
         taken.forEach(feed -> reports.add(feed.takeReport()));
         commands.add(new GroupCommand.Settle(queue, self, reports));
         handlers.add(result -> settled(taken, ((Result.Settled) result).outcomes()));
     }
 
-    private static void settled(List<LeaseFeed> taken, List<Result.Settled.Outcome> outcomes) {
+    private static void settled(List<LoanFeed> taken, List<Result.Settled.Outcome> outcomes) {
         int next = 0;
-        for (LeaseFeed feed : taken) {
+        for (LoanFeed feed : taken) {
             boolean hasOutcome = next < outcomes.size() && outcomes.get(next).feed() == feed.id;
             feed.settled(hasOutcome ? outcomes.get(next++) : null);
         }

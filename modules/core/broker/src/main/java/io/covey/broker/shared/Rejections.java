@@ -1,7 +1,7 @@
 package io.covey.broker.shared;
 
-import io.covey.bucket.command.LeaseReport;
-import io.covey.connection.delivery.LeasedDeliveries;
+import io.covey.bucket.command.LoanReport;
+import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The topics and sizes that a connection has rejected, so that one queue leases such messages to other members. */
+/** The topics and sizes that a connection has rejected, so that one queue lends such messages to other members. */
 final class Rejections {
     /** How many topics are authorized again per check. */
     private static final int CHECKED_MAX = 16;
@@ -20,10 +20,10 @@ final class Rejections {
     private long packetBytesMax = Long.MAX_VALUE;
 
     /** Records why the client cannot take a message, if it cannot. */
-    void examine(Delivery delivery, LeasedDeliveries client) {
+    void examine(Delivery delivery, LentDeliveries client) {
         Message message = delivery.message();
         if (!client.mayReceive(message.topic())) {
-            if (topics.size() >= LeaseReport.DENIED_TOPICS_MAX) {
+            if (topics.size() >= LoanReport.DENIED_TOPICS_MAX) {
                 clear();
             }
             if (unreported.add(message.topic())) {
@@ -44,7 +44,7 @@ final class Rejections {
      * @param thorough whether to check more than one
      * @return whether one is allowed now, in which case all are forgotten
      */
-    boolean clearIfAllowed(LeasedDeliveries client, boolean thorough) {
+    boolean clearIfAllowed(LentDeliveries client, boolean thorough) {
         for (int i = Math.min(topics.size(), thorough ? CHECKED_MAX : 1); i > 0; i--) {
             String topic = topics.remove();
             topics.add(topic);
@@ -63,9 +63,9 @@ final class Rejections {
     }
 
     /** Returns a recall with the changes since the last one. */
-    LeaseReport.Recall takeRecall(long fromSequence, long[] unsent, int messages) {
-        LeaseReport.Recall recall = new LeaseReport.Recall(
-                fromSequence, unsent, messages, cleared, List.copyOf(unreported), packetBytesMax);
+    LoanReport.Recall takeRecall(long fromSequence, long[] unsent, int messages) {
+        LoanReport.Recall recall =
+                new LoanReport.Recall(fromSequence, unsent, messages, cleared, List.copyOf(unreported), packetBytesMax);
         unreported.clear();
         cleared = false;
         return recall;

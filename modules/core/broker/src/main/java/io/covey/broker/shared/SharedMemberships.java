@@ -3,7 +3,7 @@ package io.covey.broker.shared;
 import io.covey.broker.lane.Lane;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
-import io.covey.connection.delivery.LeasedDeliveries;
+import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class SharedMemberships {
     /** Polls, because an ACL change is not announced. The client may have left the group of a withheld message. */
     private void retryWithheldLater() {
         shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, () -> {
-            LeasedDeliveries client = shard.mayServe() ? connection.leased() : null;
+            LentDeliveries client = shard.mayServe() ? connection.lent() : null;
             if (client != null && client.isWithholding()) {
                 client.sendWithheld(shard.clock.nowMillis());
                 retryWithheldLater();
@@ -133,9 +133,9 @@ public final class SharedMemberships {
         groups.join(connection, subscription, UNKNOWN, result -> {});
     }
 
-    /** Sends the leased messages that the client can take now. Call it whenever it may have gained capacity. */
+    /** Sends the lent messages that the client can take now. Call it whenever it may have gained capacity. */
     public void pump() {
-        LeasedDeliveries client = active.isEmpty() || pumping ? null : connection.leased();
+        LentDeliveries client = active.isEmpty() || pumping ? null : connection.lent();
         if (client == null) {
             return;
         }
@@ -155,7 +155,7 @@ public final class SharedMemberships {
 
     /** Includes a subscription in {@link #pump} until it is idle. */
     void activate(GroupConsumer consumer) {
-        LeasedDeliveries client = connection.leased();
+        LentDeliveries client = connection.lent();
         if (!(active instanceof ArrayList)) {
             active = new ArrayList<>(1);
             if (client != null) {
@@ -175,7 +175,10 @@ public final class SharedMemberships {
             groups.submit(
                     filter,
                     new SharedCommand.Leave(
-                            filter, connection.clientId(), connection.session().incarnation(), connection.session().epoch()),
+                            filter,
+                            connection.clientId(),
+                            connection.session().incarnation(),
+                            connection.session().epoch()),
                     result -> {});
         }
     }
@@ -200,7 +203,10 @@ public final class SharedMemberships {
             if (connection.persistent()) {
                 groups.submit(
                         filter,
-                        new SharedCommand.MemberOffline(filter, connection.clientId(), connection.session().epoch()),
+                        new SharedCommand.MemberOffline(
+                                filter,
+                                connection.clientId(),
+                                connection.session().epoch()),
                         result -> {});
             } else {
                 leave(filter);

@@ -11,7 +11,7 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -55,7 +55,7 @@ class LaneTest {
         };
         Lanes.OutboxHandler noOutbox = new Lanes.OutboxHandler() {
             @Override
-            public void leased(List<LeaseGrant> grants) {}
+            public void lent(List<LoanGrant> grants) {}
 
             @Override
             public void created(int partition, OutboxEntry entry) {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.command.DeduplicationId;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.connection.spi.ConnectionEvent;
@@ -147,14 +147,14 @@ class NodeMessageCodecTest {
 
     @Test
     void leasesAreReadAsTheyWereWritten() {
-        List<NodeMessage> leases = List.of(new ShardMessage.Leases(List.of(
-                new LeaseGrant(SHARD, 1, 2, 5, LeaseGrant.BACKLOGGED, List.of(MESSAGE, MESSAGE), new int[] {1_024, 0}),
-                new LeaseGrant(SHARD, 6, 7, 7, LeaseGrant.SPREAD, List.of(), new int[0]))));
+        List<NodeMessage> loans = List.of(new ShardMessage.Loans(List.of(
+                new LoanGrant(SHARD, 1, 2, 5, LoanGrant.BACKLOGGED, List.of(MESSAGE, MESSAGE), new int[] {1_024, 0}),
+                new LoanGrant(SHARD, 6, 7, 7, LoanGrant.SPREAD, List.of(), new int[0]))));
         List<NodeMessage> read = new ArrayList<>();
 
-        NodeMessageCodec.read(new ByteReader(written(leases)), (to, message) -> read.add(message));
+        NodeMessageCodec.read(new ByteReader(written(loans)), (to, message) -> read.add(message));
 
-        assertThat(read).usingRecursiveComparison().isEqualTo(leases);
+        assertThat(read).usingRecursiveComparison().isEqualTo(loans);
     }
 
     @Test

@@ -30,8 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Groups of format version 8 that have messages in flight when the version rises. */
 @NullMarked
 class GroupConversionTest {
-    private final GroupFixture groups =
-            new GroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_LEASES - 1), 50);
+    private final GroupFixture groups = new GroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_LOANS - 1), 50);
     private final List<TestClient> devices = groups.devices(4);
     private int rounds;
 
@@ -58,7 +57,7 @@ class GroupConversionTest {
 
     private void raiseFormatWhilePublishing(QoS qos) {
         publish(qos);
-        groups.cluster.atFormat(FormatVersion.GROUP_LEASES);
+        groups.cluster.atFormat(FormatVersion.GROUP_LOANS);
         publish(qos);
     }
 
@@ -178,7 +177,7 @@ class GroupConversionTest {
         groups.cluster.buckets.script = submission -> TestBuckets.Fault.NONE;
 
         TestClient early = reconnectsBeforeRaise ? groups.connect("a") : null;
-        groups.cluster.atFormat(FormatVersion.GROUP_LEASES);
+        groups.cluster.atFormat(FormatVersion.GROUP_LOANS);
         for (int i = 0; i < 5; i++) {
             groups.cluster.tick(); // without redelivering the outboxes
         }
@@ -197,7 +196,7 @@ class GroupConversionTest {
         TestClient first = groups.connect("b");
         buckets.outdated.add(
                 buckets.submissions.get(buckets.submissions.size() - 1).partition());
-        groups.cluster.atFormat(FormatVersion.GROUP_LEASES);
+        groups.cluster.atFormat(FormatVersion.GROUP_LOANS);
         first.subscribe(GroupFixture.filter("sticky"), QoS.EXACTLY_ONCE);
         first.acknowledges = false;
         groups.passSeconds(1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How leased messages interact with the persistent session of their member. */
+/** How lent messages interact with the persistent session of their member. */
 @NullMarked
 class GroupMemberSessionTest {
     private static final int PACKET_IDS = 65_535;
@@ -60,15 +60,15 @@ class GroupMemberSessionTest {
     }
 
     @Test
-    void aMemberCountsAsStuckWhileItsLeasesDoNotArrive() {
-        cluster.buckets.losesLeases = true;
+    void aMemberCountsAsStuckWhileItsLoansDoNotArrive() {
+        cluster.buckets.losesLoans = true;
         device.publish("t/x", "m", QoS.AT_LEAST_ONCE);
         groups.passSeconds(1);
         assertThat(groups.node().events.stuck).isZero();
         groups.passSeconds(40);
         assertThat(groups.node().events.stuck).isOne();
 
-        cluster.buckets.losesLeases = false;
+        cluster.buckets.losesLoans = false;
         groups.passSeconds(1);
 
         assertThat(member.payloads()).containsExactly("m");

@@ -93,7 +93,7 @@ class GroupReportTest {
 
     @Test
     void requiresFormatVersion9() {
-        GroupFixture old = new GroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_LEASES - 1), 50);
+        GroupFixture old = new GroupFixture(new TestCluster().atFormat(FormatVersion.GROUP_LOANS - 1), 50);
         GroupQueuesQuery query = new GroupQueuesQuery(GroupFixture.filter("any"), "");
 
         assertThat(old.node().node.ranking().supports(query)).isFalse();

@@ -135,7 +135,7 @@ class SharedQueueTest {
 
         TestClient quick = persistent(second, "quick");
         cluster.time.pass(100);
-        if (cluster.leases()) {
+        if (cluster.loans()) {
             assertThat(quick.payloads()).as("all that was never sent").containsExactly("5", "6", "3", "4");
             slow.breakConnection();
             cluster.time.pass(100);
@@ -221,7 +221,7 @@ class SharedQueueTest {
         TestClient back = first.client().connect("b", false, 3_600);
         cluster.time.pass(100);
 
-        if (cluster.leases()) {
+        if (cluster.loans()) {
             assertThat(all(a)).containsExactly("1", "2", "3", "4");
             assertThat(back.payloads()).isEmpty();
         } else {

@@ -172,7 +172,7 @@ class SharedSubscriptionTest {
 
         publish(publisher, "t", QoS.AT_LEAST_ONCE, 30);
 
-        if (cluster.leases()) {
+        if (cluster.loans()) {
             cluster.time.pass(200); // until the idle member takes over what was prefetched
         }
         assertThat(slow.payloads()).hasSize(3);
@@ -224,7 +224,7 @@ class SharedSubscriptionTest {
         cluster.time.pass(1_000);
 
         DropReport one = new DropReport("$share/g/t", DropReport.Cause.GROUP_ENDED, 0, "t", 1);
-        if (cluster.leases()) {
+        if (cluster.loans()) {
             assertThat(cluster.buckets
                             .owner(Partitions.ofShared("$share/g/t", TestCluster.PARTITIONS))
                             .takeDrops())

@@ -147,7 +147,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     SETTLE_OFFERS,
                     DECLINE_TRANSFER,
                     ATTACH_TO_GROUP,
-                    SETTLE_LEASES,
+                    SETTLE_LOANS,
                     UPDATE_GROUP,
                     EVICT_MESSAGES,
                     ENFORCE_LIMITS,

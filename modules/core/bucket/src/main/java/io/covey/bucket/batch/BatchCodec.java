@@ -1,6 +1,6 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.UnknownFormatException;
@@ -23,7 +23,7 @@ public final class BatchCodec {
 
     // The flags of a result.
     private static final int ROUTES_CHANGED = 1;
-    private static final int WITH_LEASES = 2;
+    private static final int WITH_LOANS = 2;
 
     private BatchCodec() {}
 
@@ -70,14 +70,14 @@ public final class BatchCodec {
         ListCodec.write(result.results(), ResultCodec::write, out);
         RouteDelta routes = result.routes();
         out.varLong(routes.version())
-                .u8((routes.changed() ? ROUTES_CHANGED : 0) | (result.leases().isEmpty() ? 0 : WITH_LEASES));
+                .u8((routes.changed() ? ROUTES_CHANGED : 0) | (result.loans().isEmpty() ? 0 : WITH_LOANS));
         if (routes.changed()) {
             ListCodec.write(routes.added(), ByteWriter::string, out);
             ListCodec.write(routes.removed(), ByteWriter::string, out);
         }
         ListCodec.write(result.outbox(), (writer, entry) -> entry.write(writer), out);
-        if (!result.leases().isEmpty()) {
-            ListCodec.write(result.leases(), LeaseGrant::write, out);
+        if (!result.loans().isEmpty()) {
+            ListCodec.write(result.loans(), LoanGrant::write, out);
         }
     }
 
@@ -95,7 +95,7 @@ public final class BatchCodec {
                 results,
                 routes,
                 ListCodec.read(in, OutboxEntry::read),
-                (flags & WITH_LEASES) != 0 ? ListCodec.read(in, LeaseGrant::read) : List.of());
+                (flags & WITH_LOANS) != 0 ? ListCodec.read(in, LoanGrant::read) : List.of());
     }
 
     private static int checkFormat(String what, int format) {

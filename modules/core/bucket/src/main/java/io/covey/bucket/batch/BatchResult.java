@@ -1,7 +1,7 @@
 package io.covey.bucket.batch;
 
 import io.covey.bucket.command.EmptyResults;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
@@ -15,13 +15,13 @@ import java.util.List;
  * @param routes how this batch changed the bucket's routes
  * @param outbox new outbox entries that the sender must deliver to other buckets, at most 4 MiB. The bucket keeps them,
  *     and lists them again in replies to {@code Command.Tick}, until {@code Command.FinishOutbox}
- * @param leases notifications that the sender must forward to the shards of group members. They are not cached
+ * @param loans notifications that the sender must forward to the shards of group members. They are not cached
  */
-public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox, List<LeaseGrant> leases) {
+public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox, List<LoanGrant> loans) {
     /** The result of the no-op that {@link Batch#forLog} substitutes for a query. */
     static final Result NO_SESSION = new Result.SessionDescribed(null);
 
-    /** Creates a result without leases. */
+    /** Creates a result without loans. */
     public BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox) {
         this(results, routes, outbox, List.of());
     }
@@ -36,8 +36,8 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                 bytes += smallMessageBytes(opened.entries());
             }
         }
-        for (int i = 0; i < leases.size(); i++) {
-            for (Message message : leases.get(i).messages()) {
+        for (int i = 0; i < loans.size(); i++) {
+            for (Message message : loans.get(i).messages()) {
                 bytes += Message.isLarge(message.payload()) ? 0 : message.sizeBytes();
             }
         }
@@ -64,7 +64,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                         results.stream().map(BatchResult::forRetryCache).toList(), routes, outbox);
             }
         }
-        return leases.isEmpty() ? this : new BatchResult(results, routes, outbox);
+        return loans.isEmpty() ? this : new BatchResult(results, routes, outbox);
     }
 
     private static Result forRetryCache(Result result) {

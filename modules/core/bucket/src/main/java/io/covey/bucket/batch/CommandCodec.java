@@ -83,7 +83,7 @@ public final class CommandCodec {
             case DECLINE_TRANSFER ->
                 SharedCommandCodec.writeDeclineTransfer(out, (SharedCommand.DeclineTransfer) command);
             case RETURN_TO_GROUP -> SharedCommandCodec.writeReturnToGroup(out, (SharedCommand.ReturnToGroup) command);
-            case APPEND_TO_GROUP, ATTACH_TO_GROUP, SETTLE_LEASES, UPDATE_GROUP -> ((GroupCommand) command).write(out);
+            case APPEND_TO_GROUP, ATTACH_TO_GROUP, SETTLE_LOANS, UPDATE_GROUP -> ((GroupCommand) command).write(out);
             case EVICT_MESSAGES ->
                 MaintenanceCommandCodec.writeEvictMessages(out, (MaintenanceCommand.EvictMessages) command);
             case ENFORCE_LIMITS ->
@@ -164,7 +164,7 @@ public final class CommandCodec {
             case RETURN_TO_GROUP -> SharedCommandCodec.readReturnToGroup(in);
             case APPEND_TO_GROUP -> GroupCommand.Append.read(in);
             case ATTACH_TO_GROUP -> GroupCommand.Attach.read(in);
-            case SETTLE_LEASES -> GroupCommand.Settle.read(in);
+            case SETTLE_LOANS -> GroupCommand.Settle.read(in);
             case UPDATE_GROUP -> GroupCommand.Update.read(in);
             case EVICT_MESSAGES -> MaintenanceCommandCodec.readEvictMessages(in);
             case ENFORCE_LIMITS -> MaintenanceCommandCodec.readEnforceLimits(in);

@@ -9,7 +9,7 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command for one queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LEASES}. */
+/** A command for one queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LOANS}. */
 public sealed interface GroupCommand extends Command.SharedBase {
     /** Writes the fields, and returns {@code out}. */
     ByteWriter write(ByteWriter out);
@@ -47,7 +47,7 @@ public sealed interface GroupCommand extends Command.SharedBase {
     /**
      * A member's connection.
      *
-     * @param feed see {@link LeaseGrant#feed}
+     * @param feed see {@link LoanGrant#feed}
      * @param idle whether the client was known to have no unacknowledged, unsent or returning message when it attached
      */
     record Attachment(ShardAddress shard, long feed, String clientId, long incarnation, long epoch, boolean idle) {
@@ -67,7 +67,7 @@ public sealed interface GroupCommand extends Command.SharedBase {
     }
 
     /**
-     * Makes a queue lease messages to a connection. Returns {@link Result.Done}, or {@link Result.Fenced} if the queue
+     * Makes a queue lend messages to a connection. Returns {@link Result.Done}, or {@link Result.Fenced} if the queue
      * does not exist yet.
      *
      * @param spreadAfter the node's threshold for spreading the group, or 0 for never. The last to attach decides
@@ -91,22 +91,22 @@ public sealed interface GroupCommand extends Command.SharedBase {
     }
 
     /** Passes the reports of one shard's connections to a queue. Returns {@link Result.Settled}. */
-    record Settle(QueueName queue, ShardAddress shard, List<LeaseReport> reports) implements GroupCommand {
+    record Settle(QueueName queue, ShardAddress shard, List<LoanReport> reports) implements GroupCommand {
         @Override
         public CommandType type() {
-            return CommandType.SETTLE_LEASES;
+            return CommandType.SETTLE_LOANS;
         }
 
         @Override
         public ByteWriter write(ByteWriter out) {
             queue.write(out);
             shard.write(out);
-            ListCodec.write(reports, LeaseReport::write, out);
+            ListCodec.write(reports, LoanReport::write, out);
             return out;
         }
 
         public static Settle read(ByteReader in) {
-            return new Settle(QueueName.read(in), ShardAddress.read(in), ListCodec.read(in, LeaseReport::read));
+            return new Settle(QueueName.read(in), ShardAddress.read(in), ListCodec.read(in, LoanReport::read));
         }
     }
 

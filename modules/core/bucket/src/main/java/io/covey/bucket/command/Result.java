@@ -182,7 +182,7 @@ public sealed interface Result {
         /**
          * The response to one report.
          *
-         * @param nextSequence the sequence of the next lease, or {@link #DETACHED}
+         * @param nextSequence the sequence of the next loan, or {@link #DETACHED}
          * @param firstTransfer the outbox number of the first begun message's transfer; the others follow without gaps
          * @param lowestTransfer the lowest unfinished number of the outbox
          * @param orderedEpoch see {@link OutboxEffect.TransferToSession}

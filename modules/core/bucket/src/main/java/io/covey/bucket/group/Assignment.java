@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One pass that leases the waiting messages of a group's queue to its members. The queue must have an active member. */
+/** One pass that lends the waiting messages of a group's queue to its members. The queue must have an active member. */
 final class Assignment {
     /**
      * A part gives a member up to this many consecutive messages of one batch. They then share a notification, a socket write
@@ -21,12 +21,12 @@ final class Assignment {
     private static final int TURN_MESSAGES_MAX = 8;
 
     private final GroupQueue queue;
-    private final QueueLeases leases;
-    private final LeaseHolders.View view;
+    private final QueueLoans loans;
+    private final LoanHolders.View view;
     private final @Nullable KeyLocks keys;
     private final boolean mayTransfer;
     private final long nowMillis;
-    private @Nullable LeaseHolder inTurn;
+    private @Nullable LoanHolder inTurn;
     private int turnMessages;
 
     /**
@@ -41,15 +41,15 @@ final class Assignment {
     Assignment(GroupQueue queue, boolean mayTransfer, long nowMillis) {
         SharedStrategy strategy = queue.policy().strategy();
         this.queue = queue;
-        this.leases = queue.leases;
+        this.loans = queue.loans;
         this.view = queue.view();
-        this.keys = strategy.isOrdered() ? new KeyLocks(leases.holders, view, strategy) : null;
+        this.keys = strategy.isOrdered() ? new KeyLocks(loans.holders, view, strategy) : null;
         this.mayTransfer = mayTransfer;
         this.nowMillis = nowMillis;
     }
 
     /**
-     * Leases messages from the head of a backlog, and sets aside those that no member accepts.
+     * Lends messages from the head of a backlog, and sets aside those that no member accepts.
      *
      * @param lookahead how many messages may be skipped
      * @return whether a message may be waiting for a member that accepts it
@@ -60,12 +60,12 @@ final class Assignment {
         BitSet taken = new BitSet();
         List<QueuedMessage> unwanted = new ArrayList<>();
         RejectedKeys rejected = view.restricted && queue.keepsOrderOfRejected()
-                ? new RejectedKeys(leases.leasedSlots(), new BitSet())
+                ? new RejectedKeys(loans.lentSlots(), new BitSet())
                 : null;
         boolean remaining = false;
         for (int position = 0, skipped = 0; position < head.size() && skipped < lookahead; position++) {
             QueuedMessage entry = Objects.requireNonNull(head.at(position));
-            int slot = MessageLease.slotOf(entry);
+            int slot = Loan.slotOf(entry);
             boolean accepted = isAccepted(entry.held().message()) && (rejected == null || !rejected.blocked.get(slot));
             boolean movable = !accepted && !setAside && (rejected == null || !rejected.undecided.get(slot));
             if (movable || entry.isExpired(nowMillis)) {
@@ -76,7 +76,7 @@ final class Assignment {
             if (rejected != null) {
                 (accepted ? rejected.undecided : rejected.blocked).set(slot);
             }
-            if (accepted && lease(entry, setAside, position + 1 < from.backlog().size())) {
+            if (accepted && loan(entry, setAside, position + 1 < from.backlog().size())) {
                 taken.set(position);
                 continue;
             }
@@ -104,7 +104,7 @@ final class Assignment {
         if (!view.restricted) {
             return true;
         }
-        for (LeaseHolder holder : view.active) {
+        for (LoanHolder holder : view.active) {
             if (holder.accepts(message)) {
                 return true;
             }
@@ -114,19 +114,19 @@ final class Assignment {
 
     /** Returns whether no message can follow one that was skipped. */
     private boolean blocksAll() {
-        return !leases.holders.hasCapacity() || (keys == null ? !view.restricted || view.oneClient : keys.blocksAll());
+        return !loans.holders.hasCapacity() || (keys == null ? !view.restricted || view.oneClient : keys.blocksAll());
     }
 
-    private boolean lease(QueuedMessage entry, boolean setAside, boolean moreWaiting) {
-        LeaseHolder holder = keys == null ? nextInTurn(entry) : holderOfKey(keys, entry);
+    private boolean loan(QueuedMessage entry, boolean setAside, boolean moreWaiting) {
+        LoanHolder holder = keys == null ? nextInTurn(entry) : holderOfKey(keys, entry);
         if (holder != null) {
-            leases.lease(holder, entry, setAside, moreWaiting);
+            loans.loan(holder, entry, setAside, moreWaiting);
         }
         return holder != null;
     }
 
-    private @Nullable LeaseHolder nextInTurn(QueuedMessage entry) {
-        LeaseHolder holder = inTurn;
+    private @Nullable LoanHolder nextInTurn(QueuedMessage entry) {
+        LoanHolder holder = inTurn;
         if (holder != null
                 && !queue.isHome()
                 && turnMessages++ < TURN_MESSAGES_MAX
@@ -135,14 +135,14 @@ final class Assignment {
                 && canTake(holder, entry)) {
             return holder;
         }
-        holder = firstTaker(leases.holders.idle, entry);
-        inTurn = holder != null ? holder : firstTaker(leases.holders.busy, entry);
+        holder = firstTaker(loans.holders.idle, entry);
+        inTurn = holder != null ? holder : firstTaker(loans.holders.busy, entry);
         turnMessages = 1;
         return inTurn;
     }
 
-    private @Nullable LeaseHolder firstTaker(ArrayDeque<LeaseHolder> ready, QueuedMessage entry) {
-        for (LeaseHolder holder : ready) {
+    private @Nullable LoanHolder firstTaker(ArrayDeque<LoanHolder> ready, QueuedMessage entry) {
+        for (LoanHolder holder : ready) {
             if (holder.accepts(entry.held().message()) && canTake(holder, entry)) {
                 return holder;
             }
@@ -150,21 +150,21 @@ final class Assignment {
         return null;
     }
 
-    private @Nullable LeaseHolder holderOfKey(KeyLocks locks, QueuedMessage entry) {
-        int slot = MessageLease.slotOf(entry);
-        LeaseHolder holder =
+    private @Nullable LoanHolder holderOfKey(KeyLocks locks, QueuedMessage entry) {
+        int slot = Loan.slotOf(entry);
+        LoanHolder holder =
                 locks.isSkipped(slot) ? null : locks.pick(slot, entry.held().message());
         if (holder == null || !holder.hasCapacity() || !canTake(holder, entry)) {
             locks.skip(slot);
             return null;
         }
-        locks.leased(slot, holder);
+        locks.lent(slot, holder);
         return holder;
     }
 
-    private boolean canTake(LeaseHolder holder, QueuedMessage entry) {
+    private boolean canTake(LoanHolder holder, QueuedMessage entry) {
         return !holder.awaitsPredecessor
                 && (mayTransfer || entry.qos() != QoS.EXACTLY_ONCE)
-                && leases.isWithinBudget(holder, entry);
+                && loans.isWithinBudget(holder, entry);
     }
 }

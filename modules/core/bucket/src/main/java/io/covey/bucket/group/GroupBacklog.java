@@ -88,8 +88,8 @@ public final class GroupBacklog implements SpillableQueue {
         return bytes + owner.otherBytes();
     }
 
-    GroupSize size(long leased) {
-        return new GroupSize(waiting.size(), bytes, leased, waiting.oldestPublishedAtMillis());
+    GroupSize size(long lent) {
+        return new GroupSize(waiting.size(), bytes, lent, waiting.oldestPublishedAtMillis());
     }
 
     /** Queues a published message. Returns false, and reports the loss, if it has expired or the queue is full. */

@@ -12,7 +12,7 @@ import java.util.Map;
  * What the groups of one bucket share.
  *
  * @param changed the queues that assign messages at the end of the batch
- * @param transfers the leases whose messages are in the outbox, by entry number
+ * @param transfers the loans whose messages are in the outbox, by entry number
  */
 record GroupContext(
         MemoryAccount memory,
@@ -21,8 +21,8 @@ record GroupContext(
         PendingGrants grants,
         ArrayDeque<GroupQueue> changed,
         Map<Long, Transfer> transfers) {
-    /** A lease whose message is moving into a session. */
-    record Transfer(QueueLeases leases, LeaseHolder holder, MessageLease lease) {}
+    /** A loan whose message is moving into a session. */
+    record Transfer(QueueLoans loans, LoanHolder holder, Loan loan) {}
 
     /** Returns whether the outbox entry with this number is unfinished. */
     boolean isPending(long number) {

@@ -6,7 +6,7 @@ import io.covey.bucket.command.GroupQueuesQuery.Home;
 import io.covey.bucket.command.GroupQueuesQuery.Member;
 import io.covey.bucket.command.GroupQueuesQuery.Queue;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
@@ -88,11 +88,11 @@ public final class GroupInspector {
     private Home home(Group group, String topic) {
         SharedStrategy strategy = group.queue.policy().strategy();
         SharedStrategy spreadWith = group.spread == null ? strategy : group.spread.layout.strategy();
-        List<LeaseHolder> owners = owners(group.queue, group.spread == null);
+        List<LoanHolder> owners = owners(group.queue, group.spread == null);
         // A topic that starts with $ may be a client event, which is hashed by its client.
         boolean hasOneKey = strategy == SharedStrategy.STICKY
                 || (strategy == SharedStrategy.HASH_TOPIC && !topic.isEmpty() && !topic.startsWith("$"));
-        LeaseHolder owner = hasOneKey && !owners.isEmpty() ? ownerOf(strategy.slot("", topic), owners, strategy) : null;
+        LoanHolder owner = hasOneKey && !owners.isEmpty() ? ownerOf(strategy.slot("", topic), owners, strategy) : null;
         return new Home(
                 strategy,
                 spreading(group, spreadGroups()),
@@ -139,24 +139,24 @@ public final class GroupInspector {
     }
 
     private static List<Member> holders(GroupQueue queue) {
-        Map<LeaseHolder, Long> waiting = waitingByOwner(queue);
+        Map<LoanHolder, Long> waiting = waitingByOwner(queue);
         List<Member> members = new ArrayList<>();
-        for (LeaseHolder holder : queue.leases.holders.all()) {
+        for (LoanHolder holder : queue.loans.holders.all()) {
             long oldest = Message.NEVER;
-            for (MessageLease lease : holder.leases) {
-                if (lease.entry != null) {
-                    oldest = Math.min(oldest, lease.entry.held().message().publishedAtMillis());
+            for (Loan loan : holder.loans) {
+                if (loan.entry != null) {
+                    oldest = Math.min(oldest, loan.entry.held().message().publishedAtMillis());
                 }
             }
             int conditions = Condition.CONNECTED.bitIf(true)
-                    | Condition.BUSY.bitIf(holder.has(LeaseReport.BUSY))
-                    | Condition.OVERDUE.bitIf(holder.has(LeaseReport.OVERDUE))
+                    | Condition.BUSY.bitIf(holder.has(LoanReport.BUSY))
+                    | Condition.OVERDUE.bitIf(holder.has(LoanReport.OVERDUE))
                     | Condition.DENIED_TOPICS.bitIf(holder.hasDeniedTopics())
                     | Condition.SIZE_LIMIT.bitIf(holder.hasSizeLimit());
             members.add(new Member(
                     holder.clientId(),
-                    holder.has(LeaseReport.CLOSED) ? 0 : conditions,
-                    holder.leases.size(),
+                    holder.has(LoanReport.CLOSED) ? 0 : conditions,
+                    holder.loans.size(),
                     oldest,
                     holder.completed,
                     waiting.getOrDefault(holder, 0L)));
@@ -164,26 +164,26 @@ public final class GroupInspector {
         return members;
     }
 
-    private static Map<LeaseHolder, Long> waitingByOwner(GroupQueue queue) {
+    private static Map<LoanHolder, Long> waitingByOwner(GroupQueue queue) {
         SharedStrategy strategy = queue.policy().strategy();
         Backlog backlog = queue.waiting().backlog();
         int sample = Math.min(SAMPLE_MAX, backlog.head().size());
-        List<LeaseHolder> owners = strategy.isOrdered() && sample > 0 ? owners(queue, queue.isHome()) : List.of();
-        Map<LeaseHolder, Long> waiting = new HashMap<>();
+        List<LoanHolder> owners = strategy.isOrdered() && sample > 0 ? owners(queue, queue.isHome()) : List.of();
+        Map<LoanHolder, Long> waiting = new HashMap<>();
         for (int i = 0; i < sample && !owners.isEmpty(); i++) {
-            int slot = MessageLease.slotOf(Objects.requireNonNull(backlog.head().at(i)));
+            int slot = Loan.slotOf(Objects.requireNonNull(backlog.head().at(i)));
             waiting.merge(ownerOf(slot, owners, strategy), 1L, Long::sum);
         }
         waiting.replaceAll((owner, count) -> count * backlog.size() / sample);
         return waiting;
     }
 
-    private static List<LeaseHolder> owners(GroupQueue queue, boolean atHome) {
-        return queue.leases.holders.owners(atHome && queue.policy().strategy() == SharedStrategy.STICKY);
+    private static List<LoanHolder> owners(GroupQueue queue, boolean atHome) {
+        return queue.loans.holders.owners(atHome && queue.policy().strategy() == SharedStrategy.STICKY);
     }
 
-    private static LeaseHolder ownerOf(int slot, List<LeaseHolder> owners, SharedStrategy strategy) {
-        boolean first = strategy == SharedStrategy.STICKY || slot == MessageLease.ANY_KEY;
+    private static LoanHolder ownerOf(int slot, List<LoanHolder> owners, SharedStrategy strategy) {
+        boolean first = strategy == SharedStrategy.STICKY || slot == Loan.ANY_KEY;
         return owners.get(first ? 0 : slot * owners.size() / SharedStrategy.SLOTS);
     }
 }

@@ -28,7 +28,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     private static final int BYTES = 640;
 
-    final QueueLeases leases;
+    final QueueLoans loans;
     private final GroupContext context;
     private final GroupBacklog waiting;
     private @Nullable GroupBacklog setAside;
@@ -56,7 +56,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     /** @param inherited the backlog of a group that is being converted, or null */
     GroupQueue(QueueName name, GroupContext context, @Nullable GroupBacklog inherited) {
         this.context = context;
-        this.leases = new QueueLeases(this, context);
+        this.loans = new QueueLoans(this, context);
         this.waiting =
                 inherited != null ? inherited : new GroupBacklog(name, context.memory(), context.spillIndex(), this);
         waiting.handTo(this);
@@ -96,8 +96,8 @@ final class GroupQueue implements GroupBacklog.Owner {
         return setAside == null ? List.of(waiting) : List.of(waiting, setAside);
     }
 
-    LeaseHolders.View view() {
-        return leases.holders.view(isHome() && policy.strategy() == SharedStrategy.STICKY);
+    LoanHolders.View view() {
+        return loans.holders.view(isHome() && policy.strategy() == SharedStrategy.STICKY);
     }
 
     /** Returns whether the group promises an order: by its strategy, or because it has one member. */
@@ -108,7 +108,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     void setPolicy(SharedPolicy next) {
         if (!policy.equals(next)) {
             policy = next;
-            leases.holders.changed();
+            loans.holders.changed();
             touch();
         }
     }
@@ -160,7 +160,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     }
 
     GroupSize size() {
-        GroupSize size = waiting.size(leases.count());
+        GroupSize size = waiting.size(loans.count());
         return setAside == null ? size : size.plus(setAside.size(0));
     }
 
@@ -181,7 +181,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     @Override
     public int refillCount() {
-        return open && leases.holders.hasCapacity() ? LOOKAHEAD : 0;
+        return open && loans.holders.hasCapacity() ? LOOKAHEAD : 0;
     }
 
     @Override
@@ -211,14 +211,14 @@ final class GroupQueue implements GroupBacklog.Owner {
                 && limits.queueAdmits(0, 0, QueueEntry.queueBytes(message, 1))) {
             dropFirst(setAside, limits);
         }
-        waiting.append(MessageLease.entryOf(held, policy.strategy().queueSlot(publisher, message.topic())), nowMillis);
+        waiting.append(Loan.entryOf(held, policy.strategy().queueSlot(publisher, message.topic())), nowMillis);
         touch();
     }
 
     /** Puts a returned message at the front of the backlog that it came from. */
-    void requeue(MessageLease lease) {
-        (lease.setAside ? setAside() : waiting).putFirst(lease.entry());
-        reviewing |= lease.setAside;
+    void requeue(Loan loan) {
+        (loan.setAside ? setAside() : waiting).putFirst(loan.entry());
+        reviewing |= loan.setAside;
     }
 
     /** Offers the messages that were set aside to the members again. */
@@ -242,7 +242,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     private void assign(int lookahead, long nowMillis) {
         waiting.backlog().requestRead();
-        if (!open || !leases.holders.hasCapacity()) {
+        if (!open || !loans.holders.hasCapacity()) {
             return;
         }
         if (reviewing || waiting.backlog().first() != null) {
@@ -256,7 +256,7 @@ final class GroupQueue implements GroupBacklog.Owner {
             }
         }
         if (waiting.backlog().isEmpty() && !policy.strategy().isOrdered()) {
-            leases.requestRecalls(view().busy);
+            loans.requestRecalls(view().busy);
         }
     }
 
@@ -268,9 +268,9 @@ final class GroupQueue implements GroupBacklog.Owner {
                 || waiting.backlog().size() > scannedMax) {
             return null;
         }
-        BitSet slots = keepsOrder() ? leases.leasedSlots() : new BitSet();
-        waiting.backlog().forEachInMemory(entry -> slots.set(MessageLease.slotOf(entry)));
-        return slots.get(MessageLease.ANY_KEY) ? null : slots;
+        BitSet slots = keepsOrder() ? loans.lentSlots() : new BitSet();
+        waiting.backlog().forEachInMemory(entry -> slots.set(Loan.slotOf(entry)));
+        return slots.get(Loan.ANY_KEY) ? null : slots;
     }
 
     /** Drops expired messages, and retries what the delivery budget has delayed. */
@@ -280,15 +280,15 @@ final class GroupQueue implements GroupBacklog.Owner {
                 backlog.expire(nowMillis);
             }
         }
-        leases.tick(nowMillis);
-        if (leases.count() > 0 || !waiting.backlog().isEmpty() || reviewing) {
+        loans.tick(nowMillis);
+        if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing) {
             touch();
         }
     }
 
     /** Drops and reports all messages, because no member is left to receive them. */
     void clear() {
-        leases.clear();
+        loans.clear();
         backlogs().forEach(GroupBacklog::clearWaiting);
     }
 
@@ -303,7 +303,7 @@ final class GroupQueue implements GroupBacklog.Owner {
         others.write(out);
         out.bool(open).bool(reviewing).bool(selective).bool(setAside != null);
         backlogs().forEach(backlog -> backlog.backlog().write(snapshot));
-        leases.holders.write(snapshot);
+        loans.holders.write(snapshot);
     }
 
     void read(QueueDecoder snapshot) {
@@ -317,7 +317,7 @@ final class GroupQueue implements GroupBacklog.Owner {
             setAside();
         }
         backlogs().forEach(backlog -> backlog.readWaiting(snapshot));
-        leases.read(snapshot);
+        loans.read(snapshot);
     }
 
     /** Messages that were set aside are spilled and evicted like those of a group without connections. */

@@ -4,7 +4,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.GroupUpdate;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -103,11 +103,11 @@ public final class GroupQueueCommands {
     public Result attach(GroupCommand.Attach attach) {
         GroupQueue queue = groups.queue(attach.queue());
         GroupCommand.Attachment connection = attach.connection();
-        if (queue == null || queue.leases.holders.find(connection.shard(), connection.feed()) != null) {
+        if (queue == null || queue.loans.holders.find(connection.shard(), connection.feed()) != null) {
             return EmptyResults.FENCED;
         }
         if (!queue.isHome()) {
-            queue.leases.attach(attach);
+            queue.loans.attach(attach);
             return EmptyResults.DONE;
         }
         Group group = Objects.requireNonNull(groups.homes.get(attach.queue().name()));
@@ -115,7 +115,7 @@ public final class GroupQueueCommands {
         if (member == null || member.epoch() != connection.epoch()) {
             return EmptyResults.FENCED;
         }
-        LeaseHolder holder = queue.leases.attach(attach);
+        LoanHolder holder = queue.loans.attach(attach);
         group.spreadAfter = attach.spreadAfter();
         if (group.spread != null) {
             group.spread.announce(holder);
@@ -126,11 +126,11 @@ public final class GroupQueueCommands {
     public Result settle(GroupCommand.Settle settle, long nowMillis) {
         GroupQueue queue = groups.queue(settle.queue());
         List<Result.Settled.Outcome> outcomes = null;
-        for (LeaseReport report : settle.reports()) {
-            LeaseHolder holder = queue == null ? null : queue.leases.holders.find(settle.shard(), report.feed());
-            Result.Settled.Outcome outcome = queue == null || holder == null || holder.has(LeaseReport.CLOSED)
+        for (LoanReport report : settle.reports()) {
+            LoanHolder holder = queue == null ? null : queue.loans.holders.find(settle.shard(), report.feed());
+            Result.Settled.Outcome outcome = queue == null || holder == null || holder.has(LoanReport.CLOSED)
                     ? detached(settle.queue(), report)
-                    : queue.leases.settle(holder, report, nowMillis);
+                    : queue.loans.settle(holder, report, nowMillis);
             if (outcome != null) {
                 outcomes = outcomes == null ? new ArrayList<>() : outcomes;
                 outcomes.add(outcome);
@@ -139,9 +139,9 @@ public final class GroupQueueCommands {
         return outcomes == null ? NO_OUTCOMES : new Result.Settled(outcomes);
     }
 
-    private Result.Settled.Outcome detached(QueueName queue, LeaseReport report) {
-        LeaseReport.Recall recall = report.recall();
-        if (report.has(LeaseReport.LEAVING)) { // the leases of others were reported when the group ended
+    private Result.Settled.Outcome detached(QueueName queue, LoanReport report) {
+        LoanReport.Recall recall = report.recall();
+        if (report.has(LoanReport.LEAVING)) { // the loans of others were reported when the group ended
             groups.reportEnded(queue.name(), report.boundCount() + (recall == null ? 0 : recall.messages()));
         }
         return new Result.Settled.Outcome(report.feed(), Result.Settled.Outcome.DETACHED, 0, 0, 0);
@@ -155,7 +155,7 @@ public final class GroupQueueCommands {
             if (transfer == null) {
                 groups.requeue(effect.filter(), List.of(effect.message()));
             } else {
-                transfer.leases().transferDecided(transfer.holder(), transfer.lease(), effect.message());
+                transfer.loans().transferDecided(transfer.holder(), transfer.loan(), effect.message());
             }
         }
         return EmptyResults.DONE;
@@ -165,7 +165,7 @@ public final class GroupQueueCommands {
     public void finishing(long number) {
         GroupContext.Transfer transfer = context.transfers().remove(number);
         if (transfer != null) {
-            transfer.leases().transferDecided(transfer.holder(), transfer.lease(), null);
+            transfer.loans().transferDecided(transfer.holder(), transfer.loan(), null);
         } else if (context.outbox().find(number) instanceof OutboxEffect.UpdateGroup effect) {
             Group group = groups.homes.get(effect.update().part().name());
             if (group != null) {
@@ -196,8 +196,7 @@ public final class GroupQueueCommands {
         } else if (update instanceof GroupUpdate.Unlock unlock) {
             GroupPart part = groups.parts.get(name);
             if (part != null) {
-                unlock.sessions()
-                        .forEach(ended -> part.queue.leases.sessionLeft(ended.clientId(), ended.incarnation()));
+                unlock.sessions().forEach(ended -> part.queue.loans.sessionLeft(ended.clientId(), ended.incarnation()));
             }
         } else {
             GroupPart part = groups.parts.remove(name);

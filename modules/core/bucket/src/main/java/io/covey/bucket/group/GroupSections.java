@@ -38,27 +38,27 @@ public final class GroupSections {
      */
     public static void disconnect(Groups groups, long nowMillis) {
         groups.queues().forEach(queue -> {
-            queue.leases.closeLost(shard -> true, nowMillis);
-            queue.leases.holders.all().forEach(holder -> holder.expectsNoReturn = true);
+            queue.loans.closeLost(shard -> true, nowMillis);
+            queue.loans.holders.all().forEach(holder -> holder.expectsNoReturn = true);
         });
         groups.disconnectMembers(shard -> true);
     }
 
-    /** Returns the queues whose leases wait for transfers, by outbox number. */
+    /** Returns the queues whose loans wait for transfers, by outbox number. */
     public static Map<Long, QueueName> transferQueues(Groups groups) {
         Map<Long, QueueName> queues = new HashMap<>();
         groups.context
                 .transfers()
                 .forEach((number, transfer) ->
-                        queues.put(number, transfer.leases().queueName()));
+                        queues.put(number, transfer.loans().queueName()));
         return queues;
     }
 
-    /** Gives leases the new numbers of their transfers, so that declined messages return in order. */
+    /** Gives loans the new numbers of their transfers, so that declined messages return in order. */
     public static void renumberTransfers(Groups groups, LongUnaryOperator newNumber) {
         groups.context
                 .transfers()
-                .forEach((number, transfer) -> transfer.lease().transfer = newNumber.applyAsLong(number));
+                .forEach((number, transfer) -> transfer.loan().transfer = newNumber.applyAsLong(number));
     }
 
     public static FragmentSection<?> splitHomes(Groups groups, PartitionCountChange change) {

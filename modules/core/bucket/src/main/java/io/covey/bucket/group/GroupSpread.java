@@ -3,8 +3,8 @@ package io.covey.bucket.group;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.GroupUpdate;
 import io.covey.bucket.command.GroupUpdate.EndedSession;
-import io.covey.bucket.command.LeaseGrant;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
@@ -134,13 +134,13 @@ final class GroupSpread {
     }
 
     private void announce() {
-        home.leases.holders.all().forEach(this::announce);
+        home.loans.holders.all().forEach(this::announce);
     }
 
     /** Makes a connection attach to the parts, unless it has. */
-    void announce(LeaseHolder holder) {
-        if (isSealed() && holder.isActive() && !holder.has(LeaseReport.SPREAD)) {
-            context.grants().remind(holder, LeaseGrant.SPREAD);
+    void announce(LoanHolder holder) {
+        if (isSealed() && holder.isActive() && !holder.has(LoanReport.SPREAD)) {
+            context.grants().remind(holder, LoanGrant.SPREAD);
         }
     }
 

@@ -3,7 +3,7 @@ package io.covey.bucket.group;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.GroupUpdate;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
@@ -199,7 +199,7 @@ public final class Groups {
         }
         Group group = homes.get(back.filter());
         if (group != null && back.left()) {
-            group.queue.leases.sessionLeft(back.clientId(), back.incarnation());
+            group.queue.loans.sessionLeft(back.clientId(), back.incarnation());
             if (group.spread != null) {
                 group.spread.sessionLeft(new GroupUpdate.EndedSession(back.clientId(), back.incarnation()));
             }
@@ -209,7 +209,7 @@ public final class Groups {
         return EmptyResults.DONE;
     }
 
-    /** Puts messages that have no lease at the front of their group's home queue. */
+    /** Puts messages that have no loan at the front of their group's home queue. */
     void requeue(String filter, List<Message> messages) {
         Group group = homes.get(filter);
         if (group == null || !group.hasReceiver()) {
@@ -230,7 +230,7 @@ public final class Groups {
     /** Removes the connections of a departed node. */
     public void removeNode(long node, long nowMillis) {
         Predicate<ShardAddress> lost = shard -> shard.node() == node;
-        queues().forEach(queue -> queue.leases.closeLost(lost, nowMillis));
+        queues().forEach(queue -> queue.loans.closeLost(lost, nowMillis));
         disconnectMembers(lost);
     }
 
@@ -294,8 +294,8 @@ public final class Groups {
         forEachDeduplicationTable((table, filter) -> table.drop(nowMillis, TICK_RECORDS_MAX));
     }
 
-    /** Assigns the messages of the queues that the batch has changed, and returns the notifications of the leases. */
-    public List<LeaseGrant> finishBatch(ShardAddress sender, long nowMillis) {
+    /** Assigns the messages of the queues that the batch has changed, and returns the notifications of the loans. */
+    public List<LoanGrant> finishBatch(ShardAddress sender, long nowMillis) {
         for (GroupQueue queue = context.changed().poll();
                 queue != null;
                 queue = context.changed().poll()) {
@@ -309,9 +309,9 @@ public final class Groups {
         return context.grants().take(sender);
     }
 
-    /** Returns notifications of the leases that may not have arrived. It does not change the replicated state. */
-    public List<LeaseGrant> remind(ShardAddress sender) {
-        queues().forEach(queue -> queue.leases.remind());
+    /** Returns notifications of the loans that may not have arrived. It does not change the replicated state. */
+    public List<LoanGrant> remind(ShardAddress sender) {
+        queues().forEach(queue -> queue.loans.remind());
         return context.grants().take(sender);
     }
 

@@ -1,6 +1,6 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.Message;
 import java.util.BitSet;
@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * connection at a time, and once one of them is skipped, so are all later ones.
  */
 final class KeyLocks {
-    private static final int ANY_KEY = MessageLease.ANY_KEY;
+    private static final int ANY_KEY = Loan.ANY_KEY;
 
-    private final LeaseHolders holders;
-    private final LeaseHolders.View view;
+    private final LoanHolders holders;
+    private final LoanHolders.View view;
     private final boolean sticky;
     private final BitSet skipped = new BitSet();
 
-    /** The holder of each slot that has leases. Null while those are the owners. */
-    private @Nullable Map<Integer, LeaseHolder> locks;
+    /** The holder of each slot that has loans. Null while those are the owners. */
+    private @Nullable Map<Integer, LoanHolder> locks;
 
-    KeyLocks(LeaseHolders holders, LeaseHolders.View view, SharedStrategy strategy) {
+    KeyLocks(LoanHolders holders, LoanHolders.View view, SharedStrategy strategy) {
         this.holders = holders;
         this.view = view;
         this.sticky = strategy == SharedStrategy.STICKY;
@@ -33,18 +33,18 @@ final class KeyLocks {
         }
     }
 
-    private Map<Integer, LeaseHolder> findLocks() {
-        Map<Integer, LeaseHolder> found = new HashMap<>();
+    private Map<Integer, LoanHolder> findLocks() {
+        Map<Integer, LoanHolder> found = new HashMap<>();
         view.keysWithOwners = true;
-        for (LeaseHolder holder : holders.all()) {
-            if (holder.has(LeaseReport.OVERDUE)) {
+        for (LoanHolder holder : holders.all()) {
+            if (holder.has(LoanReport.OVERDUE)) {
                 continue;
             }
-            for (MessageLease lease : holder.leases) {
-                boolean withOwner = holder == ownerOf(lease.slot);
-                view.keysWithOwners &= withOwner && lease.slot != ANY_KEY;
-                if (!withOwner || !found.containsKey(lease.slot)) {
-                    found.put(lease.slot, holder);
+            for (Loan loan : holder.loans) {
+                boolean withOwner = holder == ownerOf(loan.slot);
+                view.keysWithOwners &= withOwner && loan.slot != ANY_KEY;
+                if (!withOwner || !found.containsKey(loan.slot)) {
+                    found.put(loan.slot, holder);
                 }
             }
         }
@@ -52,7 +52,7 @@ final class KeyLocks {
         return found;
     }
 
-    private LeaseHolder ownerOf(int slot) {
+    private LoanHolder ownerOf(int slot) {
         return view.owners.get(sticky || slot == ANY_KEY ? 0 : slot * view.owners.size() / SharedStrategy.SLOTS);
     }
 
@@ -71,10 +71,10 @@ final class KeyLocks {
 
     /** Returns the connection for a message that some member accepts, or null if another one has its key. */
     @Nullable
-    LeaseHolder pick(int slot, Message message) {
-        LeaseHolder owner = ownerOf(slot);
-        LeaseHolder holder = owner.accepts(message) ? owner : substitute(slot, message);
-        Map<Integer, LeaseHolder> known = locks;
+    LoanHolder pick(int slot, Message message) {
+        LoanHolder owner = ownerOf(slot);
+        LoanHolder holder = owner.accepts(message) ? owner : substitute(slot, message);
+        Map<Integer, LoanHolder> known = locks;
         if (holder != owner || slot == ANY_KEY) {
             known = known == null ? findLocks() : known;
             view.keysWithOwners = false;
@@ -85,14 +85,14 @@ final class KeyLocks {
                 : null;
     }
 
-    void leased(int slot, LeaseHolder holder) {
-        if (locks != null && !holder.has(LeaseReport.OVERDUE)) {
+    void lent(int slot, LoanHolder holder) {
+        if (locks != null && !holder.has(LoanReport.OVERDUE)) {
             locks.put(slot, holder);
         }
     }
 
-    private LeaseHolder substitute(int slot, Message message) {
-        List<LeaseHolder> accepting =
+    private LoanHolder substitute(int slot, Message message) {
+        List<LoanHolder> accepting =
                 view.owners.stream().filter(each -> each.accepts(message)).toList();
         if (accepting.isEmpty()) {
             accepting =

@@ -59,7 +59,7 @@ public final class SharedMessageTransfer {
         }
         // An ordered message is exempt from the quota, since the next one might fit and overtake it.
         if (origins.isDuplicate(rejection)
-                || memoryAccount.leasesGroupMessages() && !durable.queue().hasPacketIdsFor(share)
+                || memoryAccount.lendsGroupMessages() && !durable.queue().hasPacketIdsFor(share)
                 || !over.isOrdered()
                         && memoryAccount.checkSessionQuota(over.message().sizeBytes()) != null) {
             return refused(rejection, false, -1, nowMillis);
@@ -70,7 +70,7 @@ public final class SharedMessageTransfer {
     }
 
     private Result taken(@Nullable DurableState durable, List<Result.Recipient> recipients) {
-        long nextSequence = durable != null && memoryAccount.leasesGroupMessages()
+        long nextSequence = durable != null && memoryAccount.lendsGroupMessages()
                 ? durable.queue().nextSequence()
                 : -1;
         return new Result.TransferResult(true, false, nextSequence, recipients);
@@ -107,7 +107,7 @@ public final class SharedMessageTransfer {
         QoS qos = granted == QoS.AT_MOST_ONCE ? QoS.AT_LEAST_ONCE : granted;
         boolean retain = message.retain() && subscription.retainAsPublished(); // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
         QueuedMessage entry = new QueuedMessage(new RefCountedMessage(message), qos, retain, subscriber.ids(), share);
-        long sequence = memoryAccount.leasesGroupMessages()
+        long sequence = memoryAccount.lendsGroupMessages()
                 ? durable.queue().addDispatched(entry, share)
                 : durable.queue().add(entry, session.window());
         durable.queue().traceQueued(message, sequence != 0);

@@ -1,4 +1,4 @@
-/** Owns Shared Subscription groups: their members, their queues, and the messages that connections have leased. */
+/** Owns Shared Subscription groups: their members, their queues, and the messages lent to connections. */
 @NullMarked
 package io.covey.bucket.group;
 

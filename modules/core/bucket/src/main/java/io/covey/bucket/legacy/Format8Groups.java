@@ -1,32 +1,32 @@
 package io.covey.bucket.legacy;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import io.covey.bucket.deduplication.DeduplicationTable;
-import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.queue.FragmentSection;
-import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.command.GroupCommand;
+import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.Groups;
-import java.util.HashSet;
 import io.covey.bucket.group.LegacyGroups;
-import java.util.List;
 import io.covey.bucket.memory.MemoryAccount;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.covey.bucket.outbox.Outbox;
-import io.covey.bucket.command.OutboxEffect;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.PartitionCountChange;
 import io.covey.bucket.model.Partitions;
+import io.covey.bucket.outbox.Outbox;
+import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
-import io.covey.bucket.command.Result;
-import io.covey.bucket.session.RouteCounts;
-import java.util.Set;
-import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.session.RouteCounts;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Passes commands to the groups of format version 8, and converts those groups once the bucket has version 9. */
 public final class Format8Groups implements LegacyGroups {
@@ -81,7 +81,7 @@ public final class Format8Groups implements LegacyGroups {
     @Override
     public void convert(GroupCommand.Attach attach) {
         SharedGroup group = groups.find(attach.queue().name());
-        if (group != null && memoryAccount.leasesGroupMessages()) {
+        if (group != null && memoryAccount.lendsGroupMessages()) {
             if (attach.connection().idle()
                     && conversionTicks >= REPORT_TICKS_MAX
                     && !inTransit().contains(group.filter())) {
@@ -91,14 +91,14 @@ public final class Format8Groups implements LegacyGroups {
         }
     }
 
-    /** Converts the groups that have no message in transit, so that no lease overtakes one. Rounds have their own timeout. */
+    /** Converts the groups that have no message in transit, so that no loan overtakes one. Rounds have their own timeout. */
     private void convertIfSettled(List<SharedGroup> candidates) {
         Set<String> inTransit = inTransit();
         for (SharedGroup group : candidates) {
             if (!inTransit.contains(group.filter())
                     && group.rounds().isEmpty()
                     && (group.offered().isEmpty() || conversionTicks >= OFFER_TICKS_MAX)
-                    && (group.size().leased() == 0 || conversionTicks >= REPORT_TICKS_MAX)) {
+                    && (group.size().lent() == 0 || conversionTicks >= REPORT_TICKS_MAX)) {
                 groups.convert(group, current);
             }
         }
@@ -118,7 +118,7 @@ public final class Format8Groups implements LegacyGroups {
     }
 
     private boolean isLegacy(String filter) {
-        return !memoryAccount.leasesGroupMessages() || groups.find(filter) != null;
+        return !memoryAccount.lendsGroupMessages() || groups.find(filter) != null;
     }
 
     @Override
@@ -156,7 +156,7 @@ public final class Format8Groups implements LegacyGroups {
     @Override
     public void tick(long nowMillis) {
         groups.tick(nowMillis);
-        if (memoryAccount.leasesGroupMessages() && !groups.groups().isEmpty()) {
+        if (memoryAccount.lendsGroupMessages() && !groups.groups().isEmpty()) {
             conversionTicks++;
             convertIfSettled(List.copyOf(groups.groups()));
         }
@@ -165,7 +165,7 @@ public final class Format8Groups implements LegacyGroups {
     @Override
     public void writeSnapshot(QueueEncoder snapshot, int format, Runnable otherGroups) {
         GroupSnapshot.write(groups.groups(), snapshot);
-        if (format >= FormatVersion.GROUP_LEASES) {
+        if (format >= FormatVersion.GROUP_LOANS) {
             otherGroups.run();
             snapshot.out().varInt(conversionTicks);
         }
@@ -174,7 +174,7 @@ public final class Format8Groups implements LegacyGroups {
     @Override
     public void readSnapshot(QueueDecoder snapshot, Runnable otherGroups) {
         GroupSnapshot.read(groups, snapshot);
-        if (snapshot.format() >= FormatVersion.GROUP_LEASES) {
+        if (snapshot.format() >= FormatVersion.GROUP_LOANS) {
             otherGroups.run();
             conversionTicks = snapshot.in().varInt();
         }

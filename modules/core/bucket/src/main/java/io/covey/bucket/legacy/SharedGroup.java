@@ -325,7 +325,7 @@ final class SharedGroup implements GroupHome, GroupBacklog.Owner {
     boolean assign(long nowMillis) {
         waiting.requestRead();
         rounds.endCompleted();
-        if (memoryAccount.leasesGroupMessages()) {
+        if (memoryAccount.lendsGroupMessages()) {
             return true; // the group is converted when its members have completed what they have
         }
         for (QueuedMessage next = waiting.first(); next != null; next = waiting.first()) {

@@ -247,8 +247,8 @@ public final class MemoryAccount {
         return format >= version;
     }
 
-    /** Returns whether the current batch is applied at {@link FormatVersion#GROUP_LEASES} or later. */
-    public boolean leasesGroupMessages() {
-        return format >= FormatVersion.GROUP_LEASES;
+    /** Returns whether the current batch is applied at {@link FormatVersion#GROUP_LOANS} or later. */
+    public boolean lendsGroupMessages() {
+        return format >= FormatVersion.GROUP_LOANS;
     }
 }

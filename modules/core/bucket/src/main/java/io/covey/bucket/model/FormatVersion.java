@@ -21,8 +21,8 @@ public final class FormatVersion {
     /** Buckets exempt a bridge's dead letters from eviction, expiry limits and cleanups. */
     public static final int PROTECTED_DEAD_LETTERS = 9;
 
-    /** Shared Subscription groups lease their messages to connections, and spread over the partitions. */
-    public static final int GROUP_LEASES = 9;
+    /** Shared Subscription groups lend their messages to connections, and spread over the partitions. */
+    public static final int GROUP_LOANS = 9;
 
     /** Wills carry the user name and address of their client, and what is needed to authorize them again. */
     public static final int WILL_SENDERS = 9;

@@ -8,10 +8,10 @@ import io.covey.protocol.ByteWriter;
  *
  * @param messages the messages that wait for a member
  * @param bytes their size
- * @param leased the messages that members hold
+ * @param lent the messages that members hold
  * @param oldestAtMillis the publish time of the oldest waiting message, or -1 if there is none
  */
-public record GroupSize(long messages, long bytes, long leased, long oldestAtMillis) {
+public record GroupSize(long messages, long bytes, long lent, long oldestAtMillis) {
     public static final GroupSize EMPTY = new GroupSize(0, 0, 0, -1);
 
     public GroupSize plus(GroupSize other) {
@@ -20,12 +20,12 @@ public record GroupSize(long messages, long bytes, long leased, long oldestAtMil
         return new GroupSize(
                 messages + other.messages,
                 bytes + other.bytes,
-                leased + other.leased,
+                lent + other.lent,
                 otherIsOlder ? other.oldestAtMillis : oldestAtMillis);
     }
 
     public void write(ByteWriter out) {
-        out.varLong(messages).varLong(bytes).varLong(leased).varLong(oldestAtMillis + 1);
+        out.varLong(messages).varLong(bytes).varLong(lent).varLong(oldestAtMillis + 1);
     }
 
     public static GroupSize read(ByteReader in) {

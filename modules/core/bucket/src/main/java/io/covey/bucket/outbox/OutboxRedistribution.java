@@ -20,7 +20,7 @@ public final class OutboxRedistribution {
     /** The new numbers of the outbox entries. */
     private final Map<DeduplicationId, Long> outboxNumbers = new HashMap<>();
 
-    /** The queues of the transfers that have a lease. Such an entry moves with its queue. */
+    /** The queues of the transfers that have a loan. Such an entry moves with its queue. */
     private final Map<DeduplicationId, QueueName> transferQueues = new HashMap<>();
 
     private final long[] lastOutboxNumbers;
@@ -32,8 +32,8 @@ public final class OutboxRedistribution {
     }
 
     /** Assigns the new numbers, and records the entries as publishes that will be retried. */
-    public void scan(int partition, Outbox outbox, Map<Long, QueueName> leased) {
-        leased.forEach((number, queue) -> transferQueues.put(DeduplicationId.ofOutbox(partition, number, 0), queue));
+    public void scan(int partition, Outbox outbox, Map<Long, QueueName> lent) {
+        lent.forEach((number, queue) -> transferQueues.put(DeduplicationId.ofOutbox(partition, number, 0), queue));
         outbox.entries().forEach((number, effect) -> scan(partition, number, effect));
     }
 
@@ -98,7 +98,7 @@ public final class OutboxRedistribution {
         return section;
     }
 
-    private OutboxEffect withNewIncarnation(OutboxEffect effect, boolean leased) {
+    private OutboxEffect withNewIncarnation(OutboxEffect effect, boolean lent) {
         if (effect instanceof OutboxEffect.TransferToSession transfer) {
             long incarnation = change.incarnation(transfer.clientId(), transfer.incarnation());
             return new OutboxEffect.TransferToSession(
@@ -106,7 +106,7 @@ public final class OutboxRedistribution {
                     transfer.clientId(),
                     incarnation,
                     transfer.message(),
-                    leased ? transfer.orderedEpoch() : OutboxEffect.TransferToSession.UNORDERED);
+                    lent ? transfer.orderedEpoch() : OutboxEffect.TransferToSession.UNORDERED);
         } else if (effect instanceof OutboxEffect.ReturnToGroup back) {
             long incarnation = change.incarnation(back.clientId(), back.incarnation());
             return new OutboxEffect.ReturnToGroup(

@@ -1,6 +1,5 @@
 package io.covey.bucket.query;
 
-import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -11,6 +10,7 @@ import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.group.GroupHome;
 import io.covey.bucket.group.GroupInspector;
+import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.group.Membership;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.retained.RetainedStore;
@@ -223,7 +223,7 @@ public final class RankedSearch {
                 (int) members.stream().filter(Membership::isConnected).count(),
                 (int) Math.min(Integer.MAX_VALUE, size.messages()),
                 size.bytes(),
-                size.leased(),
+                size.lent(),
                 size.oldestAtMillis());
     }
 

@@ -142,7 +142,7 @@ public final class SessionTable {
         if (durable != null) {
             DeliveryQueue queue = durable.queue();
             queue.reopen();
-            if (memoryAccount.leasesGroupMessages()) {
+            if (memoryAccount.lendsGroupMessages()) {
                 durable.dispatchOrderedShares();
             }
             queue.listDispatched(0, entries); // [MQTT-4.4.0-1]
@@ -282,7 +282,7 @@ public final class SessionTable {
     private void returnUnsent(SessionState session) {
         DurableState durable = session.durable();
         if (durable != null && sessions.get(session.clientId()) == session) {
-            SharedMessageReturn.returnUnsent(durable, outbox, memoryAccount.leasesGroupMessages());
+            SharedMessageReturn.returnUnsent(durable, outbox, memoryAccount.lendsGroupMessages());
         }
     }
 

@@ -21,9 +21,9 @@ public final class SharedMessageReturn {
      * Returns unsent messages to their groups after a disconnect. Sent messages stay queued for the client's next
      * connection, except the QoS 1 messages of an ordered group, whose later messages wait for them.
      *
-     * @param leased whether groups lease their messages. An ordered one then waits for the session's QoS 2 messages
+     * @param lent whether groups lend their messages. An ordered one then waits for the session's QoS 2 messages
      */
-    static void returnUnsent(DurableState durable, Outbox outbox, boolean leased) {
+    static void returnUnsent(DurableState durable, Outbox outbox, boolean lent) {
         if (!durable.hasShares()) {
             return;
         }
@@ -32,7 +32,7 @@ public final class SharedMessageReturn {
             if (share.isOrdered()) {
                 durable.queue().takeDispatchedQos1(share, messages);
             }
-            durable.queue().takeWaiting(share, !leased || !share.isOrdered(), messages);
+            durable.queue().takeWaiting(share, !lent || !share.isOrdered(), messages);
             share.countReturned(messages.size());
             if (!messages.isEmpty()) {
                 returnToGroup(durable, share, messages, false, outbox);

@@ -17,7 +17,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.GroupUpdate;
-import io.covey.bucket.command.LeaseGrant;
+import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.RankedQuery;
@@ -92,7 +92,7 @@ class BatchCodecTest {
 
             List<Object> contents = new ArrayList<>(batch.commands());
             contents.addAll(result.results());
-            contents.addAll(result.leases());
+            contents.addAll(result.loans());
             result.outbox().forEach(entry -> contents.add(((OutboxEffect.UpdateGroup) entry.effect()).update()));
             contents.forEach(each -> seen.merge(each.getClass(), 1, Integer::sum));
             if (contents.stream().anyMatch(each -> seen.getOrDefault(each.getClass(), 0) <= 40)) {
@@ -109,7 +109,7 @@ class BatchCodecTest {
         assertThat(seen.keySet())
                 .contains(GroupCommand.class.getPermittedSubclasses())
                 .contains(GroupUpdate.class.getPermittedSubclasses())
-                .contains(Result.Redirected.class, Result.Settled.class, LeaseGrant.class);
+                .contains(Result.Redirected.class, Result.Settled.class, LoanGrant.class);
     }
 
     @ParameterizedTest

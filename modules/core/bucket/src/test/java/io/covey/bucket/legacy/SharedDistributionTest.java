@@ -69,7 +69,7 @@ class SharedDistributionTest {
         private final long seed;
         private final RandomGenerator random;
         private final TestBucket[] buckets = {
-            new TestBucket().beforeLeases(), new TestBucket().beforeLeases(), new TestBucket().beforeLeases()
+            new TestBucket().beforeLoans(), new TestBucket().beforeLoans(), new TestBucket().beforeLoans()
         };
         private final List<Client> clients = new ArrayList<>();
         private final Set<String> accepted = new TreeSet<>();

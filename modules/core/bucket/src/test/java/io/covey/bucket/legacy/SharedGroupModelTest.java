@@ -82,7 +82,7 @@ class SharedGroupModelTest {
                 BatchOutcome.Applied applied = (BatchOutcome.Applied) bucket.apply(
                         new Batch(new ShardAddress(1, 0), i, now, batch),
                         new ApplyContext(9, ApplyContext.STANDALONE_TERM, true, node -> true, now)
-                                .withFormat(FormatVersion.GROUP_LEASES - 1));
+                                .withFormat(FormatVersion.GROUP_LOANS - 1));
                 check(applied.result(), expected, "seed %d, batch %d: %s".formatted(seed, i, batch));
             }
         }

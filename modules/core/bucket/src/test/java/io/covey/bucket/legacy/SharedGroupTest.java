@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class SharedGroupTest {
     private static final String FILTER = "$share/g/t/#";
 
-    private final TestBucket bucket = new TestBucket().beforeLeases();
+    private final TestBucket bucket = new TestBucket().beforeLoans();
 
     private static SharedCommand.Join persistent(String clientId, long epoch, ShardAddress shard, int room) {
         return new SharedCommand.Join(FILTER, clientId, 1, epoch, shard, true, QoS.EXACTLY_ONCE, room, -1);
@@ -153,7 +153,7 @@ class SharedGroupTest {
     @Test
     @DisplayName("a group's queue has the limits of a session's, and its messages expire")
     void theQueueIsBounded() {
-        TestBucket small = new TestBucket(new BucketLimits(2, 1 << 20, 1 << 20, 8)).beforeLeases();
+        TestBucket small = new TestBucket(new BucketLimits(2, 1 << 20, 1 << 20, 8)).beforeLoans();
         small.run(persistent("c", 1, SHARD_A, 9));
         small.run(new SharedCommand.MemberOffline(FILTER, "c", 1));
         Message expiring = small.message("t", "1", QoS.AT_LEAST_ONCE, false, small.nowMillis + 5_000);

@@ -24,7 +24,7 @@ class SharedRoundsTest {
     private static final String FILTER = "$share/g/#";
     private static final SharedPolicy BY_TOPIC = new SharedPolicy(SharedStrategy.HASH_TOPIC, 5_000);
 
-    private final TestBucket bucket = new TestBucket().beforeLeases();
+    private final TestBucket bucket = new TestBucket().beforeLoans();
 
     private static Command join(String clientId, long epoch, boolean durable, SharedPolicy policy, int packetBytes) {
         return new SharedCommand.Join(

@@ -243,7 +243,7 @@ class DropsTest {
 
     @Test
     void aQos2MessageOfAMemberWhoseNodeFailsIsReported() {
-        bucket.beforeLeases();
+        bucket.beforeLoans();
         offlineMember();
         bucket.run(new SharedCommand.Join(GROUP, "t", 2, 2, SHARD_B, false, QoS.EXACTLY_ONCE, 2, 0));
         publish(1);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random commands for groups that lease, spread and spill. {@code -Dcovey.group.seeds=N} runs more seeds. */
+/** Random commands for groups that lend, spread and spill. {@code -Dcovey.group.seeds=N} runs more seeds. */
 @NullMarked
 class GroupSnapshotModelTest {
     private static final int STEPS = 500;

@@ -101,7 +101,7 @@ class SpillDropsTest {
     @Test
     void dropOldestAppliesToASharedSubscription() {
         limit(10, 1 << 30, QueueOverflow.DROP_OLDEST);
-        bucket.beforeLeases();
+        bucket.beforeLoans();
         String filter = "$share/g/t";
         bucket.run(new SharedCommand.Join(filter, "m", 1, 1, TestBucket.SHARD_A, false, QoS.AT_LEAST_ONCE, 1, -1));
         bucket.spill = new Spill(0, CHUNK_BYTES);
@@ -119,7 +119,7 @@ class SpillDropsTest {
     }
 
     @Test
-    void dropOldestAppliesToAGroupThatLeases() {
+    void dropOldestAppliesToAGroupThatLends() {
         limit(10, 1 << 30, QueueOverflow.DROP_OLDEST);
         String filter = "$share/g/t";
         TestMember member = TestMember.join(bucket, filter, "m", 1);

@@ -129,7 +129,7 @@ class SpillModelTest {
         private final boolean limited;
         private final Map<String, Long> epochs = new TreeMap<>();
 
-        /** The group's member in the spilling bucket and in its twin, if groups lease. */
+        /** The group's member in the spilling bucket and in its twin, if groups lend. */
         private final List<TestMember> members = new ArrayList<>();
 
         Twins(int seed, int format) {
@@ -150,7 +150,7 @@ class SpillModelTest {
 
         void play() {
             both(new SharedCommand.Join(GROUP, "m", 1, 1, TestBucket.SHARD_A, false, QoS.EXACTLY_ONCE, 3, -1));
-            if (twin.format >= FormatVersion.GROUP_LEASES) {
+            if (twin.format >= FormatVersion.GROUP_LOANS) {
                 List.of(spilling, twin).forEach(bucket -> members.add(TestMember.join(bucket, GROUP, "m", 3)));
             }
             CLIENTS.forEach(this::open);
@@ -271,8 +271,8 @@ class SpillModelTest {
 
         private void consumeGroup() {
             if (!members.isEmpty()) {
-                List<String> leased = members.get(0).fetch();
-                assertThat(leased).isEqualTo(members.get(1).fetch(leased.size()));
+                List<String> lent = members.get(0).fetch();
+                assertThat(lent).isEqualTo(members.get(1).fetch(lent.size()));
                 members.forEach(TestMember::complete);
                 return;
             }

@@ -1,21 +1,21 @@
 package io.covey.connection.delivery;
 
-import io.covey.connection.transport.ClientOutput;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.QueueEntry;
+import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
-import io.covey.connection.settings.ConnectionParameters;
-import io.covey.protocol.Delivery;
-import io.covey.bucket.model.DropReport;
-import io.covey.protocol.Message;
-import org.jspecify.annotations.Nullable;
 import io.covey.connection.spi.Permissions;
+import io.covey.connection.transport.ClientOutput;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
-import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.ReasonCode;
-import io.covey.bucket.command.Result;
-import java.util.stream.Stream;
-import io.covey.routing.Subscription;
 import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.Subscription;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a message may be sent to one client, and reports those that expiry, the ACL or their size rule out. */
 final class DeliveryChecks {
@@ -32,7 +32,7 @@ final class DeliveryChecks {
         this.permissions = permissions;
     }
 
-    boolean isToBeSent(Delivery delivery, @Nullable LeasedDeliveries leased, long nowMillis) {
+    boolean isToBeSent(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
         Message message = delivery.message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
@@ -44,14 +44,14 @@ final class DeliveryChecks {
         if (message.retain() && effects.isDuplicateRetained(message)) {
             return false;
         }
-        return accepts(delivery, leased);
+        return accepts(delivery, lent);
     }
 
     /** Like {@link #isToBeSent}, for a message that an earlier connection has sent. */
-    boolean accepts(Delivery delivery, @Nullable LeasedDeliveries leased) {
+    boolean accepts(Delivery delivery, @Nullable LentDeliveries lent) {
         if (permissions != Permissions.ALL
                 && !permissions.mayReceive(delivery.message().topic())
-                && (leased == null || !leased.wasAuthorized(delivery.message()))) {
+                && (lent == null || !lent.wasAuthorized(delivery.message()))) {
             effects.reportDropped(
                     ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
             reportLoss(DropReport.Cause.NOT_AUTHORIZED, 0, delivery.message());

@@ -3,11 +3,9 @@ package io.covey.connection.delivery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.bucket.model.QueueOverflow;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.connection.transport.ClientOutput;
@@ -20,15 +18,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
-import io.covey.protocol.topic.TopicFilters;
-import io.covey.routing.Subscription;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +44,11 @@ public final class OutboundDeliveries {
     /** Null until a message has to wait. */
     private @Nullable WaitingMessages waiting;
 
-
     /** The QoS 0 messages buffered while the socket is not writable. */
     private @Nullable SlowConsumerBuffer unread;
 
     /** Null unless the client is a member of a group. */
-    private @Nullable LeasedDeliveries leased;
+    private @Nullable LentDeliveries lent;
 
     private boolean writable = true;
     /** The highest sequence that was sent or skipped. */
@@ -94,20 +83,19 @@ public final class OutboundDeliveries {
     }
 
     public int inFlight() {
-        return leased == null ? window.inFlight() : window.inFlight() + leased.inFlight();
+        return lent == null ? window.inFlight() : window.inFlight() + lent.inFlight();
     }
 
-    public LeasedDeliveries leased() {
-        if (leased == null) {
-            leased = new LeasedDeliveries(this, window, parameters, output);
+    public LentDeliveries lent() {
+        if (lent == null) {
+            lent = new LentDeliveries(this, window, parameters, output);
         }
-        return leased;
+        return lent;
     }
 
     /** Returns the sequence of a persistent session's first unsent message, or {@link Long#MAX_VALUE}. */
     long firstWaitingSequence() {
-        return persistent && waiting() > 0 ? waitingMessages().first().sequence()
-                : Long.MAX_VALUE;
+        return persistent && waiting() > 0 ? waitingMessages().first().sequence() : Long.MAX_VALUE;
     }
 
     public WaitingMessages waitingMessages() {
@@ -167,14 +155,13 @@ public final class OutboundDeliveries {
                 window.publishedBefore(entry.sequence());
                 sendPubRel(QueueEntry.packetId(entry.sequence()), ReasonCode.SUCCESS); // [MQTT-4.3.3-6]
             } else if (checks.isDeniedOfGroup(entry, opened)) {
-                leased().withhold(entry);
+                lent().withhold(entry);
             } else {
                 waitingMessages().add(entry);
             }
         }
         sendWaiting(nowMillis);
     }
-
 
     /** Sends entries that are in the window ahead of those that wait. */
     void sendFirst(List<QueueEntry> entries, long nowMillis) {
@@ -215,10 +202,6 @@ public final class OutboundDeliveries {
         }
     }
 
-
-
-
-
     /** Sends a group's message at QoS 0, or to a transient session whose window has space. */
     public void sendShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
@@ -230,13 +213,10 @@ public final class OutboundDeliveries {
         }
     }
 
-
-
     /** Returns the client's Maximum Packet Size. */
     public long packetBytesMax() {
         return parameters.maximumPacketBytes();
     }
-
 
     /** Returns whether the client may read a message, and it is certain to be within the Maximum Packet Size. */
     public boolean acceptsShared(Message message) {
@@ -267,10 +247,6 @@ public final class OutboundDeliveries {
         return returned;
     }
 
-
-
-
-
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
         if (!writable) {
             unread = unread == null ? new SlowConsumerBuffer(effects, settings, parameters.clientId()) : unread;
@@ -291,16 +267,15 @@ public final class OutboundDeliveries {
         }
     }
 
-
     private boolean hasWindowSpace() {
         // [MQTT-4.9.0-2]
         // [MQTT-3.3.4-9]; a transient session numbers its messages itself and may have no Packet Identifier left.
-        int used = leased == null ? window.inFlight() : inFlight() + leased.reservedPlaces();
+        int used = lent == null ? window.inFlight() : inFlight() + lent.reservedPlaces();
         return writable && used < parameters.receiveMaximum() && (persistent || !window.isExhausted());
     }
 
     private boolean hasPacketId(long sequence) { // [MQTT-2.2.1-4]
-        return leased == null || !leased.uses(QueueEntry.packetId(sequence));
+        return lent == null || !lent.uses(QueueEntry.packetId(sequence));
     }
 
     void sendWaiting(long nowMillis) {
@@ -337,7 +312,7 @@ public final class OutboundDeliveries {
             return;
         }
         // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
-        boolean sent = dup ? checks.accepts(delivery, leased) : isToBeSent(delivery, nowMillis);
+        boolean sent = dup ? checks.accepts(delivery, lent) : isToBeSent(delivery, nowMillis);
         if (!sent) {
             done(sequence);
             return;
@@ -347,10 +322,8 @@ public final class OutboundDeliveries {
         output.sendPublish(delivery, QueueEntry.packetId(sequence), dup, alias(delivery));
     }
 
-
-
     boolean isToBeSent(Delivery delivery, long nowMillis) {
-        return checks.isToBeSent(delivery, leased, nowMillis);
+        return checks.isToBeSent(delivery, lent, nowMillis);
     }
 
     int alias(Delivery delivery) {
@@ -371,7 +344,7 @@ public final class OutboundDeliveries {
 
     /** Handles a PUBACK with any reason code. An unknown Packet Identifier is ignored. */
     public void pubAck(int packetId, long nowMillis) {
-        if (leased != null && leased.acknowledge(packetId)) {
+        if (lent != null && lent.acknowledge(packetId)) {
             sendWaiting(nowMillis);
             return;
         }
@@ -389,7 +362,7 @@ public final class OutboundDeliveries {
     /** Handles a PUBREC. */
     public void pubRec(PubRec packet, long nowMillis) {
         int packetId = packet.packetId();
-        if (leased != null && leased.uses(packetId)) {
+        if (lent != null && lent.uses(packetId)) {
             throw unexpectedAck("MQTT-4.3.2-3", "PUBREC for a QoS 1 PUBLISH; expected PUBACK");
         }
         boolean refused = packet.reason().isError();

@@ -4,7 +4,7 @@ import io.covey.connection.transport.KeepAlive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a numbered stream whose items arrive out of order, duplicated or not at all, as hints and message leases do
+ * Reads a numbered stream whose items arrive out of order, duplicated or not at all, as hints and message loans do
  * [persist before delivery]. An early item waits in a buffer. If an item that is known to exist has not arrived after
  * {@link #GAP_MILLIS}, the missing ones are fetched from the bucket.
  */

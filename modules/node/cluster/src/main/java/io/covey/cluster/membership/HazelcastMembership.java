@@ -234,7 +234,7 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
 
     private void pollAndQuery() {
         runLoggingFailure(migrations::resumeMigrations);
-        runLoggingFailure(() -> GridMember.of(hazelcast).continueRebalancing());
+        runLoggingFailure(() -> GridMember.of(hazelcast).continueMigrations());
         boolean asks = polls++ % LOOKS_PER_QUESTION == 0;
         if (asks) {
             runLoggingFailure(this::queryStorageFull);

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * Gives a restarted node the partitions whose queues or large buckets it still has on disk, so that it copies only what it missed.
- * Hazelcast would choose arbitrary partitions. A rebalancing is left unchanged unless a member without replicas has
+ * Hazelcast would choose arbitrary partitions. A new partition table is left unchanged unless a member without replicas has
  * queues on disk.
  */
 public final class ReplicaAffinity {

@@ -122,7 +122,7 @@ public final class DataMemberPromotion implements Runnable {
     private synchronized void promote() {
         if (!stopped && hazelcast.getCluster().getLocalMember().isLiteMember()) {
             hazelcast.getCluster().promoteLocalLiteMember();
-            LOG.info("this node now accepts partitions; rebalancing begins");
+            LOG.info("this node now accepts partitions; migrations begin");
         }
     }
 

@@ -78,7 +78,7 @@ public final class LayoutMonitor implements LayoutView {
         boolean balanced = agreed > 0
                 && staying.size() >= agreed
                 && version == polledVersion
-                && (version == balancedVersion || recordIfRebalanced(staying, version));
+                && (version == balancedVersion || recordIfSettled(staying, version));
         polledVersion = version;
         balancedVersion = balanced ? version : NONE;
         if (balanced) {
@@ -101,22 +101,22 @@ public final class LayoutMonitor implements LayoutView {
     }
 
     /** Hazelcast starts migrating to a new data member only after a delay. */
-    private boolean recordIfRebalanced(List<Member> staying, long version) {
+    private boolean recordIfSettled(List<Member> staying, long version) {
         GridMember here = GridMember.of(hazelcast);
         BalancedTable now = new BalancedTable(IntStream.range(0, partitions)
                 .mapToObj(partition -> List.copyOf(host.chunkExchange().replicas(here, partition)))
                 .toList());
         Set<Member> holders = now.holders();
         int replicas = Math.min(staying.size(), host.backupCount() + 1);
-        boolean rebalanced = staying.containsAll(holders)
+        boolean settled = staying.containsAll(holders)
                 && holders.size() >= Math.min(staying.size(), partitions)
                 && now.rows().stream().allMatch(row -> row.size() == replicas)
-                && !here.isRebalancing()
+                && !here.isMigrating()
                 && version == version();
-        if (rebalanced) {
+        if (settled) {
             table = now;
         }
-        return rebalanced;
+        return settled;
     }
 
     @Override

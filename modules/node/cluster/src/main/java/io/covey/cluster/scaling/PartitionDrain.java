@@ -47,8 +47,8 @@ public final class PartitionDrain {
     static final String ADMITTED = "leaving";
 
     private static final String SEPARATOR = ",";
-    private static final long ADMISSION_NANOS_MAX = 20_000_000_000L;
-    private static final long ADMISSION_PAUSE_MILLIS = 200;
+    private static final long APPROVAL_NANOS_MAX = 20_000_000_000L;
+    private static final long APPROVAL_PAUSE_MILLIS = 200;
     /** The time to live of a leave announcement. The node is certainly gone by then. */
     private static final int ANNOUNCED_HOURS = 24;
 
@@ -111,7 +111,7 @@ public final class PartitionDrain {
      * @throws InterruptedException when interrupted
      */
     public String announce(int remainingNodesMin) throws InterruptedException {
-        long limit = System.nanoTime() + ADMISSION_NANOS_MAX;
+        long limit = System.nanoTime() + APPROVAL_NANOS_MAX;
         HazelcastException last = null;
         do {
             try {
@@ -140,7 +140,7 @@ public final class PartitionDrain {
             } catch (HazelcastException unknown) {
                 last = unknown; // the next attempt reads whether the entry changed
             }
-            Thread.sleep(ADMISSION_PAUSE_MILLIS);
+            Thread.sleep(APPROVAL_PAUSE_MILLIS);
         } while (System.nanoTime() - limit < 0);
         return "cannot check whether other nodes are also draining" + (last == null ? "" : ": " + last.getClass());
     }

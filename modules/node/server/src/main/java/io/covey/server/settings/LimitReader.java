@@ -139,7 +139,7 @@ public final class LimitReader {
                 .connectionsMax(orUnlimited(configuration.get(MqttKeys.CONNECTIONS)))
                 .perSecondMax(orUnlimited(configuration.get(MqttKeys.CONNECTION_RATE)))
                 .halfOpenMax(configuration.get(MqttKeys.HALF_OPEN_CONNECTIONS))
-                .admissionTimeoutSeconds(
+                .acceptTimeoutSeconds(
                         (int) configuration.get(MqttKeys.ADMISSION_TIMEOUT).toSeconds())
                 .outputBytesMax(outputLimit(configuration))
                 .inputBytesMax(inputLimit(configuration))

@@ -1,7 +1,7 @@
 package io.covey.wire.channel;
 
-import io.covey.protocol.pacing.RateLimiter;
 import io.covey.bucket.memory.PayloadCounts;
+import io.covey.protocol.pacing.RateLimiter;
 import io.covey.protocol.packet.Connect;
 import io.covey.wire.loop.VertxEventLoop;
 import io.covey.wire.settings.ClientLimits;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission control for all listeners of a node. Also accounts for the memory buffered for slow consumers and for
+ * Enforces the connection limits for all listeners of a node. Also accounts for the memory buffered for slow consumers and for
  * partially received packets. A refused connection is closed without a response, since an MQTT server cannot send
  * anything before CONNECT. Thread-safe.
  */
@@ -50,7 +50,7 @@ public final class ConnectionGate {
     private final Map<VertxEventLoop, OverloadThrottle> overloadThrottles = new ConcurrentHashMap<>();
 
     /** Guarded by itself. */
-    private final RateLimiter rate;
+    private volatile RateLimiter rate;
 
     /** The reason why a connection was closed on accept. Used as a metric label. */
     public enum Refusal {
@@ -91,7 +91,7 @@ public final class ConnectionGate {
      *     disconnected
      * @param sendTimeoutSeconds a client that reads none of its buffered bytes for this long is disconnected
      * @param publishBytesMax bytes of large publishes in flight; above it, the node stops reading large packets
-     * @param admissionTimeoutSeconds a new connection that waits this long for an event loop is refused
+     * @param acceptTimeoutSeconds a new connection that waits this long for an event loop is refused
      */
     public record Limits(
             int connectionsMax,
@@ -101,7 +101,7 @@ public final class ConnectionGate {
             long inputBytesMax,
             int sendTimeoutSeconds,
             long publishBytesMax,
-            int admissionTimeoutSeconds) {
+            int acceptTimeoutSeconds) {
         /** Creates limits that do not bound large publishes in flight. */
         public Limits(
                 int connectionsMax,
@@ -153,7 +153,7 @@ public final class ConnectionGate {
             private long inputBytesMax = Long.MAX_VALUE;
             private int sendTimeoutSeconds = Integer.MAX_VALUE;
             private long publishBytesMax = Long.MAX_VALUE;
-            private int admissionTimeoutSeconds = Integer.MAX_VALUE;
+            private int acceptTimeoutSeconds = Integer.MAX_VALUE;
 
             private Builder() {}
 
@@ -192,8 +192,8 @@ public final class ConnectionGate {
                 return this;
             }
 
-            public Builder admissionTimeoutSeconds(int value) {
-                admissionTimeoutSeconds = value;
+            public Builder acceptTimeoutSeconds(int value) {
+                acceptTimeoutSeconds = value;
                 return this;
             }
 
@@ -206,7 +206,7 @@ public final class ConnectionGate {
                         inputBytesMax,
                         sendTimeoutSeconds,
                         publishBytesMax,
-                        admissionTimeoutSeconds);
+                        acceptTimeoutSeconds);
             }
         }
     }
@@ -263,6 +263,9 @@ public final class ConnectionGate {
      * Changes the limits at runtime, except the per-address limits, on which the existing counts depend. Thread-safe.
      */
     public void limit(Limits changed, ClientLimits ofClients) {
+        if (changed.perSecondMax != limits.perSecondMax) { // other changes must not grant a new burst
+            rate = new RateLimiter(changed.perSecondMax, 0);
+        }
         limits = changed;
         clientLimits = ofClients;
     }
@@ -334,11 +337,12 @@ public final class ConnectionGate {
     }
 
     private boolean isWithinRate() {
-        if (rate.isUnlimited()) {
+        RateLimiter limiter = rate;
+        if (limiter.isUnlimited()) {
             return true;
         }
-        synchronized (rate) {
-            return rate.tryAcquire(nanos.getAsLong());
+        synchronized (limiter) {
+            return limiter.tryAcquire(nanos.getAsLong());
         }
     }
 
@@ -393,8 +397,7 @@ public final class ConnectionGate {
     @Nullable
     PublishRateLimiter publishRate(Connect connect) {
         return clientLimits.countPublishes()
-                ? new PublishRateLimiter(
-                        clientLimits.onWire(connect.version()), connect.keepAliveSeconds())
+                ? new PublishRateLimiter(clientLimits.onWire(connect.version()), connect.keepAliveSeconds())
                 : null;
     }
 
@@ -431,8 +434,8 @@ public final class ConnectionGate {
     }
 
     /** Returns how long a new connection may wait for an event loop. */
-    public long admissionTimeoutNanos() {
-        return limits.admissionTimeoutSeconds * NANOS_PER_SECOND;
+    public long acceptTimeoutNanos() {
+        return limits.acceptTimeoutSeconds * NANOS_PER_SECOND;
     }
 
     public long nanos() {

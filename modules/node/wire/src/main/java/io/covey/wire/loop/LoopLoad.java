@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Both limits are per iteration, not per second. A loop that lags for another reason, such as a GC pause, is
  * therefore never idle while clients wait.
  *
- * <p>Only the event loop may update it. {@link #admissions} and {@link #overloadSeconds} are thread-safe.
+ * <p>Only the event loop may update it. {@link #acceptsMax} and {@link #overloadSeconds} are thread-safe.
  */
 public final class LoopLoad {
     /** The range of new connections per iteration. Some are always admitted, since they may be the consumers. */
-    static final int ADMISSIONS_MIN = 2;
+    static final int ACCEPTS_MIN = 2;
 
-    public static final int ADMISSIONS_MAX = 128;
+    public static final int ACCEPTS_MAX = 128;
 
-    private static final int ADMISSIONS_INITIAL = 16;
+    private static final int ACCEPTS_INITIAL = 16;
 
     /** Above this lag, fewer connections are admitted. */
-    static final long ADMISSION_LAG_NANOS = 60_000_000;
+    static final long ACCEPT_LAG_NANOS = 60_000_000;
 
     /** Above this lag, the loop is overloaded and throttles publishers. */
     static final long OVERLOAD_LAG_NANOS = 100_000_000;
@@ -49,7 +49,7 @@ public final class LoopLoad {
     private boolean publishersWait;
     private int admitted;
     private int publishes = PUBLISHES_MIN;
-    private volatile int admissions = ADMISSIONS_INITIAL;
+    private volatile int acceptsMax = ACCEPTS_INITIAL;
     private final AtomicLong overloadNanos = new AtomicLong();
 
     LoopLoad(long nowNanos) {
@@ -96,9 +96,9 @@ public final class LoopLoad {
             overloaded = false;
         }
         if (admitted > 0) {
-            adaptAdmissions();
+            adaptAccepts();
         } else if (idle == AVERAGE_NANOS) {
-            admissions = ADMISSIONS_INITIAL;
+            acceptsMax = ACCEPTS_INITIAL;
         }
         endedNanos = nowNanos;
     }
@@ -114,12 +114,12 @@ public final class LoopLoad {
         }
     }
 
-    private void adaptAdmissions() {
-        int current = admissions;
-        if (publishersWait || lagNanos > ADMISSION_LAG_NANOS) {
-            admissions = Math.max(ADMISSIONS_MIN, current * 7 / 8);
+    private void adaptAccepts() {
+        int current = acceptsMax;
+        if (publishersWait || lagNanos > ACCEPT_LAG_NANOS) {
+            acceptsMax = Math.max(ACCEPTS_MIN, current * 7 / 8);
         } else if (2 * admitted >= current) {
-            admissions = Math.min(ADMISSIONS_MAX, current + 2);
+            acceptsMax = Math.min(ACCEPTS_MAX, current + 2);
         }
         admitted = 0;
     }
@@ -130,8 +130,8 @@ public final class LoopLoad {
     }
 
     /** Returns how many new connections an iteration may set up. */
-    public int admissions() {
-        return admissions;
+    public int acceptsMax() {
+        return acceptsMax;
     }
 
     /** Returns whether publishers must be throttled. */

@@ -64,7 +64,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
         held.clear();
         boolean abandoned =
                 !context.channel().isActive() || inputClosed && waitedNanos >= ConnectionGate.ABANDONED_NANOS;
-        if (abandoned || waitedNanos >= gate.admissionTimeoutNanos()) {
+        if (abandoned || waitedNanos >= gate.acceptTimeoutNanos()) {
             reads.forEach(ByteBuf::release);
             gate.refused(listener, abandoned ? ConnectionGate.Refusal.ABANDONED : ConnectionGate.Refusal.BUSY);
             CloseThrottle.closeNow(context.channel());

@@ -63,6 +63,18 @@ class ConnectionGateTest {
     }
 
     @Test
+    void theConnectionRateChangesAtRuntime() {
+        ConnectionGate gate = gate(Limits.NONE);
+
+        gate.limit(limits(100, 1, 100), clientLimits);
+        assertThat(gate.enter("tcp")).isNull();
+        gate.limit(limits(99, 1, 100), clientLimits);
+        assertThat(gate.enter("tcp")).isEqualTo(Refusal.RATE);
+        gate.limit(Limits.NONE, clientLimits);
+        assertThat(gate.enter("tcp")).isNull();
+    }
+
+    @Test
     void aListenerServesOnlyItsAddressFamily() throws Exception {
         try (WireFixture fixture =
                         new WireFixture(new FakeBroker(), 1, gate(Limits.NONE), TCP.withFamily(AddressFamily.IPV6));
@@ -182,7 +194,7 @@ class ConnectionGateTest {
     void aLongWaitIsRefusedAsBusyAndAnAbandonedConnectionIsNotServed() throws Exception {
         ConnectionGate gate = gate(ConnectionGate.Limits.builder()
                 .halfOpenMax(1)
-                .admissionTimeoutSeconds(8)
+                .acceptTimeoutSeconds(8)
                 .build());
         try (WireFixture fixture = new WireFixture(new FakeBroker(), 1, gate, TCP);
                 TestClient blocking = fixture.connect()) {

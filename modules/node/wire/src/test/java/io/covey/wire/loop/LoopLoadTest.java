@@ -21,16 +21,16 @@ class LoopLoadTest {
     }
 
     private void admitAll() {
-        IntStream.range(0, load.admissions()).forEach(i -> load.admitted());
+        IntStream.range(0, load.acceptsMax()).forEach(i -> load.admitted());
     }
 
     @Test
     void throttlesNewConnectionsBeforePublishers() {
         iterate(100, 10, this::admitAll);
-        assertThat(load.admissions()).isEqualTo(LoopLoad.ADMISSIONS_MAX);
+        assertThat(load.acceptsMax()).isEqualTo(LoopLoad.ACCEPTS_MAX);
 
         iterate(100, 80, this::admitAll);
-        assertThat(load.admissions()).isEqualTo(LoopLoad.ADMISSIONS_MIN);
+        assertThat(load.acceptsMax()).isEqualTo(LoopLoad.ACCEPTS_MIN);
         assertThat(load.isOverloaded()).isFalse();
 
         iterate(10, 200, this::admitAll);
@@ -39,7 +39,7 @@ class LoopLoadTest {
 
         iterate(200, 10, this::admitAll);
         assertThat(load.isOverloaded()).isFalse();
-        assertThat(load.admissions()).isEqualTo(LoopLoad.ADMISSIONS_MAX);
+        assertThat(load.acceptsMax()).isEqualTo(LoopLoad.ACCEPTS_MAX);
     }
 
     @Test

@@ -57,7 +57,7 @@ record GroupMeasurement(GroupReport before, GroupReport after, long millis) {
                         home.hasKeyMismatch(),
                         nameOf(home.spreading())),
                 after.size().messages() - after.setAside(),
-                after.size().leased(),
+                after.size().lent(),
                 after.setAside(),
                 members,
                 after.members().size(),

@@ -11,7 +11,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -247,11 +247,11 @@ public final class BugInjector {
     }
 
     /** Reports all messages of a closed connection as completed. */
-    private static LeaseReport completeIfClosed(LeaseReport report) {
-        long[] completed = report.has(LeaseReport.CLOSED)
+    private static LoanReport completeIfClosed(LoanReport report) {
+        long[] completed = report.has(LoanReport.CLOSED)
                 ? LongStream.range(1, report.received()).toArray()
                 : report.completed();
-        return new LeaseReport(
+        return new LoanReport(
                 report.feed(),
                 report.window(),
                 report.flags(),
@@ -327,7 +327,7 @@ public final class BugInjector {
                                 .filter(entry -> !(entry.effect() instanceof OutboxEffect.PublishWill))
                                 .toList()
                         : outbox,
-                result.leases());
+                result.loans());
     }
 
     private Result result(Result result) {

@@ -9,15 +9,15 @@ import io.covey.routing.ShardAddress;
 import java.util.List;
 
 /**
- * Notifies a shard of the messages that a group's queue has leased to one of its connections. Like a hint, it may be
+ * Notifies a shard of the messages that a group's queue has lent to one of its connections. Like a hint, it may be
  * lost or overtaken: the shard detects the gap, and fetches the messages.
  *
  * @param feed the shard's number for the connection's attachment to the queue
  * @param firstSequence the sequence of the first message; the others follow without gaps
- * @param nextSequence the sequence of the next lease. The shard must fetch those before it that are not included
+ * @param nextSequence the sequence of the next loan. The shard must fetch those before it that are not included
  * @param slots the key slot of each message; {@link SharedStrategy#SLOTS} if it is unknown
  */
-public record LeaseGrant(
+public record LoanGrant(
         ShardAddress shard,
         long feed,
         long firstSequence,
@@ -38,7 +38,7 @@ public record LeaseGrant(
         return (flags & flag) != 0;
     }
 
-    public static void write(ByteWriter out, LeaseGrant grant) {
+    public static void write(ByteWriter out, LoanGrant grant) {
         grant.shard.write(out);
         out.varLong(grant.feed)
                 .varLong(grant.firstSequence)
@@ -48,8 +48,8 @@ public record LeaseGrant(
         ListCodec.writeInts(grant.slots, out);
     }
 
-    public static LeaseGrant read(ByteReader in) {
-        return new LeaseGrant(
+    public static LoanGrant read(ByteReader in) {
+        return new LoanGrant(
                 ShardAddress.read(in),
                 in.varLong(),
                 in.varLong(),

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A message that a group's queue has given to a connection. It locks the message's key until it ends. */
-final class MessageLease {
+final class Loan {
     /** The slot of a message whose key is unknown, because a session has returned it. No message may overtake it. */
     static final int ANY_KEY = SharedStrategy.SLOTS;
 
@@ -22,7 +22,7 @@ final class MessageLease {
     /** The ordinals are serialized, so do not reorder the constants. */
     enum State {
         /** The message returns to the queue when the connection ends. */
-        LEASED,
+        LENT,
         /** The client may have received it at QoS 0, or in a transient session at QoS 2, so it is dropped if the node fails. */
         BEGUN,
         /** The outbox is moving it into a persistent session. */
@@ -37,7 +37,7 @@ final class MessageLease {
     final int slot;
     final long bytes;
     final boolean setAside;
-    State state = State.LEASED;
+    State state = State.LENT;
 
     /** Null while the outbox or the session has the message. */
     @Nullable
@@ -46,12 +46,12 @@ final class MessageLease {
     /** The outbox number of the transfer, or 0. */
     long transfer;
 
-    MessageLease(long sequence, QueuedMessage entry, boolean setAside) {
+    Loan(long sequence, QueuedMessage entry, boolean setAside) {
         this(sequence, slotOf(entry), entry.queueBytes(), setAside);
         this.entry = entry;
     }
 
-    private MessageLease(long sequence, int slot, long bytes, boolean setAside) {
+    private Loan(long sequence, int slot, long bytes, boolean setAside) {
         this.sequence = sequence;
         this.slot = slot;
         this.bytes = bytes;
@@ -77,12 +77,12 @@ final class MessageLease {
         snapshot.entry(entry);
     }
 
-    static MessageLease read(QueueDecoder snapshot) {
+    static Loan read(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
-        MessageLease lease = new MessageLease(in.varLong(), in.varInt(), in.varLong(), in.bool());
-        lease.state = State.values()[in.u8()];
-        lease.transfer = in.varLong();
-        lease.entry = snapshot.entry();
-        return lease;
+        Loan loan = new Loan(in.varLong(), in.varInt(), in.varLong(), in.bool());
+        loan.state = State.values()[in.u8()];
+        loan.transfer = in.varLong();
+        loan.entry = snapshot.entry();
+        return loan;
     }
 }

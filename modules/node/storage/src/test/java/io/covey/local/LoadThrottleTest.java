@@ -6,10 +6,10 @@ import io.covey.bucket.queue.RecentLoads;
 import io.covey.bucket.queue.RecentLoads.Pending;
 import org.junit.jupiter.api.Test;
 
-class LoadAdmissionTest {
+class LoadThrottleTest {
     private final DeliveryMemory memory = new DeliveryMemory(4, 64_000);
     private long nowMillis;
-    private final LoadAdmission admission = new LoadAdmission(memory, () -> nowMillis);
+    private final LoadThrottle admission = new LoadThrottle(memory, () -> nowMillis);
 
     @Test
     void partitionsAreAdmittedInTheOrderOfTheirRequests() {
@@ -17,13 +17,13 @@ class LoadAdmissionTest {
         admission.release(0, 2_000, Pending.NONE);
         assertThat(admission.tryAcquire(2, Pending.NONE)).isFalse();
         assertThat(admission.tryAcquire(1, Pending.NONE)).isFalse();
-        assertThat(admission.next()).isEqualTo(LoadAdmission.NONE);
+        assertThat(admission.next()).isEqualTo(LoadThrottle.NONE);
 
         assertThat(admission.tryAcquire(0, Pending.NONE)).isFalse();
 
         for (int partition : new int[] {2, 1, 0}) {
             assertThat(admission.next()).isEqualTo(partition);
-            assertThat(admission.next()).isEqualTo(LoadAdmission.NONE);
+            assertThat(admission.next()).isEqualTo(LoadThrottle.NONE);
             assertThat(admission.tryAcquire(partition, Pending.NONE)).isTrue();
             admission.release(partition, 0, Pending.NONE);
         }

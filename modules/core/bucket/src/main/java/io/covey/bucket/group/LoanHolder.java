@@ -1,7 +1,7 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.protocol.ByteReader;
@@ -16,25 +16,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that is attached to one queue of a group. Its capacity is its window minus the leases that it holds.
+ * A connection that is attached to one queue of a group. Its capacity is its window minus the loans that it holds.
  * After the connection has closed, it remains while its session has messages whose keys must stay locked.
  */
-final class LeaseHolder {
+final class LoanHolder {
     private static final int BYTES = 256;
     private static final int TOPIC_BYTES = 96;
 
-    /** Stores {@link #expectsNoReturn} above the flags of a {@link LeaseReport}. */
+    /** Stores {@link #expectsNoReturn} above the flags of a {@link LoanReport}. */
     private static final int NO_RETURN = 1 << 13;
 
     final GroupCommand.Attachment connection;
 
     /** Ascending by sequence. */
-    final ArrayDeque<MessageLease> leases = new ArrayDeque<>(1);
+    final ArrayDeque<Loan> loans = new ArrayDeque<>(1);
 
-    long leasedBytes;
+    long lentBytes;
     long nextSequence = 1;
 
-    // The values of the last LeaseReport.
+    // The values of the last LoanReport.
     int window;
     int flags;
     long received = 1;
@@ -53,14 +53,14 @@ final class LeaseHolder {
     private Set<String> denied = Set.of();
     private long packetBytesMax = Long.MAX_VALUE;
 
-    /** The list of {@link LeaseHolders} that has this holder, or null. */
+    /** The list of {@link LoanHolders} that has this holder, or null. */
     @Nullable
-    ArrayDeque<LeaseHolder> listedIn;
+    ArrayDeque<LoanHolder> listedIn;
 
     /** Whether an earlier connection of the client may still return messages, which must go first. Derived. */
     boolean awaitsPredecessor;
 
-    /** Whether it has leases that are waiting to return, which a new one must not overtake. Derived. */
+    /** Whether it has loans that are waiting to return, which a new one must not overtake. Derived. */
     boolean returning;
 
     // These only affect notifications, so they are not replicated.
@@ -68,7 +68,7 @@ final class LeaseHolder {
     int notifyFlags;
     boolean recallRequested;
 
-    LeaseHolder(GroupCommand.Attachment connection, int window) {
+    LoanHolder(GroupCommand.Attachment connection, int window) {
         this.connection = connection;
         this.window = window;
     }
@@ -83,11 +83,11 @@ final class LeaseHolder {
 
     /** Returns whether the connection is open and subscribed. */
     boolean isActive() {
-        return !has(LeaseReport.LEAVING | LeaseReport.CLOSED);
+        return !has(LoanReport.LEAVING | LoanReport.CLOSED);
     }
 
     boolean hasCapacity() {
-        return isActive() && !returning && leases.size() < window;
+        return isActive() && !returning && loans.size() < window;
     }
 
     /** Returns whether the connection has rejected a message. */
@@ -108,12 +108,12 @@ final class LeaseHolder {
         return !isRestricted() || (message.packetBytesMax() <= packetBytesMax && !denied.contains(message.topic()));
     }
 
-    boolean isChangedBy(LeaseReport.Recall recall) {
+    boolean isChangedBy(LoanReport.Recall recall) {
         return recall.clearDenied() || !recall.denied().isEmpty() || recall.packetBytesMax() != packetBytesMax;
     }
 
     /** Records what the connection cannot take, and returns by how much {@link #bytes} has grown. */
-    long restrict(LeaseReport.Recall recall) {
+    long restrict(LoanReport.Recall recall) {
         long added = 0;
         rejectedBelow = nextSequence;
         packetBytesMax = recall.packetBytesMax();
@@ -129,8 +129,8 @@ final class LeaseHolder {
     }
 
     boolean isTransferring() {
-        for (MessageLease lease : leases) {
-            if (lease.state == MessageLease.State.TRANSFERRING) {
+        for (Loan loan : loans) {
+            if (loan.state == Loan.State.TRANSFERRING) {
                 return true;
             }
         }
@@ -140,22 +140,22 @@ final class LeaseHolder {
     /** Returns whether the connection has yet to recall a message that follows a returned one of its key. */
     boolean awaitsRecall() {
         BitSet returned = new BitSet();
-        for (MessageLease lease : leases) {
-            if (lease.state == MessageLease.State.RETURNED) {
-                returned.set(lease.slot);
-            } else if (lease.entry != null && returned.get(lease.slot)) {
+        for (Loan loan : loans) {
+            if (loan.state == Loan.State.RETURNED) {
+                returned.set(loan.slot);
+            } else if (loan.entry != null && returned.get(loan.slot)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Returns the lease with this sequence, or null. Clients acknowledge in order, so it is near the front. */
+    /** Returns the loan with this sequence, or null. Clients acknowledge in order, so it is near the front. */
     @Nullable
-    MessageLease find(long sequence) {
-        for (MessageLease lease : leases) {
-            if (lease.sequence >= sequence) {
-                return lease.sequence == sequence ? lease : null;
+    Loan find(long sequence) {
+        for (Loan loan : loans) {
+            if (loan.sequence >= sequence) {
+                return loan.sequence == sequence ? loan : null;
             }
         }
         return null;
@@ -167,7 +167,7 @@ final class LeaseHolder {
     }
 
     private long deniedBytes() {
-        return denied.stream().mapToLong(LeaseHolder::bytesOf).sum();
+        return denied.stream().mapToLong(LoanHolder::bytesOf).sum();
     }
 
     private static long bytesOf(String topic) {
@@ -183,13 +183,13 @@ final class LeaseHolder {
                 .varLong(received);
         out.varLong(completed).varLong(closedAtMillis).varLong(packetBytesMax).varLong(rejectedBelow);
         ListCodec.write(List.copyOf(denied), ByteWriter::string, out);
-        out.varInt(leases.size());
-        leases.forEach(lease -> lease.write(snapshot));
+        out.varInt(loans.size());
+        loans.forEach(loan -> loan.write(snapshot));
     }
 
-    static LeaseHolder read(QueueDecoder snapshot) {
+    static LoanHolder read(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
-        LeaseHolder holder = new LeaseHolder(GroupCommand.Attachment.read(in), in.varInt());
+        LoanHolder holder = new LoanHolder(GroupCommand.Attachment.read(in), in.varInt());
         int flags = in.varInt();
         holder.flags = flags & ~NO_RETURN;
         holder.expectsNoReturn = (flags & NO_RETURN) != 0;
@@ -202,8 +202,8 @@ final class LeaseHolder {
         List<String> topics = ListCodec.read(in, ByteReader::string);
         holder.denied = topics.isEmpty() ? Set.of() : new LinkedHashSet<>(topics);
         for (int i = ListCodec.count(in); i > 0; i--) {
-            holder.leases.add(MessageLease.read(snapshot));
-            holder.returning |= holder.leases.getLast().state == MessageLease.State.RETURNED;
+            holder.loans.add(Loan.read(snapshot));
+            holder.returning |= holder.loans.getLast().state == Loan.State.RETURNED;
         }
         return holder;
     }

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  * acknowledgements. The read that exceeds a limit is the last one admitted, so a message of any size gets through.
  * Thread-safe.
  */
-final class LoadAdmission {
+final class LoadThrottle {
     static final int NONE = -1;
 
     /** Other clients' batches wait behind loads and fetches, so even a large heap allows them no more than this. */
@@ -32,7 +32,7 @@ final class LoadAdmission {
 
     private record Usage(long loadingBytes, Pending pending, long atMillis) {}
 
-    LoadAdmission(DeliveryMemory memory, LongSupplier millis) {
+    LoadThrottle(DeliveryMemory memory, LongSupplier millis) {
         this.memory = memory;
         this.millis = millis;
     }

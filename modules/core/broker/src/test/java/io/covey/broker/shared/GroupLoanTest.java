@@ -10,7 +10,7 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SharedPolicies;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.connection.spi.AuthenticationStep;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups as their clients see them, before and after they are spread. */
-class GroupLeaseTest {
+class GroupLoanTest {
     private static final int SPREAD_AFTER = 100;
     private static final int PERSISTENT = 3_600;
 
@@ -251,7 +251,7 @@ class GroupLeaseTest {
         TestClient member = member("a", "any", 10, PERSISTENT);
         denied.put("a", "t/");
         connectDevices(1);
-        int topics = LeaseReport.DENIED_TOPICS_MAX + 1_000;
+        int topics = LoanReport.DENIED_TOPICS_MAX + 1_000;
         for (int i = 0; i < topics; i++) {
             devices.get(0).publish("t/" + i, "0:" + rounds++, QoS.AT_LEAST_ONCE);
             cluster.time.pass(1);
@@ -345,7 +345,7 @@ class GroupLeaseTest {
     void aLostNotificationDelaysAMessageUntilTheNextTick() {
         TestClient member = member("a", "any", 1, PERSISTENT);
         connectDevices(1);
-        cluster.lost = ShardMessage.Leases.class::isInstance;
+        cluster.lost = ShardMessage.Loans.class::isInstance;
         publish(1, QoS.AT_LEAST_ONCE);
         cluster.time.pass(500);
         assertThat(member.payloads()).isEmpty();

@@ -5,13 +5,13 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a group's queue has leased to a connection of this shard. */
-final class LeasedMessage implements SharedDeliveryCallback {
-    final LeaseFeed feed;
+/** A message that a group's queue has lent to a connection of this shard. */
+final class LentMessage implements SharedDeliveryCallback {
+    final LoanFeed feed;
     final long sequence;
     final Message message;
 
-    /** See {@code LeaseGrant.slots}. */
+    /** See {@code LoanGrant.slots}. */
     final int slot;
 
     /** The member's tick count when the message arrived. */
@@ -31,7 +31,7 @@ final class LeasedMessage implements SharedDeliveryCallback {
     long sessionFrom;
     long sessionTo;
 
-    LeasedMessage(LeaseFeed feed, long sequence, Message message, int slot, int arrivedAtTick) {
+    LentMessage(LoanFeed feed, long sequence, Message message, int slot, int arrivedAtTick) {
         this.slot = slot;
         this.feed = feed;
         this.sequence = sequence;

@@ -1,26 +1,24 @@
 package io.covey.broker.shared;
 
-import io.covey.control.EventLoop;
 import io.covey.broker.delivery.ScheduledResequencer;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseGrant;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
-import io.covey.connection.delivery.LeasedDeliveries;
+import io.covey.connection.delivery.LentDeliveries;
+import io.covey.control.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment of one member's connection to one queue of its group. Restores the order of the leases, fetches
+ * The attachment of one member's connection to one queue of its group. Restores the order of the loans, fetches
  * missing ones, and collects the next report. Confined to the shard's event loop.
  */
-final class LeaseFeed {
+final class LoanFeed {
 
     private static final long NO_RECALL = Long.MAX_VALUE;
     private static final long[] NONE = {};
@@ -29,12 +27,8 @@ final class LeaseFeed {
     final GroupConsumer consumer;
     private final QueueReports reports;
     private final GroupConsumers shard;
-    private final LeaseStream stream;
+    private final LoanStream stream;
     private State state = State.ATTACHING;
-
-
-
-
 
     /** The messages that have arrived and are neither completed nor recalled. */
     private int held;
@@ -51,7 +45,7 @@ final class LeaseFeed {
     private boolean listed;
     private long[] completed = NONE;
     private int completedCount;
-    private List<LeasedMessage> begun = List.of();
+    private List<LentMessage> begun = List.of();
     private long recallFrom = NO_RECALL;
     private long[] returned = NONE;
     private int recalled;
@@ -61,7 +55,7 @@ final class LeaseFeed {
     private int reportedWindow;
     private int reportedFlags;
     private boolean recallInFlight;
-    private List<LeasedMessage> begunInFlight = List.of();
+    private List<LentMessage> begunInFlight = List.of();
 
     private enum State {
         ATTACHING,
@@ -69,12 +63,12 @@ final class LeaseFeed {
         DETACHED
     }
 
-    LeaseFeed(long id, GroupConsumer consumer, QueueReports reports, GroupConsumers shard) {
+    LoanFeed(long id, GroupConsumer consumer, QueueReports reports, GroupConsumers shard) {
         this.id = id;
         this.consumer = consumer;
         this.reports = reports;
         this.shard = shard;
-        this.stream = new LeaseStream(shard.loop);
+        this.stream = new LoanStream(shard.loop);
     }
 
     QueueName queue() {
@@ -87,7 +81,12 @@ final class LeaseFeed {
 
     void attach(GroupMember connection, boolean idle) {
         GroupCommand.Attachment attachment = new GroupCommand.Attachment(
-                shard.self, id, connection.clientId(), connection.session().incarnation(), connection.session().epoch(), idle);
+                shard.self,
+                id,
+                connection.clientId(),
+                connection.session().incarnation(),
+                connection.session().epoch(),
+                idle);
         reportedWindow = consumer.window(this);
         reports.lane.submit(
                 new GroupCommand.Attach(queue(), attachment, reportedWindow, shard.policies.spreadAfter()),
@@ -112,14 +111,14 @@ final class LeaseFeed {
         }
     }
 
-    void granted(LeaseGrant grant) {
+    void granted(LoanGrant grant) {
         if (!consumer.isSubscribed()) {
             return;
         }
-        if (grant.has(LeaseGrant.SPREAD)) {
+        if (grant.has(LoanGrant.SPREAD)) {
             consumer.spread();
         }
-        if (grant.has(LeaseGrant.BACKLOGGED) && !backlogged) {
+        if (grant.has(LoanGrant.BACKLOGGED) && !backlogged) {
             consumer.setBacklogged(this, true);
             report(true);
         }
@@ -137,8 +136,8 @@ final class LeaseFeed {
         advance(now);
     }
 
-    private void reminded(LeaseGrant grant) {
-        if (grant.has(LeaseGrant.WANTED)) {
+    private void reminded(LoanGrant grant) {
+        if (grant.has(LoanGrant.WANTED)) {
             consumer.yieldPrefetched(this);
         }
         if (grant.flags() == 0) {
@@ -146,23 +145,23 @@ final class LeaseFeed {
         }
     }
 
-    /** A recall also returns the leases in transit, and only its response says where the new ones begin. */
+    /** A recall also returns the loans in transit, and only its response says where the new ones begin. */
     private boolean isReceiving() {
         return isAttached() && recallFrom == NO_RECALL && !recallInFlight && consumer.isSubscribed();
     }
 
-    /** The leases in order. Each is represented by the grant that contains it. */
-    private final class LeaseStream extends ScheduledResequencer<LeaseGrant> {
-        LeaseStream(EventLoop loop) {
+    /** The loans in order. Each is represented by the grant that contains it. */
+    private final class LoanStream extends ScheduledResequencer<LoanGrant> {
+        LoanStream(EventLoop loop) {
             super(loop, 1);
         }
 
         @Override
-        protected void deliver(long sequence, LeaseGrant grant, long nowMillis) {
+        protected void deliver(long sequence, LoanGrant grant, long nowMillis) {
             int index = (int) (sequence - grant.firstSequence());
             held++;
             delivering = true;
-            consumer.arrived(LeaseFeed.this, sequence, grant.messages().get(index), grant.slots()[index]);
+            consumer.arrived(LoanFeed.this, sequence, grant.messages().get(index), grant.slots()[index]);
         }
 
         @Override
@@ -186,7 +185,6 @@ final class LeaseFeed {
         return isReceiving() && stream.isBehind();
     }
 
-
     private void fetchMissing() {
         if (isBehind()) {
             fetch = true;
@@ -205,7 +203,7 @@ final class LeaseFeed {
     }
 
     /** Requests that a message be bound to this member. */
-    void begin(LeasedMessage message) {
+    void begin(LentMessage message) {
         begun = begun.isEmpty() ? new ArrayList<>() : begun;
         begun.add(message);
         report(true);
@@ -216,8 +214,8 @@ final class LeaseFeed {
         held--;
     }
 
-    /** Returns the leases in transit, and these unsent ones. */
-    void recall(List<LeasedMessage> unsent) {
+    /** Returns the loans in transit, and these unsent ones. */
+    void recall(List<LentMessage> unsent) {
         recallFrom = Math.min(recallFrom, stream.nextSequence());
         returned = LongStream.concat(LongStream.of(returned), unsent.stream().mapToLong(each -> each.sequence))
                 .sorted()
@@ -242,13 +240,13 @@ final class LeaseFeed {
     }
 
     /** Returns whether the client may now read a topic that it has rejected. The caller must then recall. */
-    boolean hasRegainedAccess(LeasedDeliveries client, boolean thorough) {
+    boolean hasRegainedAccess(LentDeliveries client, boolean thorough) {
         return rejections != null && rejections.clearIfAllowed(client, thorough);
     }
 
     /** Includes this feed in the lane's next batch. */
     void report(boolean urgent) {
-        if (!isAttached() || (reportedFlags & LeaseReport.CLOSED) != 0) {
+        if (!isAttached() || (reportedFlags & LoanReport.CLOSED) != 0) {
             return;
         }
         if (!listed) {
@@ -260,12 +258,12 @@ final class LeaseFeed {
         }
     }
 
-    LeaseReport takeReport() {
+    LoanReport takeReport() {
         recallInFlight = recallFrom != NO_RECALL;
         reportedWindow = consumer.window(this);
-        reportedFlags = consumer.flags() | (fetch && stream.isBehind() ? LeaseReport.FETCH : 0);
+        reportedFlags = consumer.flags() | (fetch && stream.isBehind() ? LoanReport.FETCH : 0);
         begunInFlight = begun;
-        LeaseReport report = new LeaseReport(
+        LoanReport report = new LoanReport(
                 id,
                 reportedWindow,
                 reportedFlags,
@@ -304,11 +302,11 @@ final class LeaseFeed {
                 stream.skipTo(outcome.nextSequence());
             }
             recallInFlight = false;
-            List<LeasedMessage> confirmed = begunInFlight;
+            List<LentMessage> confirmed = begunInFlight;
             begunInFlight = List.of();
             consumer.begun(confirmed, outcome);
         }
-        if ((reportedFlags & LeaseReport.CLOSED) != 0) {
+        if ((reportedFlags & LoanReport.CLOSED) != 0) {
             detach();
         } else if (outcome != null) {
             advance(stream.nowMillis());

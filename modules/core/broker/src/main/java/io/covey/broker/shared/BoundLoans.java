@@ -6,7 +6,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
-import io.covey.connection.delivery.LeasedDeliveries;
+import io.covey.connection.delivery.LentDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -17,26 +17,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leased messages that one member receives at QoS 0 or 2. Each is bound to the member before it is sent, so that no
+ * The lent messages that one member receives at QoS 0 or 2. Each is bound to the member before it is sent, so that no
  * other member gets it after a failure [MQTT-4.8.2-4] [MQTT-4.8.2-5]. For QoS 2 and a persistent session, that is a
  * transfer into its queue. The group's outbox has the same transfer, in case this node fails.
  * Confined to the shard's event loop.
  */
-final class BoundLeases {
+final class BoundLoans {
     /** How many messages may wait for unsent ones before those of other keys wait too. */
     private static final int LOOKAHEAD = 256;
 
     /** The messages that are not sent yet, in order. */
-    final ArrayDeque<LeasedMessage> unsent = new ArrayDeque<>(1);
+    final ArrayDeque<LentMessage> unsent = new ArrayDeque<>(1);
 
-    /** The messages that the session has sent. Their leases keep their keys locked. */
-    private final ArrayDeque<LeasedMessage> inSession = new ArrayDeque<>(1);
+    /** The messages that the session has sent. Their loans keep their keys locked. */
+    private final ArrayDeque<LentMessage> inSession = new ArrayDeque<>(1);
 
     private final GroupConsumer consumer;
     private final GroupMember connection;
     private final GroupConsumers shard;
 
-    BoundLeases(GroupConsumer consumer, GroupMember connection, GroupConsumers shard) {
+    BoundLoans(GroupConsumer consumer, GroupMember connection, GroupConsumers shard) {
         this.consumer = consumer;
         this.connection = connection;
         this.shard = shard;
@@ -46,17 +46,17 @@ final class BoundLeases {
      * Returns the first message that overtakes none with its key, or null. One at QoS 1 would overtake the unsent ones.
      */
     @Nullable
-    LeasedMessage nextSendable(ArrayDeque<LeasedMessage> waiting, QoS granted) {
-        LeasedMessage first = waiting.element();
+    LentMessage nextSendable(ArrayDeque<LentMessage> waiting, QoS granted) {
+        LentMessage first = waiting.element();
         if (unsent.isEmpty() || canFollow(first, granted)) {
             return first;
         }
         BitSet pending = new BitSet();
         BitSet skipped = new BitSet();
         unsent.forEach(each -> pending.set(each.slot));
-        Iterator<LeasedMessage> candidates = waiting.iterator();
+        Iterator<LentMessage> candidates = waiting.iterator();
         for (int i = 0; i < LOOKAHEAD && candidates.hasNext(); i++) {
-            LeasedMessage next = candidates.next();
+            LentMessage next = candidates.next();
             if (next.slot == SharedStrategy.SLOTS || pending.get(SharedStrategy.SLOTS)) {
                 return null;
             }
@@ -69,10 +69,10 @@ final class BoundLeases {
     }
 
     /** Returns whether a message takes the same path as the unsent ones. */
-    private boolean canFollow(LeasedMessage leased, QoS granted) {
-        QoS qos = leased.message.qos().min(granted);
+    private boolean canFollow(LentMessage lent, QoS granted) {
+        QoS qos = lent.message.qos().min(granted);
         return qos != QoS.AT_LEAST_ONCE
-                && (!isTransferred(qos) || unsent.stream().allMatch(LeasedMessage::isTransferred));
+                && (!isTransferred(qos) || unsent.stream().allMatch(LentMessage::isTransferred));
     }
 
     private boolean isTransferred(QoS qos) {
@@ -87,16 +87,16 @@ final class BoundLeases {
                         && each.message.publishedAtMillis() == message.publishedAtMillis());
     }
 
-    void begin(LeasedMessage message, Delivery delivery) {
+    void begin(LentMessage message, Delivery delivery) {
         message.delivery = isTransferred(delivery.qos()) ? null : delivery;
         unsent.add(message);
         message.feed.begin(message);
     }
 
     /** Continues with messages that their queue has recorded as begun. */
-    void begun(List<LeasedMessage> messages, Result.Settled.Outcome outcome) {
+    void begun(List<LentMessage> messages, Result.Settled.Outcome outcome) {
         long number = outcome.firstTransfer();
-        for (LeasedMessage message : messages) {
+        for (LentMessage message : messages) {
             if (message.isTransferred()) {
                 transfer(message, number++, outcome);
             } else {
@@ -105,29 +105,34 @@ final class BoundLeases {
         }
     }
 
-    private void transfer(LeasedMessage leased, long number, Result.Settled.Outcome outcome) {
-        QueueName queue = leased.feed.queue();
+    private void transfer(LentMessage lent, long number, Result.Settled.Outcome outcome) {
+        QueueName queue = lent.feed.queue();
         int partition = queue.partition(shard.lanes.count());
         DeduplicationId origin = DeduplicationId.ofOutbox(partition, number, outcome.lowestTransfer());
         Command transfer = new SharedCommand.TransferToSession(
                 queue.name(),
                 connection.clientId(),
                 connection.session().incarnation(),
-                leased.message,
+                lent.message,
                 origin,
                 outcome.orderedEpoch());
         connection.session().lane().submit(transfer, true, response -> {
             Result.TransferResult result = (Result.TransferResult) response;
-            if (result.taken() && result.nextSequence() < 0 && connection.session().isOpen()) {
+            if (result.taken()
+                    && result.nextSequence() < 0
+                    && connection.session().isOpen()) {
                 // The session's node has not learned of the new format version. Without the sequence, the key would be
                 // unlocked too early. The retry is deduplicated.
-                shard.hints.appended(leased.message, result.recipients());
-                shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, () -> transfer(leased, number, outcome));
+                shard.hints.appended(lent.message, result.recipients());
+                shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, () -> transfer(lent, number, outcome));
             } else if (result.taken()) {
                 shard.lanes
                         .lane(partition)
-                        .submit(new Command.FinishOutbox(new long[] {number}), !connection.session().isOpen(), done -> {});
-                transferred(leased, result);
+                        .submit(
+                                new Command.FinishOutbox(new long[] {number}),
+                                !connection.session().isOpen(),
+                                done -> {});
+                transferred(lent, result);
                 consumer.pumpAll();
             } else {
                 shard.lanes
@@ -135,42 +140,42 @@ final class BoundLeases {
                         .submit(
                                 new SharedCommand.DeclineTransfer(number, result.gone(), result.offlineEpoch()),
                                 true,
-                                done -> declined(leased));
+                                done -> declined(lent));
             }
         });
     }
 
-    private void declined(LeasedMessage leased) {
-        if (unsent.remove(leased)) {
-            consumer.declined(leased);
+    private void declined(LentMessage lent) {
+        if (unsent.remove(lent)) {
+            consumer.declined(lent);
             consumer.pumpAll();
         }
     }
 
-    private void transferred(LeasedMessage leased, Result.TransferResult result) {
-        leased.bound = true;
-        leased.sessionTo = result.nextSequence();
-        leased.sessionFrom =
+    private void transferred(LentMessage lent, Result.TransferResult result) {
+        lent.bound = true;
+        lent.sessionTo = result.nextSequence();
+        lent.sessionFrom =
                 result.recipients().isEmpty() ? 0 : result.recipients().get(0).sequence();
-        shard.hints.appended(leased.message, result.recipients());
+        shard.hints.appended(lent.message, result.recipients());
         if (result.recipients().isEmpty() && connection.session().isOpen()) {
             connection.queue().fetchLoaded(); // another shard may have executed the outbox entry first
         }
     }
 
     /** Follows the progress of a persistent session. */
-    void follow(LeasedDeliveries client) {
-        for (LeasedMessage next = unsent.peek(); next != null && isSent(next, client); next = unsent.peek()) {
+    void follow(LentDeliveries client) {
+        for (LentMessage next = unsent.peek(); next != null && isSent(next, client); next = unsent.peek()) {
             inSession.add(unsent.remove());
         }
-        for (LeasedMessage next = inSession.peek();
+        for (LentMessage next = inSession.peek();
                 next != null && client.hasCompleted(next.sessionFrom, next.sessionTo);
                 next = inSession.peek()) {
             inSession.remove().completed();
         }
     }
 
-    private boolean isSent(LeasedMessage message, LeasedDeliveries client) {
+    private boolean isSent(LentMessage message, LentDeliveries client) {
         return message.bound
                 && message.isTransferred()
                 && connection.queue().nextSequence() >= message.sessionTo

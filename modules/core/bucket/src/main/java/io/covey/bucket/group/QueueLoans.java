@@ -1,11 +1,11 @@
 package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.LeaseGrant;
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanGrant;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.group.MessageLease.State;
+import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.DeliveryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Begins and ends the leases of one queue of a group, and applies the reports of their holders. */
-final class QueueLeases {
+/** Begins and ends the loans of one queue of a group, and applies the reports of their holders. */
+final class QueueLoans {
     /** A holder gets this fraction of a session's byte limit from a home queue. */
     private static final int HOME_DIVISOR = 2;
 
@@ -33,12 +33,12 @@ final class QueueLeases {
     /** How many members a part serves beyond the budget. With only one, a stalled member would stop the group. */
     private static final int HOLDERS_BEYOND_BUDGET = 2;
 
-    final LeaseHolders holders = new LeaseHolders();
+    final LoanHolders holders = new LoanHolders();
     private final GroupQueue queue;
     private final GroupContext context;
     private int count;
 
-    QueueLeases(GroupQueue queue, GroupContext context) {
+    QueueLoans(GroupQueue queue, GroupContext context) {
         this.queue = queue;
         this.context = context;
     }
@@ -51,19 +51,19 @@ final class QueueLeases {
         return count;
     }
 
-    /** Returns the slots of the leases, except those of overdue members. */
-    BitSet leasedSlots() {
+    /** Returns the slots of the loans, except those of overdue members. */
+    BitSet lentSlots() {
         BitSet slots = new BitSet();
-        for (LeaseHolder holder : holders.all()) {
-            if (!holder.has(LeaseReport.OVERDUE)) {
-                holder.leases.forEach(lease -> slots.set(lease.slot));
+        for (LoanHolder holder : holders.all()) {
+            if (!holder.has(LoanReport.OVERDUE)) {
+                holder.loans.forEach(loan -> slots.set(loan.slot));
             }
         }
         return slots;
     }
 
-    LeaseHolder attach(GroupCommand.Attach attach) {
-        LeaseHolder holder = new LeaseHolder(attach.connection(), attach.window());
+    LoanHolder attach(GroupCommand.Attach attach) {
+        LoanHolder holder = new LoanHolder(attach.connection(), attach.window());
         context.memory().add(holder.bytes());
         holders.add(holder);
         holders.relist(holder);
@@ -75,50 +75,49 @@ final class QueueLeases {
         return holder;
     }
 
-    /** Returns whether the delivery budget allows another lease. No member of a group is left without any message. */
-    boolean isWithinBudget(LeaseHolder holder, QueuedMessage entry) {
+    /** Returns whether the delivery budget allows another loan. No member of a group is left without any message. */
+    boolean isWithinBudget(LoanHolder holder, QueuedMessage entry) {
         DeliveryAccount budget = context.memory().delivery();
-        if (holder.leases.isEmpty()) {
+        if (holder.loans.isEmpty()) {
             return queue.isHome() || budget.admits(entry.queueBytes()) || !isProgressing();
         }
-        return budget.admits(
-                (holder.leasedBytes + entry.queueBytes()) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR));
+        return budget.admits((holder.lentBytes + entry.queueBytes()) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR));
     }
 
-    /** Returns whether a lease will end soon, and thereby allow the next. */
+    /** Returns whether a loan will end soon, and thereby allow the next. */
     private boolean isProgressing() {
         return count >= HOLDERS_BEYOND_BUDGET
                 && holders.all().stream()
                                 .filter(each ->
-                                        !each.leases.isEmpty() && !each.has(LeaseReport.OVERDUE | LeaseReport.CLOSED))
+                                        !each.loans.isEmpty() && !each.has(LoanReport.OVERDUE | LoanReport.CLOSED))
                                 .limit(HOLDERS_BEYOND_BUDGET)
                                 .count()
                         == HOLDERS_BEYOND_BUDGET;
     }
 
-    /** Leases an entry, which the caller removes from its backlog. */
-    void lease(LeaseHolder holder, QueuedMessage entry, boolean setAside, boolean moreWaiting) {
-        MessageLease lease = new MessageLease(holder.nextSequence++, entry, setAside);
-        holder.leases.add(lease);
-        account(holder, lease, 1);
+    /** Lends an entry, which the caller removes from its backlog. */
+    void loan(LoanHolder holder, QueuedMessage entry, boolean setAside, boolean moreWaiting) {
+        Loan loan = new Loan(holder.nextSequence++, entry, setAside);
+        holder.loans.add(loan);
+        account(holder, loan, 1);
         if (queue.policy().strategy().isOrdered()) {
             holders.relist(holder);
         } else {
             holders.moveToEnd(holder);
         }
         holder.recallRequested = false;
-        context.grants().send(holder, lease.sequence);
-        holder.notifyFlags |= moreWaiting && !holder.hasCapacity() ? LeaseGrant.BACKLOGGED : 0;
+        context.grants().send(holder, loan.sequence);
+        holder.notifyFlags |= moreWaiting && !holder.hasCapacity() ? LoanGrant.BACKLOGGED : 0;
     }
 
-    private void account(LeaseHolder holder, MessageLease lease, int by) {
+    private void account(LoanHolder holder, Loan loan, int by) {
         count += by;
-        holder.leasedBytes += by * lease.bytes;
-        context.memory().delivery().add(by * lease.bytes, by * lease.bytes);
+        holder.lentBytes += by * loan.bytes;
+        context.memory().delivery().add(by * loan.bytes, by * loan.bytes);
     }
 
     /** Applies a report. Returns the response, or null if the shard needs none. */
-    Result.Settled.@Nullable Outcome settle(LeaseHolder holder, LeaseReport report, long nowMillis) {
+    Result.Settled.@Nullable Outcome settle(LoanHolder holder, LoanReport report, long nowMillis) {
         for (long sequence : report.completed()) {
             acknowledge(holder, sequence);
         }
@@ -131,21 +130,21 @@ final class QueueLeases {
             transfer(holder, sequence, orderedEpoch);
         }
         for (long sequence : report.begun()) {
-            MessageLease lease = holder.find(sequence);
-            if (lease != null && lease.state == State.LEASED) {
-                lease.state = State.BEGUN;
+            Loan loan = holder.find(sequence);
+            if (loan != null && loan.state == State.LENT) {
+                loan.state = State.BEGUN;
             }
         }
         holder.window = report.window();
         holder.received = report.received();
-        LeaseReport.Recall recall = report.recall();
+        LoanReport.Recall recall = report.recall();
         if (recall != null) {
             recall(holder, recall);
         }
-        if (report.has(LeaseReport.FETCH)) {
+        if (report.has(LoanReport.FETCH)) {
             context.grants().send(holder, holder.received);
         }
-        setFlags(holder, report.flags() & ~LeaseReport.FETCH, nowMillis);
+        setFlags(holder, report.flags() & ~LoanReport.FETCH, nowMillis);
         holders.relist(holder);
         queue.touch();
         return recall == null && report.boundCount() == 0
@@ -158,40 +157,40 @@ final class QueueLeases {
                         orderedEpoch);
     }
 
-    private void acknowledge(LeaseHolder holder, long sequence) {
-        MessageLease lease = holder.find(sequence);
-        if (lease == null || lease.state == State.RETURNED) {
+    private void acknowledge(LoanHolder holder, long sequence) {
+        Loan loan = holder.find(sequence);
+        if (loan == null || loan.state == State.RETURNED) {
             return;
         }
-        complete(holder, lease);
+        complete(holder, loan);
         holder.completed++;
         if (holder.isRestricted() && sequence >= holder.rejectedBelow) {
             queue.setSelective(true);
         }
     }
 
-    private void setFlags(LeaseHolder holder, int flags, long nowMillis) {
+    private void setFlags(LoanHolder holder, int flags, long nowMillis) {
         int raised = flags & ~holder.flags;
         if (flags != holder.flags) {
             holder.flags = flags;
             holders.changed();
         }
-        if ((raised & LeaseReport.CLOSED) != 0) {
+        if ((raised & LoanReport.CLOSED) != 0) {
             holder.closedAtMillis = nowMillis;
             takeBack(holder, 0, new long[0]);
-        } else if ((raised & LeaseReport.RESUMED) != 0 && count > 0) {
+        } else if ((raised & LoanReport.RESUMED) != 0 && count > 0) {
             unlock(nowMillis);
         }
     }
 
-    private void complete(LeaseHolder holder, MessageLease lease) {
-        holder.leases.remove(lease);
-        account(holder, lease, -1);
-        if (lease.entry != null) {
-            queue.waiting().drop(lease.entry);
+    private void complete(LoanHolder holder, Loan loan) {
+        holder.loans.remove(loan);
+        account(holder, loan, -1);
+        if (loan.entry != null) {
+            queue.waiting().drop(loan.entry);
         }
-        if (lease.state == State.TRANSFERRING) {
-            context.transfers().remove(lease.transfer);
+        if (loan.state == State.TRANSFERRING) {
+            context.transfers().remove(loan.transfer);
         }
         if (holder.returning) {
             requeueReturned(holder);
@@ -199,39 +198,39 @@ final class QueueLeases {
     }
 
     /** Moves a QoS 2 message into its member's session [MQTT-4.8.2-4] [MQTT-4.8.2-5]. */
-    private void transfer(LeaseHolder holder, long sequence, long orderedEpoch) {
-        MessageLease lease = holder.find(sequence);
-        if (lease == null || lease.state != State.LEASED) {
+    private void transfer(LoanHolder holder, long sequence, long orderedEpoch) {
+        Loan loan = holder.find(sequence);
+        if (loan == null || loan.state != State.LENT) {
             return;
         }
         GroupCommand.Attachment to = holder.connection;
 
-        QueuedMessage entry = lease.entry();
-        lease.state = State.TRANSFERRING;
-        lease.entry = null;
-        lease.transfer = context.outbox()
+        QueuedMessage entry = loan.entry();
+        loan.state = State.TRANSFERRING;
+        loan.entry = null;
+        loan.transfer = context.outbox()
                 .addUnlisted(new OutboxEffect.TransferToSession(
                         queue.name().name(),
                         to.clientId(),
                         to.incarnation(),
                         entry.held().message(),
                         orderedEpoch));
-        context.transfers().put(lease.transfer, new GroupContext.Transfer(this, holder, lease));
+        context.transfers().put(loan.transfer, new GroupContext.Transfer(this, holder, loan));
         queue.waiting().drop(entry);
     }
 
     /** @param declined the message if the session has declined it, or null if the session has it */
-    void transferDecided(LeaseHolder holder, MessageLease lease, @Nullable Message declined) {
-        lease.state = declined == null ? State.TRANSFERRED : State.RETURNED;
+    void transferDecided(LoanHolder holder, Loan loan, @Nullable Message declined) {
+        loan.state = declined == null ? State.TRANSFERRED : State.RETURNED;
         if (declined != null) {
             holder.returning = true;
-            lease.entry = MessageLease.entryOf(new RefCountedMessage(declined), lease.slot);
-            queue.waiting().hold(lease.entry());
+            loan.entry = Loan.entryOf(new RefCountedMessage(declined), loan.slot);
+            queue.waiting().hold(loan.entry());
         }
         requeueReturned(holder);
     }
 
-    private void recall(LeaseHolder holder, LeaseReport.Recall recall) {
+    private void recall(LoanHolder holder, LoanReport.Recall recall) {
         if (holder.isChangedBy(recall)) {
             context.memory().add(holder.restrict(recall));
             holders.changed();
@@ -245,36 +244,34 @@ final class QueueLeases {
     }
 
     /** Requeues a holder's messages from a sequence on and some earlier ones, except transferred ones [MQTT 5.0, 4.8.2]. */
-    private void takeBack(LeaseHolder holder, long fromSequence, long[] earlier) {
-        for (MessageLease lease : holder.leases) {
-            if ((lease.sequence >= fromSequence || Arrays.binarySearch(earlier, lease.sequence) >= 0)
-                    && lease.entry != null) {
-                lease.state = State.RETURNED;
+    private void takeBack(LoanHolder holder, long fromSequence, long[] earlier) {
+        for (Loan loan : holder.loans) {
+            if ((loan.sequence >= fromSequence || Arrays.binarySearch(earlier, loan.sequence) >= 0)
+                    && loan.entry != null) {
+                loan.state = State.RETURNED;
                 holder.returning = true;
             }
         }
         requeueReturned(holder);
     }
 
-    private void requeueReturned(LeaseHolder holder) {
-        if ((!holder.returning && !holder.has(LeaseReport.CLOSED))
-                || holder.isTransferring()
-                || holder.awaitsRecall()) {
+    private void requeueReturned(LoanHolder holder) {
+        if ((!holder.returning && !holder.has(LoanReport.CLOSED)) || holder.isTransferring() || holder.awaitsRecall()) {
             holders.relist(holder);
             return;
         }
         holder.returning = false;
-        for (Iterator<MessageLease> leases = holder.leases.descendingIterator(); leases.hasNext(); ) {
-            MessageLease lease = leases.next();
-            if (lease.state == State.RETURNED) {
-                leases.remove();
-                account(holder, lease, -1);
-                queue.requeue(lease);
+        for (Iterator<Loan> loans = holder.loans.descendingIterator(); loans.hasNext(); ) {
+            Loan loan = loans.next();
+            if (loan.state == State.RETURNED) {
+                loans.remove();
+                account(holder, loan, -1);
+                queue.requeue(loan);
             }
         }
         holders.relist(holder);
         queue.touch();
-        if (holder.has(LeaseReport.CLOSED)) {
+        if (holder.has(LoanReport.CLOSED)) {
             holders.changed();
             if (!locksKeys(holder)) {
                 remove(holder);
@@ -283,13 +280,13 @@ final class QueueLeases {
     }
 
     /** Returns whether later messages must wait for those that a closed connection has left in its session. */
-    private boolean locksKeys(LeaseHolder closed) {
+    private boolean locksKeys(LoanHolder closed) {
         // An ended session returns its messages to the home queue, possibly after its client has joined again.
-        boolean awaitsReturn = !closed.expectsNoReturn && !closed.has(LeaseReport.LEAVING);
-        return !closed.leases.isEmpty()
+        boolean awaitsReturn = !closed.expectsNoReturn && !closed.has(LoanReport.LEAVING);
+        return !closed.loans.isEmpty()
                 && queue.policy().strategy().isOrdered()
                 && holders.all().stream()
-                        .noneMatch(each -> each.has(LeaseReport.RESUMED)
+                        .noneMatch(each -> each.has(LoanReport.RESUMED)
                                 && each.clientId().equals(closed.clientId())
                                 && each.connection.epoch() > closed.connection.epoch()
                                 && (!awaitsReturn || each.connection.incarnation() == closed.connection.incarnation()));
@@ -303,24 +300,24 @@ final class QueueLeases {
 
     /** Unlocks the keys of a session that has left the group, and has returned its messages. */
     void sessionLeft(String clientId, long incarnation) {
-        Predicate<LeaseHolder> ofSession =
+        Predicate<LoanHolder> ofSession =
                 holder -> holder.clientId().equals(clientId) && holder.connection.incarnation() == incarnation;
         holders.all().stream().filter(ofSession).forEach(holder -> holder.expectsNoReturn = true);
         removeClosed(ofSession);
     }
 
     /** Removes the matching holders whose connections have closed and whose transfers are decided. */
-    private void removeClosed(Predicate<LeaseHolder> over) {
+    private void removeClosed(Predicate<LoanHolder> over) {
         holders.all().stream()
-                .filter(each -> each.has(LeaseReport.CLOSED) && !each.isTransferring() && over.test(each))
+                .filter(each -> each.has(LoanReport.CLOSED) && !each.isTransferring() && over.test(each))
                 .toList()
                 .forEach(this::remove);
     }
 
-    /** Removes a closed holder. Its leases must have no entries. */
-    private void remove(LeaseHolder holder) {
-        holder.leases.forEach(lease -> account(holder, lease, -1));
-        holder.leases.clear();
+    /** Removes a closed holder. Its loans must have no entries. */
+    private void remove(LoanHolder holder) {
+        holder.loans.forEach(loan -> account(holder, loan, -1));
+        holder.loans.clear();
         context.memory().add(-holder.bytes());
         holders.remove(holder);
         queue.touch();
@@ -328,24 +325,24 @@ final class QueueLeases {
 
     /** Closes the matching connections, whose node is gone without a last report. */
     void closeLost(Predicate<ShardAddress> lost, long nowMillis) {
-        for (LeaseHolder holder : List.copyOf(holders.all())) {
-            if (holder.has(LeaseReport.CLOSED) || !lost.test(holder.connection.shard())) {
+        for (LoanHolder holder : List.copyOf(holders.all())) {
+            if (holder.has(LoanReport.CLOSED) || !lost.test(holder.connection.shard())) {
                 continue;
             }
-            for (MessageLease lease : List.copyOf(holder.leases)) {
-                if (lease.state == State.BEGUN) { // [MQTT-4.8.2-5]
-                    queue.waiting().lose(lease.entry(), DropReport.Cause.MEMBER_LOST, 0);
-                    lease.entry = null;
-                    complete(holder, lease);
+            for (Loan loan : List.copyOf(holder.loans)) {
+                if (loan.state == State.BEGUN) { // [MQTT-4.8.2-5]
+                    queue.waiting().lose(loan.entry(), DropReport.Cause.MEMBER_LOST, 0);
+                    loan.entry = null;
+                    complete(holder, loan);
                 }
             }
-            setFlags(holder, holder.flags | LeaseReport.CLOSED, nowMillis);
+            setFlags(holder, holder.flags | LoanReport.CLOSED, nowMillis);
         }
     }
 
     /** Repeats the notifications that may have been lost. */
     void remind() {
-        for (LeaseHolder holder : holders.all()) {
+        for (LoanHolder holder : holders.all()) {
             holder.recallRequested = false;
             if (holder.isActive() && holder.received < holder.nextSequence) {
                 context.grants().remind(holder, 0);
@@ -361,32 +358,32 @@ final class QueueLeases {
     }
 
     /** Requests the unsent messages of busy members for an idle one. */
-    void requestRecalls(List<LeaseHolder> busy) {
+    void requestRecalls(List<LoanHolder> busy) {
         if (busy.isEmpty() || holders.idle.stream().allMatch(each -> each.isRestricted() || each.awaitsPredecessor)) {
             return;
         }
-        for (LeaseHolder holder : busy) {
-            if (!holder.recallRequested && !holder.leases.isEmpty()) {
+        for (LoanHolder holder : busy) {
+            if (!holder.recallRequested && !holder.loans.isEmpty()) {
                 holder.recallRequested = true;
-                context.grants().remind(holder, LeaseGrant.WANTED);
+                context.grants().remind(holder, LoanGrant.WANTED);
             }
         }
     }
 
-    /** Ends all leases with the group. Connections still deliver what they have, and report what they return. */
+    /** Ends all loans with the group. Connections still deliver what they have, and report what they return. */
     void clear() {
-        for (LeaseHolder holder : List.copyOf(holders.all())) {
-            for (MessageLease lease : holder.leases) {
-                QueuedMessage entry = lease.entry;
+        for (LoanHolder holder : List.copyOf(holders.all())) {
+            for (Loan loan : holder.loans) {
+                QueuedMessage entry = loan.entry;
                 if (entry == null) {
-                    context.transfers().remove(lease.transfer);
-                } else if (holder.has(LeaseReport.LEAVING) && lease.state != State.RETURNED) {
+                    context.transfers().remove(loan.transfer);
+                } else if (holder.has(LoanReport.LEAVING) && loan.state != State.RETURNED) {
                     queue.waiting().drop(entry);
                 } else {
                     queue.waiting().lose(entry, DropReport.Cause.GROUP_ENDED, 0);
                 }
             }
-            holder.flags |= LeaseReport.CLOSED;
+            holder.flags |= LoanReport.CLOSED;
             holders.relist(holder);
             remove(holder);
         }
@@ -394,14 +391,14 @@ final class QueueLeases {
 
     void read(QueueDecoder snapshot) {
         holders.read(snapshot);
-        for (LeaseHolder holder : holders.all()) {
+        for (LoanHolder holder : holders.all()) {
             context.memory().add(holder.bytes());
-            for (MessageLease lease : holder.leases) {
-                account(holder, lease, 1);
-                if (lease.entry != null) {
-                    queue.waiting().hold(lease.entry);
-                } else if (lease.state == State.TRANSFERRING) {
-                    context.transfers().put(lease.transfer, new GroupContext.Transfer(this, holder, lease));
+            for (Loan loan : holder.loans) {
+                account(holder, loan, 1);
+                if (loan.entry != null) {
+                    queue.waiting().hold(loan.entry);
+                } else if (loan.state == State.TRANSFERRING) {
+                    context.transfers().put(loan.transfer, new GroupContext.Transfer(this, holder, loan));
                 }
             }
         }

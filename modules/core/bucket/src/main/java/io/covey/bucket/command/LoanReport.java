@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection has done with the messages that one queue has leased to it. Every report restates the window and
+ * What a connection has done with the messages that one queue has lent to it. Every report restates the window and
  * the state flags, so none of them depends on an earlier report.
  *
- * @param feed see {@link LeaseGrant#feed}
+ * @param feed see {@link LoanGrant#feed}
  * @param window how many messages of this queue the connection may hold
  * @param received the first sequence that has not arrived
  * @param completed the messages that the client has acknowledged, or that must not go to another member
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param transferred the messages to move into a persistent session for QoS 2, in order
  * @param recall the messages that the connection returns, or null
  */
-public record LeaseReport(
+public record LoanReport(
         long feed,
         int window,
         int flags,
@@ -52,12 +52,12 @@ public record LeaseReport(
     public static final int DENIED_TOPICS_MAX = 4_096;
 
     /**
-     * Returns unsent messages together with the leases in transit, so that none overtakes another.
+     * Returns unsent messages together with the loans in transit, so that none overtakes another.
      *
-     * @param fromSequence every lease from this one on returns
-     * @param unsent the earlier leases that return, ascending
+     * @param fromSequence every loan from this one on returns
+     * @param unsent the earlier loans that return, ascending
      * @param messages how many of all these have arrived, to report their loss if the group has ended
-     * @param clearDenied whether the topics of earlier recalls may be leased to the connection again
+     * @param clearDenied whether the topics of earlier recalls may be lent to the connection again
      * @param denied topics that the client may not read
      * @param packetBytesMax the largest {@link Message#packetBytesMax} that may fit the client's Maximum Packet Size
      */
@@ -78,7 +78,7 @@ public record LeaseReport(
         return begun.length + transferred.length;
     }
 
-    static void write(ByteWriter out, LeaseReport report) {
+    static void write(ByteWriter out, LoanReport report) {
         out.varLong(report.feed).varInt(report.window).varInt(report.flags).varLong(report.received);
         ListCodec.writeLongs(report.completed, out);
         ListCodec.writeLongs(report.begun, out);
@@ -93,8 +93,8 @@ public record LeaseReport(
         }
     }
 
-    static LeaseReport read(ByteReader in) {
-        return new LeaseReport(
+    static LoanReport read(ByteReader in) {
+        return new LoanReport(
                 in.varLong(),
                 in.varInt(),
                 in.varInt(),

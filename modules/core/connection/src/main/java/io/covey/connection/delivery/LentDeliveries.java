@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Sends the messages that Shared Subscription groups have leased to a connection. They wait outside the connection, and
+ * Sends the messages that Shared Subscription groups have lent to a connection. They wait outside the connection, and
  * share its Receive Maximum and Packet Identifiers with the session's own messages.
  */
-public final class LeasedDeliveries {
+public final class LentDeliveries {
     private static final int PACKET_IDS = 65_535;
 
     /** A session's next identifiers are left to it, because it cannot skip one that is in use. */
@@ -41,7 +41,7 @@ public final class LeasedDeliveries {
     private int lastPacketId;
     private boolean reserved;
 
-    LeasedDeliveries(
+    LentDeliveries(
             OutboundDeliveries session, OutboundWindow window, ConnectionParameters parameters, ClientOutput output) {
         this.session = session;
         this.window = window;
@@ -160,7 +160,7 @@ public final class LeasedDeliveries {
         return !sent.isEmpty() && sent.containsKey(packetId);
     }
 
-    /** Handles a PUBACK. Returns false if it is not for a leased message. */
+    /** Handles a PUBACK. Returns false if it is not for a lent message. */
     boolean acknowledge(int packetId) {
         SharedDeliveryCallback receipt = sent.isEmpty() ? null : sent.remove(packetId);
         if (receipt != null) {

@@ -1,6 +1,6 @@
 package io.covey.bucket.group;
 
-import io.covey.bucket.command.LeaseReport;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.protocol.ByteReader;
@@ -19,19 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The connections that are attached to one queue of a group, and the order in which they get messages. */
-final class LeaseHolders {
+final class LoanHolders {
     /** In the order of attachment. */
-    private final Map<Key, LeaseHolder> all = new LinkedHashMap<>(2);
+    private final Map<Key, LoanHolder> all = new LinkedHashMap<>(2);
 
     // The holders with capacity, in round-robin order.
-    final ArrayDeque<LeaseHolder> idle = new ArrayDeque<>(1);
-    final ArrayDeque<LeaseHolder> busy = new ArrayDeque<>(1);
+    final ArrayDeque<LoanHolder> idle = new ArrayDeque<>(1);
+    final ArrayDeque<LoanHolder> busy = new ArrayDeque<>(1);
 
     /** Null after a change. */
     private @Nullable View view;
 
     private record Key(ShardAddress shard, long feed) {
-        static Key of(LeaseHolder holder) {
+        static Key of(LoanHolder holder) {
             return new Key(holder.connection.shard(), holder.connection.feed());
         }
     }
@@ -39,58 +39,58 @@ final class LeaseHolders {
     /** What is derived from all holders. It is computed once for all the changes of a batch. */
     static final class View {
         /** The open, subscribed connections. */
-        final List<LeaseHolder> active;
+        final List<LoanHolder> active;
 
         /** Those that own keys, in the order of their slots. Overdue ones are used only if there are no others. */
-        final List<LeaseHolder> owners;
+        final List<LoanHolder> owners;
 
-        final List<LeaseHolder> busy;
+        final List<LoanHolder> busy;
         final boolean restricted;
 
         /** Whether all active connections are of one client, as during a takeover. */
         final boolean oneClient;
 
-        /** Whether every lease is known to be with the owner of its slot, so that no lock has to be checked. */
+        /** Whether every loan is known to be with the owner of its slot, so that no lock has to be checked. */
         boolean keysWithOwners;
 
-        private View(Collection<LeaseHolder> holders, boolean byAge) {
-            active = holders.stream().filter(LeaseHolder::isActive).toList();
-            List<LeaseHolder> timely = active.stream()
-                    .filter(each -> !each.has(LeaseReport.OVERDUE))
+        private View(Collection<LoanHolder> holders, boolean byAge) {
+            active = holders.stream().filter(LoanHolder::isActive).toList();
+            List<LoanHolder> timely = active.stream()
+                    .filter(each -> !each.has(LoanReport.OVERDUE))
                     .toList();
-            List<LeaseHolder> eligible = timely.isEmpty() ? active : timely;
+            List<LoanHolder> eligible = timely.isEmpty() ? active : timely;
             owners = byAge
                     ? eligible
                     : eligible.stream()
-                            .sorted(Comparator.comparing(LeaseHolder::clientId))
+                            .sorted(Comparator.comparing(LoanHolder::clientId))
                             .toList();
-            busy = active.stream().filter(each -> each.has(LeaseReport.BUSY)).toList();
+            busy = active.stream().filter(each -> each.has(LoanReport.BUSY)).toList();
             oneClient = active.stream()
-                            .map(LeaseHolder::clientId)
+                            .map(LoanHolder::clientId)
                             .distinct()
                             .limit(2)
                             .count()
                     <= 1;
-            restricted = active.stream().anyMatch(LeaseHolder::isRestricted);
+            restricted = active.stream().anyMatch(LoanHolder::isRestricted);
         }
     }
 
-    Collection<LeaseHolder> all() {
+    Collection<LoanHolder> all() {
         return all.values();
     }
 
     @Nullable
-    LeaseHolder find(ShardAddress shard, long feed) {
+    LoanHolder find(ShardAddress shard, long feed) {
         return all.get(new Key(shard, feed));
     }
 
-    void add(LeaseHolder holder) {
+    void add(LoanHolder holder) {
         all.put(Key.of(holder), holder);
         changed();
     }
 
     /** Removes a holder that is closed. */
-    void remove(LeaseHolder holder) {
+    void remove(LoanHolder holder) {
         all.remove(Key.of(holder));
         changed();
     }
@@ -105,8 +105,8 @@ final class LeaseHolders {
     }
 
     /** Moves a holder into the list for its capacity and flags, unless it is there. */
-    void relist(LeaseHolder holder) {
-        ArrayDeque<LeaseHolder> wanted = !holder.hasCapacity() ? null : holder.has(LeaseReport.BUSY) ? busy : idle;
+    void relist(LoanHolder holder) {
+        ArrayDeque<LoanHolder> wanted = !holder.hasCapacity() ? null : holder.has(LoanReport.BUSY) ? busy : idle;
         if (wanted != holder.listedIn) {
             unlist(holder);
             holder.listedIn = wanted;
@@ -124,13 +124,13 @@ final class LeaseHolders {
     }
 
     /** Ends a holder's turn. */
-    void moveToEnd(LeaseHolder holder) {
+    void moveToEnd(LoanHolder holder) {
         unlist(holder);
         relist(holder);
     }
 
-    private static void unlist(LeaseHolder holder) {
-        ArrayDeque<LeaseHolder> list = holder.listedIn;
+    private static void unlist(LoanHolder holder) {
+        ArrayDeque<LoanHolder> list = holder.listedIn;
         if (list != null && list.peekLast() == holder) {
             list.removeLast();
         } else if (list != null) {
@@ -149,18 +149,18 @@ final class LeaseHolders {
     }
 
     /** Returns {@link View#owners} without caching a view. */
-    List<LeaseHolder> owners(boolean byAge) {
+    List<LoanHolder> owners(boolean byAge) {
         return new View(all(), byAge).owners;
     }
 
     private void markSuccessors() {
         Map<String, Long> lowestEpochs = new HashMap<>();
-        for (LeaseHolder each : all()) {
-            if (!each.has(LeaseReport.CLOSED) || each.isTransferring()) {
+        for (LoanHolder each : all()) {
+            if (!each.has(LoanReport.CLOSED) || each.isTransferring()) {
                 lowestEpochs.merge(each.clientId(), each.connection.epoch(), Math::min);
             }
         }
-        for (LeaseHolder each : all()) {
+        for (LoanHolder each : all()) {
             each.awaitsPredecessor =
                     lowestEpochs.getOrDefault(each.clientId(), Long.MAX_VALUE) < each.connection.epoch();
         }
@@ -179,7 +179,7 @@ final class LeaseHolders {
     void read(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
         for (int i = ListCodec.count(in); i > 0; i--) {
-            add(LeaseHolder.read(snapshot));
+            add(LoanHolder.read(snapshot));
         }
         for (int i = ListCodec.count(in); i > 0; i--) {
             relist(Objects.requireNonNull(find(ShardAddress.read(in), in.varLong())));
