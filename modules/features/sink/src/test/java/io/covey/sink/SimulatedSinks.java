@@ -313,7 +313,9 @@ final class SimulatedSinks implements SimulationAddOn {
                 throw new AssertionError("sink " + sink.name + " has a message that it did not select: " + payload);
             }
             boolean first = seen.add(payload);
-            if (!first && sink.kind.isExactlyOnce() && message.once()) {
+            // A backup keeps no record of the rows that a worker was copying to another queue (docs/sinks.md).
+            boolean copiedAgain = message.beforeRestore() && (sink.kind == Kind.REPUBLISHED || sink.rejects(payload));
+            if (!first && sink.kind.isExactlyOnce() && message.once() && !copiedAgain) {
                 throw new AssertionError("[exactly once] sink " + sink.name + " has twice: " + payload);
             }
             if (first

@@ -74,6 +74,12 @@ final class MessageLedger {
         inboxes.get(receiver.name()).checksEachStream = true;
     }
 
+    synchronized void allowReorderingAtQos2(String receiver) {
+        inboxes.get(receiver).accounts.replaceAll((id, account) -> account.source.stream.shape().qos() == 2
+                ? new LedgerAccount(account.source, LedgerReceiver.Guarantee.UNORDERED)
+                : account);
+    }
+
     /** Returns the number of a message that is about to be sent. */
     synchronized int nextNumber(MessageStream stream) {
         List<Long> sent = sources.get(stream.id()).sentMillis;

@@ -10,10 +10,11 @@ final class SoakGroup {
     static final String ROUND_ROBIN = "round-robin";
     static final List<String> STRATEGIES = List.of(ROUND_ROBIN, "sticky", "hash-client-id", "hash-topic");
 
-    /** Names a group after each strategy. The stall timeout never passes, so that it neither excuses reordering nor ends a stall. */
-    static final List<String> SETTINGS = List.of(
-            "mqtt.shared.groups=sticky=sticky,hash-client-id=hash-client-id,hash-topic=hash-topic",
-            "mqtt.shared.stall-timeout=3600");
+    /** Names a group after each strategy. */
+    static final String NAMES = "mqtt.shared.groups=sticky=sticky,hash-client-id=hash-client-id,hash-topic=hash-topic";
+
+    /** With these, the stall timeout never passes, so that it neither excuses reordering nor ends a stall. */
+    static final List<String> SETTINGS = List.of(NAMES, "mqtt.shared.stall-timeout=3600");
 
     /** Lets the small backlog of a failover or a stalled member spread a group. Release 0.1.0 does not have this key. */
     static final String SPREAD_EARLY = "mqtt.shared.spread-after=20";
@@ -49,6 +50,13 @@ final class SoakGroup {
         ledger.expectProgressOfEachStream(
                 new LedgerReceiver(members.size() == 1 ? "one member" : strategy, filter, guarantee, this::isReady),
                 streams);
+    }
+
+    /** Allows for the default stall timeout, after which later messages overtake the QoS 2 ones of an offline member. */
+    void allowOvertakingAtQos2() {
+        if (members.size() > 1) {
+            ledger.allowReorderingAtQos2(filter);
+        }
     }
 
     /** Sets whether the ACL denies the first member the group's messages. */

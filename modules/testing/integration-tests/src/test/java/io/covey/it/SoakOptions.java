@@ -98,4 +98,8 @@ final class SoakOptions {
                         .map(each -> each.matches("[\\w./,=-]+") ? " " + each : " '" + each.replace("'", "'\\''") + "'")
                         .collect(Collectors.joining());
     }
+
+    boolean hasDefaultStallTimeout() {
+        return seed % 2 != 0;
+    }
 }

@@ -84,7 +84,7 @@ final class SoakSite {
         // With an empty password file, only stored users can connect.
         settings.add("auth.password-file=" + Files.createTempFile(directory, "passwords", ""));
         settings.add("cluster.backup-count=" + options.backups);
-        settings.addAll(SoakGroup.SETTINGS);
+        settings.addAll(options.hasDefaultStallTimeout() ? List.of(SoakGroup.NAMES) : SoakGroup.SETTINGS);
         if (options.distribution == null) {
             settings.add(SoakGroup.SPREAD_EARLY);
             settings.addAll(targets.plugin.install());

@@ -120,6 +120,9 @@ final class SoakWorkload {
             group.addMember(i < 2 ? 1 + random.nextInt(2) : receiveMaximum(), i < persistent, ports());
         }
         group.expect(streams);
+        if (site.options.hasDefaultStallTimeout()) {
+            group.allowOvertakingAtQos2();
+        }
         clients.groups.add(group);
         clients.consumers.addAll(group.members);
         clients.local.addAll(group.members);

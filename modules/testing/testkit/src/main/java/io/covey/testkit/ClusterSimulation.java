@@ -191,9 +191,7 @@ public final class ClusterSimulation {
             population.readEvents();
         }
         population.addWorkers(workers);
-        // Sinks are checked for exactly-once delivery, but by design deliver the rows in a backup again
-        // (docs/sinks.md).
-        if (workers.has(WorkerScenario.Disruption.RESTORES) && addOn == SimulationAddOn.NONE) {
+        if (workers.has(WorkerScenario.Disruption.RESTORES)) {
             disturbances.addRestores();
         }
         population.start();

@@ -13,6 +13,8 @@ class GroupFaultsTest {
     @CsvSource({
         "GROUP_STALLED, [group progress]",
         "MEMBER_STARVED, [member progress]",
+        "GROUP_LOSS_AT_FAILOVER, $share/connections/",
+        "STALL_TIMEOUT_TOO_SHORT, [message ordering] $share/",
         "STRATEGY_IGNORED, [message ordering] $share/"
     })
     void theIntendedCheckCatchesADeliberateFault(Tampering tampering, String check) {

@@ -120,7 +120,7 @@ public final class History {
     private final List<Published> acknowledged = new ArrayList<>();
     private final List<SubscriptionChecker> subscriptions = new ArrayList<>();
     private final Map<SimulatedProcess, Long> endedMicros = new LinkedHashMap<>();
-    private final List<Long> endsMicros = new ArrayList<>();
+    private final Map<SimulatedProcess, Long> endsMicros = new LinkedHashMap<>();
     private final Map<String, SharedGroupChecker> groupCheckers = new LinkedHashMap<>();
     private final Map<String, SharedGroupChecker> groupCheckerByClient = new HashMap<>();
     private final WillChecker wills;
@@ -131,6 +131,7 @@ public final class History {
     private final Map<String, Long> revoked = new HashMap<>();
 
     private long deliveries;
+    private long restoredMicros = -1;
 
     public History(EventQueue events, Scenario scenario) {
         this.events = events;
@@ -207,7 +208,7 @@ public final class History {
      */
     public void ended(SimulatedProcess incarnation, long atMicros) {
         if (endedMicros.putIfAbsent(incarnation, atMicros) == null) {
-            endsMicros.add(events.nowMicros());
+            endsMicros.put(incarnation, events.nowMicros());
         }
     }
 
@@ -219,7 +220,22 @@ public final class History {
 
     /** Returns whether any incarnation ended in this interval. A frozen incarnation ends when it resumes. */
     boolean anyEndedBetween(long fromMicros, long untilMicros) {
-        return endsMicros.stream().anyMatch(end -> end >= fromMicros && end <= untilMicros);
+        return endsMicros.keySet().stream().anyMatch(incarnation -> endedBetween(incarnation, fromMicros, untilMicros));
+    }
+
+    boolean endedBetween(SimulatedProcess incarnation, long fromMicros, long untilMicros) {
+        Long end = endsMicros.get(incarnation);
+        return end != null && end >= fromMicros && end <= untilMicros;
+    }
+
+    /** Returns when an incarnation last ran, or {@link #NEVER} if it has not ended. */
+    long lastRanMicros(SimulatedProcess incarnation) {
+        return endedMicros.getOrDefault(incarnation, NEVER);
+    }
+
+    /** Records that the cluster is restored from a backup file that is taken now. */
+    public void restored() {
+        restoredMicros = events.nowMicros();
     }
 
     /**
@@ -370,7 +386,8 @@ public final class History {
                 key.number(),
                 will ? message.arrived : message.isAcknowledged(),
                 !mayBePublishedTwice(message),
-                !will && !message.unordered && !mayHaveMetFullQueue(message));
+                !will && !message.unordered && !mayHaveMetFullQueue(message),
+                message.firstSentMicros <= restoredMicros);
     }
 
     List<Published> acknowledgedMessages() {

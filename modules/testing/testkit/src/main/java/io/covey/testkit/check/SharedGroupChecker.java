@@ -6,6 +6,7 @@ import io.covey.protocol.topic.TopicFilters;
 import io.covey.testkit.check.History.InvariantViolated;
 import io.covey.testkit.check.History.PublishKey;
 import io.covey.testkit.check.History.Published;
+import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.time.EventQueue;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ public final class SharedGroupChecker {
     /** The maximum time until a message is delivered to a member. */
     private static final long WAIT_MICROS_MAX = 30_000_000;
 
+    /** Allows for the interval of Ticks, and for the time that an acknowledgement takes to reach the bucket. */
+    private static final long STALL_SLACK_MILLIS = 2_000;
+
     private final History history;
     private final String group;
     private final String filter;
@@ -46,6 +50,7 @@ public final class SharedGroupChecker {
     private final List<SubscriptionChecker> members = new ArrayList<>();
     private final Map<PublishKey, List<Sent>> sent = new HashMap<>();
     private final Map<PublishKey, List<Received>> received = new HashMap<>();
+    private final Map<String, List<Long>> receiptMillis = new HashMap<>();
     private long lastProgressMicros;
 
     /** A PUBLISH that a node has sent to a member. */
@@ -140,10 +145,23 @@ public final class SharedGroupChecker {
             return;
         }
         Published later = order.add(message);
-        if (later != null && !isLateRetry(message, later) && !isLeftFromEarlierGroup(message)) {
+        if (later != null
+                && !isLateRetry(message, later)
+                && !isLeftFromEarlierGroup(message)
+                && !wasHeldByStalledMember(message, later)) {
             throw new InvariantViolated("[message ordering] " + this + " " + event + "\n  " + describe(message)
                     + "\nafter\n  " + describe(later));
         }
+    }
+
+    /** Returns whether the member that got a message received nothing for the stall timeout before it was overtaken. */
+    private boolean wasHeldByStalledMember(Published message, Published later) {
+        long until = transmissions(later).get(0).millis();
+        long from = until - Scenario.STALL_TIMEOUT_MILLIS + STALL_SLACK_MILLIS;
+        return from >= 0
+                && transmissions(message).stream()
+                        .anyMatch(one -> receiptMillis.getOrDefault(one.socket.clientId(), List.of()).stream()
+                                .noneMatch(millis -> millis > from && millis < until - STALL_SLACK_MILLIS));
     }
 
     /** Returns whether the group has ended since a message, which only a former member can then still receive. */
@@ -197,6 +215,7 @@ public final class SharedGroupChecker {
             }
         }
         before.add(new Received(by, qos));
+        receiptMillis.computeIfAbsent(by.client(), client -> new ArrayList<>()).add(events.nowMillis());
     }
 
     /** Returns the acknowledged messages that should have reached a member but have not. */
@@ -225,14 +244,21 @@ public final class SharedGroupChecker {
         if (message.expires || mayBeLost(message)) {
             return false;
         }
-        boolean kept = false;
-        boolean served = false;
-        for (SubscriptionChecker member : members) {
-            boolean live = !member.isEnded() && member.isLiveSince(message.firstSentMicros);
-            kept |= live && keeps(member);
-            served |= live;
+        if (members.stream()
+                .anyMatch(each -> keeps(each) && !each.isEnded() && each.isLiveSince(message.firstSentMicros))) {
+            return true;
         }
-        return kept || served && !nodeEndedMeanwhile(message);
+        // At the previous format version, a node keeps the messages for transient members in its memory only.
+        return hasHadMembersSince(message.firstSentMicros) && !(message.beforeUpgrade && nodeEndedMeanwhile(message));
+    }
+
+    /** Returns whether the group has had a member for QoS 1 at every moment, so that it cannot have ended. */
+    private boolean hasHadMembersSince(long micros) {
+        long until = members.stream()
+                .filter(member -> member.qos() != QoS.AT_MOST_ONCE)
+                .mapToLong(member -> member.certainlyLiveUntil(micros))
+                .reduce(micros, Math::max);
+        return until == History.NEVER || (until > micros && hasHadMembersSince(until));
     }
 
     private boolean keeps(SubscriptionChecker member) {
@@ -251,11 +277,17 @@ public final class SharedGroupChecker {
         }
         for (SubscriptionChecker member : members) {
             boolean staysWithNode = message.qos.min(member.qos()) != QoS.AT_LEAST_ONCE && !keeps(member);
-            if (staysWithNode && nodeEndedMeanwhile(message)) {
+            if (staysWithNode && lostItsNodeMeanwhile(member, message)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean lostItsNodeMeanwhile(SubscriptionChecker member, Published message) {
+        return message.beforeUpgrade
+                ? nodeEndedMeanwhile(message)
+                : member.lostItsNodeBetween(message.firstSentMicros - UNNOTICED_MICROS_MAX, History.NEVER);
     }
 
     /** Returns whether the message may have been routed to a dead node before its failure was detected. */

@@ -26,6 +26,9 @@ public final class SubscriptionChecker {
     /** The maximum time until a node resends a message lost between nodes, even if the receiving node was frozen. */
     private static final long REPEAT_MICROS_MAX = 6_000_000;
 
+    /** The maximum time until a client notices that its node has closed the connection. */
+    private static final long CLOSE_MICROS_MAX = 1_000;
+
     private final EventQueue events;
     private final History history;
     private final String client;
@@ -40,6 +43,7 @@ public final class SubscriptionChecker {
     private final Map<String, Long> newest = new HashMap<>();
     private final List<Span> live = new ArrayList<>();
     private final List<Span> off = new ArrayList<>();
+    private final List<SimulatedProcess> nodes = new ArrayList<>();
     private boolean ended;
     private long endedMicros = History.NEVER;
     /** The number of leading acknowledged messages that have arrived or do not match, and need not be checked again. */
@@ -111,6 +115,32 @@ public final class SubscriptionChecker {
         return live.stream()
                 .mapToLong(span -> Math.min(span.untilMicros, endedMicros))
                 .filter(micros -> micros != History.NEVER);
+    }
+
+    /** Records the node of a new connection. */
+    public void connectedTo(SimulatedProcess node) {
+        nodes.add(node);
+    }
+
+    /**
+     * Returns until when the cluster certainly had this subscription, if it had it at the given time, and otherwise that
+     * time. A transient session ends with its node, possibly long before its client notices.
+     */
+    long certainlyLiveUntil(long micros) {
+        long sessionEnd = persistent ? endedMicros : Math.min(endedMicros, history.lastRanMicros(nodes.get(0)));
+        return live.stream()
+                .filter(span -> span.fromMicros <= micros)
+                .mapToLong(span -> Math.min(span.untilMicros, sessionEnd))
+                .map(end -> end == History.NEVER ? end : end - CLOSE_MICROS_MAX)
+                .reduce(micros, Math::max);
+    }
+
+    /** Returns whether a node ended in this interval while it may have had the session's connection. */
+    boolean lostItsNodeBetween(long fromMicros, long untilMicros) {
+        return endedMicros >= fromMicros
+                && nodes.stream()
+                        .anyMatch(node -> history.endedBetween(node, fromMicros, untilMicros)
+                                && history.lastRanMicros(node) - REPEAT_MICROS_MAX <= endedMicros);
     }
 
     /** Records a SUBSCRIBE. Messages published from now on may be delivered. */

@@ -138,6 +138,7 @@ class SimulatedSubscriber extends SimulatedReceiver {
             state = State.SUBSCRIBING;
             subscription = history.listen(id, filter, qos, persistent());
         }
+        current().connectedTo(peer());
         lostMicros = History.NEVER;
         if (state == State.SUBSCRIBING) {
             subscribe();

@@ -18,6 +18,7 @@ final class BackupRestore {
 
     /** Backs up and restores a cluster whose replicas are in sync. */
     static void run(SimulatedHosts hosts) {
+        hosts.history.restored();
         SimulatedGrid grid = hosts.grid();
         List<GridMember> before = grid.alive();
         PartitionTable table = before.get(0).table();

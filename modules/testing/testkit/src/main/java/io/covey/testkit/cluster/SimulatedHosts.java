@@ -57,7 +57,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
     private final SimulatedGrid grid;
     private final BugInjector bugInjector;
     private final SpillModel spill;
-    private final History history;
+    final History history;
     private final Consumer<String> note;
     private @Nullable Consumer<String> trace;
     private IntConsumer ownerChanges = host -> {};
@@ -103,7 +103,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                 : new SharedPolicies(
                         scenario.strategy(),
                         WorkerScenario.strategies(),
-                        Scenario.STALL_TIMEOUT_MILLIS,
+                        tampering == Tampering.STALL_TIMEOUT_TOO_SHORT ? 1 : Scenario.STALL_TIMEOUT_MILLIS,
                         scenario.spreadAfter());
         this.bugInjector = new BugInjector(tampering, this::deliver);
         SpillScenario settings = scenario.spill();

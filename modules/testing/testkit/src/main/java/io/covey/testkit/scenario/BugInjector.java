@@ -49,6 +49,7 @@ public final class BugInjector {
     private final Map<String, Long> epochs = new HashMap<>();
     private SimulationAddOn addOn = SimulationAddOn.NONE;
     private long handedOver;
+    private long losesUntilMillis;
 
     /** @param inject delivers forged messages to a shard */
     public BugInjector(Tampering tampering, BiConsumer<ShardAddress, NodeMessage> inject) {
@@ -84,6 +85,11 @@ public final class BugInjector {
             NodeMessage confirm = new ControlMessage.RouteConfirm(target.node(), batch.number(), true, List.of());
             inject.accept(new ShardAddress(batch.from(), NodeLink.CONTROL), confirm);
             return null;
+        }
+        if (tampering == Tampering.CHANNEL_BATCH_LOST
+                && message instanceof ShardMessage.Publishes batch
+                && batch.sequence() % 50 == 0) {
+            return new ShardMessage.Publishes(batch.from(), batch.sequence(), List.of());
         }
         if (tampering == Tampering.HINT_FOR_ANOTHER_EPOCH && message instanceof ShardMessage.Hints sent) {
             return forNewestEpochs(sent);
@@ -204,12 +210,30 @@ public final class BugInjector {
         for (Command command : batch.commands()) {
             commands.add(addOn.tamper(command(command, batch.sender())));
         }
+        if (tampering == Tampering.GROUP_LOSS_AT_FAILOVER) {
+            commands.replaceAll(command -> lostAtFailover(command, batch.timeMillis()));
+        }
         if (tampering == Tampering.DEPARTURE_WITHOUT_EVENTS
                 && commands.get(0) instanceof EventCommand.RecordEvents
                 && commands.stream().anyMatch(Command.NodeDeparted.class::isInstance)) {
             commands.set(0, new EventCommand.RecordEvents(0, ""));
         }
         return new Batch(batch.sender(), batch.sequence(), batch.timeMillis(), commands);
+    }
+
+    private Command lostAtFailover(Command command, long nowMillis) {
+        if (command instanceof Command.NodeDeparted) {
+            losesUntilMillis = nowMillis + 2_000;
+        }
+        if (nowMillis < losesUntilMillis
+                && command instanceof Command.Append append
+                && append.message().qos() == QoS.AT_LEAST_ONCE) {
+            List<String> others = append.shared().stream()
+                    .filter(filter -> !filter.startsWith("$share/connections/"))
+                    .toList();
+            return new Command.Append(append.message(), append.publisher(), append.origin(), others);
+        }
+        return command;
     }
 
     private Command command(Command command, ShardAddress sender) {

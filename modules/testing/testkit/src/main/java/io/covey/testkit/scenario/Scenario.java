@@ -138,8 +138,8 @@ public record Scenario(
                 .withQueueOverflow(overflow);
     }
 
-    /** The stall timeout of ordered groups. It is longer than the faults last, because order is not promised after it. */
-    public static final int STALL_TIMEOUT_MILLIS = 80_000;
+    /** The default of {@code mqtt.shared.stall-timeout}. Order is not promised for the messages of an overdue member. */
+    public static final int STALL_TIMEOUT_MILLIS = 30_000;
 
     /** Returns the strategy of all groups. It follows from the features, and is round robin in half of the runs. */
     public SharedStrategy strategy() {

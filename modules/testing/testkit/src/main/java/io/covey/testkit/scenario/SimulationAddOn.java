@@ -34,6 +34,7 @@ public interface SimulationAddOn {
      * @param accepted whether the cluster has acknowledged the message or, for a will, has published it
      * @param once whether the cluster must treat all its transmissions as one publish
      * @param ordered whether it must not follow a message with a higher number
+     * @param beforeRestore whether it was sent before the backup from which the cluster was restored
      */
     record Sent(
             String payload,
@@ -42,7 +43,8 @@ public interface SimulationAddOn {
             long number,
             boolean accepted,
             boolean once,
-            boolean ordered) {}
+            boolean ordered,
+            boolean beforeRestore) {}
 
     /** Receives the lifecycle of one incarnation. Nothing is called when it is killed or loses its lease. */
     interface Incarnation {

@@ -63,6 +63,12 @@ public enum Tampering {
     MEMBER_STARVED,
     /** Sticky and hashed groups distribute their messages round-robin, which reorders them. */
     STRATEGY_IGNORED,
+    /** Ordered groups wait for a member for only a millisecond. */
+    STALL_TIMEOUT_TOO_SHORT,
+    /** Just after a node's departure, a group of transient members loses QoS 1 messages although members remain. */
+    GROUP_LOSS_AT_FAILOVER,
+    /** Some batches for the transient sessions of another node are confirmed but not delivered. */
+    CHANNEL_BATCH_LOST,
     /** A client event has no deduplication id, so a second attempt delivers it again. */
     EVENT_PUBLISHED_AGAIN,
     /** A bucket records no client events when it disconnects the clients of a departed node. */
@@ -97,7 +103,8 @@ public enum Tampering {
             case GIVEN_BACK_NEVER -> scenario.has(Feature.SHARED_BY_ALL);
             case GROUP_STALLED, MEMBER_STARVED ->
                 scenario.has(Feature.SHARED_BY_SESSIONS) && !scenario.has(Feature.SMALL_QUEUES);
-            case STRATEGY_IGNORED ->
+            case GROUP_LOSS_AT_FAILOVER -> scenario.has(Feature.SHARED_BY_CONNECTIONS);
+            case STRATEGY_IGNORED, STALL_TIMEOUT_TOO_SHORT ->
                 scenario.has(Feature.SHARED_BY_SESSIONS) && scenario.strategy().isOrdered();
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
             case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
