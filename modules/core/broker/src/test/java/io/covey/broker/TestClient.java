@@ -49,6 +49,10 @@ public final class TestClient implements ClientConnection {
     public int packetBytesMax;
     public boolean acknowledges = true;
     public boolean isWritable = true;
+
+    /** Whether each message makes the socket unwritable, as one that reaches the high-water mark does. */
+    public boolean fillsSocket;
+
     public boolean reads = true;
     public boolean closed;
     private int packetIds;
@@ -85,6 +89,10 @@ public final class TestClient implements ClientConnection {
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         assertThat(closed).as("nothing is sent after the close").isFalse();
         deliveries.add(delivery);
+        if (fillsSocket) {
+            isWritable = false;
+            input.writable(false);
+        }
         got.add(new Got(
                 delivery.message().topic(),
                 new String(delivery.message().payload(), StandardCharsets.UTF_8),

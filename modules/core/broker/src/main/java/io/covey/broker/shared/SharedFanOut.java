@@ -300,10 +300,11 @@ public final class SharedFanOut {
         if (delivery.qos() != QoS.AT_MOST_ONCE) {
             return legacy.deliver(passed, client, delivery);
         }
-        if (client.isWritable()) {
-            client.deliver(delivery, loop.clusterMillis());
+        boolean writable = client.isWritable(); // this message may fill the socket
+        if (writable) {
+            client.deliver(delivery, loop.clusterMillis()); // [MQTT-4.3.1-1]
         }
-        return client.isWritable();
+        return writable;
     }
 
     /** Delivers a QoS 0 message even if the member is not writable, within that connection's limits. */

@@ -56,6 +56,18 @@ class SharedSubscriptionTest {
     }
 
     @Test
+    void aQos0MessageThatFillsItsMembersSocketGoesToNoOtherMember() { // [MQTT-4.3.1-1]
+        TestClient a = member(first, 0, "a", "$share/g/t", QoS.AT_MOST_ONCE);
+        TestClient b = member(first, 0, "b", "$share/g/t", QoS.AT_MOST_ONCE);
+        a.fillsSocket = true;
+        b.fillsSocket = true;
+
+        publish(first.client().connect("p", true, 0), "t", QoS.AT_MOST_ONCE, 1);
+
+        assertThat(payloads(a, b)).containsExactly("t0");
+    }
+
+    @Test
     @DisplayName("[MQTT 5.0, 4.8.2] each message goes to one member, in turn over all shards and nodes")
     void membersOfAllNodesTakeTurns() {
         TestClient a = member(first, 0, "a", "$share/g/t/+", QoS.AT_LEAST_ONCE);
