@@ -140,6 +140,7 @@ public final class ManagementServer {
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.error(context, NOT_FOUND, OTHER_HEALTH));
         router.route().handler(guard::check); // guards all routes below
+        router.route().handler(Responses.explainUnavailable(() -> unmet(health.conditions())));
         AuditLog audit = new AuditLog(vertx, clusterRpc, administration);
         router.route().handler(audit::watch);
         LARGE_BODIES.forEach((path, bytesMax) -> router.post(path).handler(bodyHandler(bytesMax)));

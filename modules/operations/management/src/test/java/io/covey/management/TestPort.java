@@ -38,6 +38,7 @@ public final class TestPort {
     /** What the node was asked to change. */
     public final List<String> changes = new CopyOnWriteArrayList<>();
 
+    public final List<Health.Condition> conditions = new CopyOnWriteArrayList<>();
     public final Health health = new NoNode();
     private int port;
 
@@ -45,7 +46,7 @@ public final class TestPort {
     private final class NoNode implements Health, Sessions, Drain {
         @Override
         public List<Condition> conditions() {
-            return List.of();
+            return conditions;
         }
 
         @Override

@@ -2,19 +2,29 @@ package io.covey.management.http;
 
 import io.covey.api.ErrorResponse;
 import io.covey.api.binding.ApiJson;
+import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Writes JSON responses. */
 public final class Responses {
     private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+    private static final String UNMET_CONDITIONS = "unmetConditions";
 
     /** How long a client may keep sending the body of a rejected request. */
     private static final long BODY_MILLIS_MAX = 10_000;
 
     private Responses() {}
+
+    /** Returns a handler after which errors with status 503 say what the node is waiting for. */
+    public static Handler<RoutingContext> explainUnavailable(Supplier<List<String>> unmetConditions) {
+        return context -> context.put(UNMET_CONDITIONS, unmetConditions).next();
+    }
 
     public static void json(RoutingContext context, Object body) {
         json(context, OK, body);
@@ -49,7 +59,10 @@ public final class Responses {
     }
 
     public static void error(RoutingContext context, int status, String why) {
-        json(context, status, ErrorResponse.of(why));
+        Supplier<List<String>> unmet = status == UNAVAILABLE ? context.get(UNMET_CONDITIONS) : null;
+        List<String> waits = unmet == null ? List.of() : unmet.get();
+        String error = waits.isEmpty() ? why : why + "; unmet readiness conditions: " + String.join("; ", waits);
+        json(context, status, ErrorResponse.of(error));
         discardBody(context);
     }
 

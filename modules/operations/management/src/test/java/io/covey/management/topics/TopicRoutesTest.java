@@ -7,6 +7,7 @@ import io.covey.control.EventLoop;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
 import io.covey.management.query.RunningBroker;
+import io.covey.observability.Health;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -47,5 +48,14 @@ class TopicRoutesTest {
                     .as(path)
                     .isEqualTo("this node is not ready; use another node");
         }
+    }
+
+    @Test
+    void aNodeThatIsNotReadySaysWhatItWaitsFor() throws Exception {
+        port.conditions.add(new Health.Condition("replicas", false, "3 of 20 are missing"));
+        port.open(new NamedOperators(), new TopicRoutes(port.vertx, new StartingBroker(), port.clusterRpc));
+
+        assertThat(port.get("/api/v1/retained").getString("error"))
+                .endsWith("unmet readiness conditions: replicas: 3 of 20 are missing");
     }
 }
