@@ -10,7 +10,7 @@ is_fresh() {
     -newer "$module/target/harness-lib" -print -quit)" ]
 }
 
-# usage: run_harness CLASS [ARGUMENT...]
+# usage: run_harness CLASS [ARGUMENT...], with a class name relative to io.covey.it
 run_harness() {
   local main=$1 name=${0##*/} status=0 work
   shift

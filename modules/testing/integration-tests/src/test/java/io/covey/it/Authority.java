@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** An authority whose certificates OpenSSL makes, as operators do. Its files are in one directory: {@code ca.crt}, and {@code NAME.crt} and {@code NAME.key} for each certificate. */
-final class Authority {
+public final class Authority {
     private static final List<String> NEW_KEY =
             List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes");
 
     private final Path directory;
 
-    Authority(Path directory) throws IOException, InterruptedException {
+    public Authority(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
         ExternalTools.require("openssl");
         Files.writeString(directory.resolve("index.txt"), "");
@@ -38,7 +38,7 @@ final class Authority {
     }
 
     /** The path of one of the files. */
-    String file(String name) {
+    public String file(String name) {
         return directory.resolve(name).toString();
     }
 
@@ -48,7 +48,7 @@ final class Authority {
      * @param subject as OpenSSL takes it, such as {@code /CN=sensor-7}
      * @param alternativeName such as {@code DNS:localhost}
      */
-    void sign(String name, String subject, String alternativeName) throws IOException, InterruptedException {
+    public void sign(String name, String subject, String alternativeName) throws IOException, InterruptedException {
         sign(name, subject, alternativeName, NEW_KEY);
     }
 
@@ -106,7 +106,7 @@ final class Authority {
     }
 
     /** Runs a program that ends by itself, and returns what it prints. */
-    static String run(List<String> command) throws IOException, InterruptedException {
+    public static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))

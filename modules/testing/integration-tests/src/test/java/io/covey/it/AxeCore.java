@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.openqa.selenium.JavascriptExecutor;
 
 /** Runs axe-core's default accessibility rules. Unlike {@code AxeBuilder}, it loads the script only once per page load. */
-final class AxeCore {
+public final class AxeCore {
     private static final String RUN =
             """
             return axe.run({resultTypes: ['violations']}).then(({violations}) => violations.flatMap(
@@ -18,7 +18,7 @@ final class AxeCore {
     private AxeCore() {}
 
     /** Returns one description for each element of the current page that violates a rule. */
-    static List<String> violations(JavascriptExecutor browser) throws IOException {
+    public static List<String> violations(JavascriptExecutor browser) throws IOException {
         if (Objects.equals(browser.executeScript("return typeof axe"), "undefined")) {
             try (InputStream script = Objects.requireNonNull(AxeCore.class.getResourceAsStream("/axe.min.js"))) {
                 browser.executeScript(new String(script.readAllBytes(), StandardCharsets.UTF_8));

@@ -13,4 +13,4 @@ import org.junit.jupiter.api.Tag;
 @Tag("beside-others")
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@interface BesideOthers {}
+public @interface BesideOthers {}

@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /** MQTT's bytes put together by hand from the standard. Shares nothing with Covey's codec, so that both cannot be wrong in the same way. */
-final class Bytes {
+public final class Bytes {
     private Bytes() {}
 
-    static byte[] of(int... values) {
+    public static byte[] of(int... values) {
         byte[] bytes = new byte[values.length];
         for (int i = 0; i < values.length; i++) {
             bytes[i] = (byte) values[i];
@@ -20,7 +20,7 @@ final class Bytes {
         return HexFormat.of().parseHex(digits.replace(" ", ""));
     }
 
-    static byte[] join(byte[]... parts) {
+    public static byte[] join(byte[]... parts) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             out.writeBytes(part);
@@ -28,7 +28,7 @@ final class Bytes {
         return out.toByteArray();
     }
 
-    static byte[] u16(int value) {
+    public static byte[] u16(int value) {
         return of(value >> 8, value);
     }
 
@@ -48,12 +48,12 @@ final class Bytes {
         return out.toByteArray();
     }
 
-    static byte[] utf8(String text) {
+    public static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A UTF-8 Encoded String. */
-    static byte[] text(String text) {
+    public static byte[] text(String text) {
         return data(utf8(text));
     }
 
@@ -63,7 +63,7 @@ final class Bytes {
     }
 
     /** A whole packet: first byte, Remaining Length, the rest. */
-    static byte[] packet(int firstByte, byte[]... rest) {
+    public static byte[] packet(int firstByte, byte[]... rest) {
         byte[] body = join(rest);
         return join(of(firstByte), varint(body.length), body);
     }

@@ -7,7 +7,7 @@ import static io.covey.it.Bytes.text;
 import static io.covey.it.Bytes.u16;
 
 /** The packets of a client other than CONNECT, in one version of MQTT. Properties are left out before MQTT 5. */
-record ClientBytes(Mqtt mqtt) {
+public record ClientBytes(Mqtt mqtt) {
     static final byte[] PINGREQ = of(0xC0, 0);
     static final byte[] DISCONNECT = of(0xE0, 0);
 
@@ -15,7 +15,7 @@ record ClientBytes(Mqtt mqtt) {
         return mqtt.is5() ? Prop.section(properties) : of();
     }
 
-    byte[] publish(String topic, String payload, int qos, int id, byte[]... properties) {
+    public byte[] publish(String topic, String payload, int qos, int id, byte[]... properties) {
         return publish(qos << 1, text(topic), id, Bytes.utf8(payload), properties);
     }
 
@@ -28,13 +28,13 @@ record ClientBytes(Mqtt mqtt) {
     }
 
     /** A PUBLISH whose topic is given with its length, and which has an identifier where its QoS wants one. */
-    byte[] publish(int flags, byte[] topic, int id, byte[] payload, byte[]... properties) {
+    public byte[] publish(int flags, byte[] topic, int id, byte[] payload, byte[]... properties) {
         byte[] identifier = (flags & 6) == 0 ? of() : u16(id);
         return packet(0x30 | flags, topic, identifier, section(properties), payload);
     }
 
     /** PUBACK, PUBREC, PUBREL or PUBCOMP without a Reason Code. */
-    byte[] acknowledge(int type, int id) {
+    public byte[] acknowledge(int type, int id) {
         return packet(type << 4 | (type == Packet.PUBREL ? 2 : 0), u16(id));
     }
 
@@ -45,7 +45,7 @@ record ClientBytes(Mqtt mqtt) {
     }
 
     /** A SUBSCRIBE for one filter. */
-    byte[] subscribe(int id, String filter, int options, byte[]... properties) {
+    public byte[] subscribe(int id, String filter, int options, byte[]... properties) {
         return subscribe(id, join(text(filter), of(options)), properties);
     }
 

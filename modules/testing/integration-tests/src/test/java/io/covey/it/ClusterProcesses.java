@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** Several nodes on loopback that form a cluster, each a process. */
-final class ClusterProcesses implements AutoCloseable {
+public final class ClusterProcesses implements AutoCloseable {
     private final int size;
     private final int[][] ports;
     private final List<String> assignments;
@@ -53,17 +53,17 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts the nodes together and waits until all serve clients. */
-    static ClusterProcesses start(int size) throws IOException, InterruptedException {
+    public static ClusterProcesses start(int size) throws IOException, InterruptedException {
         return start(size, List.of());
     }
 
     /** The same with more configuration. */
-    static ClusterProcesses start(int size, List<String> assignments) throws IOException, InterruptedException {
+    public static ClusterProcesses start(int size, List<String> assignments) throws IOException, InterruptedException {
         return startFirst(size, size, assignments, List.of());
     }
 
     /** Starts the nodes together, each with its own additional configuration, which a restart evaluates again. */
-    static ClusterProcesses start(int size, IntFunction<List<String>> nodeAssignments)
+    public static ClusterProcesses start(int size, IntFunction<List<String>> nodeAssignments)
             throws IOException, InterruptedException {
         ClusterProcesses cluster = new ClusterProcesses(size, List.of(), List.of());
         cluster.nodeAssignments = nodeAssignments;
@@ -77,7 +77,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Prepares a cluster with a spare node, which is not in {@code cluster.members} and so does not raise the quorum. */
-    static ClusterProcesses prepareWithSpare(int size, List<String> assignments, List<String> javaOptions)
+    public static ClusterProcesses prepareWithSpare(int size, List<String> assignments, List<String> javaOptions)
             throws IOException {
         ClusterProcesses cluster = new ClusterProcesses(size + 1, assignments, javaOptions);
         cluster.listed = size;
@@ -101,7 +101,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts a node that does not run, and waits for nothing. */
-    void launch(int index) throws IOException {
+    public void launch(int index) throws IOException {
         StringBuilder members = new StringBuilder();
         for (int[] node : Arrays.copyOf(ports, listed)) {
             members.append(members.isEmpty() ? "" : ",").append("127.0.0.1:").append(node[2]);
@@ -123,7 +123,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts a node again that has ended, and waits until it serves clients. */
-    void restart(int index) throws IOException, InterruptedException {
+    public void restart(int index) throws IOException, InterruptedException {
         if (nodes[index].isAlive()) {
             throw new IllegalStateException("node " + (index + 1) + " still runs");
         }
@@ -132,7 +132,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Deletes the data directory of a node that does not run. */
-    void replaceDisk(int index) throws IOException {
+    public void replaceDisk(int index) throws IOException {
         try (Stream<Path> files = Files.walk(data[index])) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
@@ -141,21 +141,21 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Gives a node that has never run another data directory. */
-    void useData(int index, Path directory) throws IOException {
+    public void useData(int index, Path directory) throws IOException {
         Files.delete(data[index]);
         data[index] = directory;
     }
 
-    String name() {
+    public String name() {
         return "it-" + ports[0][2];
     }
 
-    Path data(int index) {
+    public Path data(int index) {
         return data[index];
     }
 
     /** SIGKILL for all of them, one right after the other. */
-    void killAll() throws InterruptedException {
+    public void killAll() throws InterruptedException {
         for (NodeProcess node : nodes) {
             node.signalKill();
         }
@@ -165,7 +165,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** SIGTERM for all of them at once; waits until all have ended. */
-    void terminateAll() throws InterruptedException {
+    public void terminateAll() throws InterruptedException {
         for (NodeProcess node : nodes) {
             node.signalTerminate();
         }
@@ -177,7 +177,7 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts all nodes again, in this order and with this pause between them, and waits until all serve clients. */
-    void restartAll(int[] order, long pauseMillis) throws IOException, InterruptedException {
+    public void restartAll(int[] order, long pauseMillis) throws IOException, InterruptedException {
         for (int index : order) {
             launch(index);
             TimeUnit.MILLISECONDS.sleep(pauseMillis);
@@ -187,21 +187,21 @@ final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    NodeProcess node(int index) {
+    public NodeProcess node(int index) {
         return nodes[index];
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
     /** Returns Hazelcast's port and the event bus port of every node. */
-    List<Integer> clusterPorts() {
+    public List<Integer> clusterPorts() {
         return Arrays.stream(ports).flatMap(node -> Stream.of(node[2], node[3])).toList();
     }
 
     /** The MQTT ports of all nodes, the one with this index first. */
-    List<Integer> portsFrom(int first) {
+    public List<Integer> portsFrom(int first) {
         List<Integer> all = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             all.add(ports[(first + i) % size][0]);
@@ -210,26 +210,26 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     /** A probe that connects to one of the nodes. */
-    Probe probe(int index, Mqtt mqtt) {
+    public Probe probe(int index, Mqtt mqtt) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[index][0]);
         return new Probe(new ProbeTarget(address, address, false), mqtt);
     }
 
     /** A connection to one of the nodes, on which nothing has been said yet. */
-    Wire wire(int index, Mqtt mqtt, String clientId) throws IOException {
+    public Wire wire(int index, Mqtt mqtt, String clientId) throws IOException {
         return new Wire(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[index][0]), mqtt, clientId, false);
     }
 
     /** Waits until all nodes say that they serve clients. */
-    void awaitReady() throws InterruptedException {
+    public void awaitReady() throws InterruptedException {
         for (NodeProcess node : nodes) {
             Waiting.until("a node at " + node.mqttPort() + " is ready", node::isReady);
         }
     }
 
     /** Waits until all nodes have been ready and fully replicated for longer than their metrics can lag. */
-    void awaitCopied() {
+    public void awaitCopied() {
         Waiting.atMost(Duration.ofMinutes(4))
                 .pollInterval(Duration.ofMillis(250))
                 .during(Duration.ofSeconds(3))

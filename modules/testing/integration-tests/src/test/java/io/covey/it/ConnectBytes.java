@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A CONNECT in the making, also a wrong one: every field can be set to what it must not be. */
-final class ConnectBytes {
+public final class ConnectBytes {
     final Mqtt mqtt;
     final String clientId;
     private String protocolName;
@@ -33,7 +33,7 @@ final class ConnectBytes {
     private byte[] surplus = {};
     long maximumPacketBytes = Long.MAX_VALUE;
 
-    ConnectBytes(Mqtt mqtt, String clientId) {
+    public ConnectBytes(Mqtt mqtt, String clientId) {
         this.mqtt = mqtt;
         this.clientId = clientId;
         this.protocolName = mqtt.protocolName;
@@ -53,17 +53,17 @@ final class ConnectBytes {
     }
 
     /** Continues a session: Clean Start, Clean Session are 0. */
-    ConnectBytes resume() {
+    public ConnectBytes resume() {
         clean = false;
         return this;
     }
 
     /** A session that stays after the connection, in the words of each version. */
-    ConnectBytes persistent() {
+    public ConnectBytes persistent() {
         return mqtt.is5() ? resume().with(Prop.sessionExpiry(600)) : resume();
     }
 
-    ConnectBytes setFlags(int bits) {
+    public ConnectBytes setFlags(int bits) {
         flagsSet |= bits;
         return this;
     }
@@ -73,7 +73,7 @@ final class ConnectBytes {
         return this;
     }
 
-    ConnectBytes keepAlive(int seconds) {
+    public ConnectBytes keepAlive(int seconds) {
         keepAliveSeconds = seconds;
         return this;
     }
@@ -83,22 +83,22 @@ final class ConnectBytes {
         return this;
     }
 
-    ConnectBytes with(byte[]... more) {
+    public ConnectBytes with(byte[]... more) {
         properties.addAll(List.of(more));
         return this;
     }
 
     /** The largest packet that the client takes; the connection then checks it, too. */
-    ConnectBytes maximumPacketSize(int bytes) {
+    public ConnectBytes maximumPacketSize(int bytes) {
         maximumPacketBytes = bytes;
         return with(Prop.maximumPacketSize(bytes));
     }
 
-    ConnectBytes will(String topic, String payload, int qos, boolean retain, byte[]... more) {
+    public ConnectBytes will(String topic, String payload, int qos, boolean retain, byte[]... more) {
         return will(utf8(topic), utf8(payload), qos, retain, more);
     }
 
-    ConnectBytes will(byte[] topic, byte[] payload, int qos, boolean retain, byte[]... more) {
+    public ConnectBytes will(byte[] topic, byte[] payload, int qos, boolean retain, byte[]... more) {
         willTopic = topic;
         willPayload = payload;
         willFlags = 0x04 | qos << 3 | (retain ? 0x20 : 0);
@@ -106,12 +106,12 @@ final class ConnectBytes {
         return this;
     }
 
-    ConnectBytes userName(byte[] name) {
+    public ConnectBytes userName(byte[] name) {
         userName = name;
         return this;
     }
 
-    ConnectBytes password(byte[] secret) {
+    public ConnectBytes password(byte[] secret) {
         password = secret;
         return this;
     }
@@ -146,7 +146,7 @@ final class ConnectBytes {
         return password == null ? payload : join(payload, data(password));
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return Bytes.packet(firstByte, head(), payload(), surplus);
     }
 }

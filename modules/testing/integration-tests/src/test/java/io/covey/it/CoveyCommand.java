@@ -10,11 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the command line of the distribution under test as a process. */
-final class CoveyCommand {
+public final class CoveyCommand {
     private CoveyCommand() {}
 
     /** Runs a command with this standard input, asserts its exit status, and returns its output and errors. */
-    static String run(int status, String input, List<String> arguments) throws IOException, InterruptedException {
+    public static String run(int status, String input, List<String> arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",

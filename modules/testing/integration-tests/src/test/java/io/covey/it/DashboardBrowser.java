@@ -27,13 +27,13 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** A node's dashboard in a browser without a window. Notes what the page complains of, and which hosts it asks. */
-final class DashboardBrowser implements AutoCloseable {
+public final class DashboardBrowser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int CONSOLE_ENTRIES_SHOWN = 20;
     private static final Pattern REQUESTED =
             Pattern.compile("\"method\":\"Network.requestWillBeSent\".*?\"request\":\\{.*?\"url\":\"([^\"]+)\"");
 
-    final ChromeDriver driver;
+    public final ChromeDriver driver;
     private final String root;
     private final List<LogEntry> console = new ArrayList<>();
     private int consoleChecked;
@@ -44,7 +44,7 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** @param language what the browser prefers, such as {@code zh-CN} */
-    static DashboardBrowser open(int managementPort, String language) throws IOException, InterruptedException {
+    public static DashboardBrowser open(int managementPort, String language) throws IOException, InterruptedException {
         ExternalTools.require("chromium", "chromedriver");
         ChromeOptions options = new ChromeOptions();
         options.setBinary(program("chromium"));
@@ -72,7 +72,7 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** Shows a page, such as {@code clients?state=away}. */
-    void go(String page) {
+    public void go(String page) {
         driver.get(root + "#/" + page);
     }
 
@@ -84,24 +84,24 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** The first element that a selector finds, once it is there. */
-    WebElement find(String selector) {
+    public WebElement find(String selector) {
         return until("no " + selector, () -> driver.findElements(By.cssSelector(selector)).stream()
                 .findFirst()
                 .orElse(null));
     }
 
     /** Waits for a text in the page. */
-    void awaitText(String text) {
+    public void awaitText(String text) {
         until("no text '" + text + "'", () -> text().contains(text) ? text : null);
     }
 
     /** What a person can read. */
-    String text() {
+    public String text() {
         return driver.findElement(By.tagName("body")).getText();
     }
 
     /** The link or button with this text. */
-    WebElement named(String text) {
+    public WebElement named(String text) {
         return until("no link or button '" + text + "'", () -> driver.findElements(By.cssSelector("a, button")).stream()
                 .filter(each -> each.isDisplayed() && each.getText().strip().equals(text))
                 .findFirst()
@@ -119,7 +119,7 @@ final class DashboardBrowser implements AutoCloseable {
                         .orElse(null));
     }
 
-    void type(String label, String text) {
+    public void type(String label, String text) {
         WebElement field = until("no field '" + label + "'", () -> driver.findElements(By.cssSelector("label")).stream()
                 .filter(each -> each.isDisplayed() && each.getText().strip().startsWith(label))
                 .flatMap(each -> each.findElements(By.cssSelector("input, textarea")).stream())
@@ -158,7 +158,7 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** Waits until the page shows what it has asked for. */
-    void settled() {
+    public void settled() {
         find("h1");
         until(
                 "the page goes on loading",
@@ -166,7 +166,7 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** Waits for the response to a request for this path that the page starts from now on. */
-    void awaitPoll(String path) {
+    public void awaitPoll(String path) {
         Object since = driver.executeScript("performance.clearResourceTimings(); return performance.now()");
         String polled = "return performance.getEntriesByType('resource')"
                 + ".some((entry) => entry.name.endsWith(arguments[0]) && entry.startTime > arguments[1])";
@@ -203,7 +203,7 @@ final class DashboardBrowser implements AutoCloseable {
     }
 
     /** Errors and warnings since the last call. */
-    List<String> complaints() {
+    public List<String> complaints() {
         readConsole();
         int from = consoleChecked;
         consoleChecked = console.size();

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** A PostgreSQL or a MariaDB with an empty database {@code mqtt}, which speaks TLS at localhost. It runs as the user that Debian's package has made for it. */
-final class DatabaseServer {
+public final class DatabaseServer {
     /** The two products, each with what is the same in other words. */
-    enum Product {
+    public enum Product {
         POSTGRESQL("postgres", "/usr/lib/postgresql/*/bin/postgres", "INT"),
         MARIADB("mysql", "mariadbd", "TERM");
 
@@ -35,7 +35,7 @@ final class DatabaseServer {
     private Process process;
 
     /** @param directory of the test; others may look into it from then on */
-    DatabaseServer(Product product, Path directory) throws Exception {
+    public DatabaseServer(Product product, Path directory) throws Exception {
         ExternalTools.require(product.program, "setpriv");
         this.product = product;
         this.directory = directory.resolve("database");
@@ -98,7 +98,7 @@ final class DatabaseServer {
     }
 
     /** Starts it, also after {@link #stop}. */
-    void start() throws Exception {
+    public void start() throws Exception {
         List<String> command = product == Product.POSTGRESQL
                 ? as(
                         program("postgres"),
@@ -137,12 +137,12 @@ final class DatabaseServer {
     }
 
     /** Runs statements as the database's own administrator. */
-    void run(String sql) throws Exception {
+    public void run(String sql) throws Exception {
         query(sql);
     }
 
     /** Like {@link #run}, and returns the output; PostgreSQL's has one line per row and no header. */
-    String query(String sql) throws Exception {
+    public String query(String sql) throws Exception {
         return Authority.run(
                 product == Product.POSTGRESQL
                         ? List.of(
@@ -169,7 +169,7 @@ final class DatabaseServer {
     }
 
     /** Returns the JDBC URL. */
-    String url() {
+    public String url() {
         String options = product == Product.POSTGRESQL
                 ? "postgres?sslmode=verify-full&sslrootcert="
                 : "mqtt?sslMode=verify-full&serverSslCert=";
@@ -183,7 +183,7 @@ final class DatabaseServer {
     }
 
     /** Stops it in order. */
-    void stop() throws Exception {
+    public void stop() throws Exception {
         signal(product.stop);
         if (!process.waitFor(Waiting.PATIENCE_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError("the database does not end");
@@ -212,7 +212,7 @@ final class DatabaseServer {
     }
 
     /** Ends it, whatever it does. */
-    void end() throws Exception {
+    public void end() throws Exception {
         if (process != null && process.isAlive()) {
             thaw();
             stop();

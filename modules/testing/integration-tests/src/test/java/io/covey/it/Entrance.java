@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
  * @param host its name is looked up at each connection
  * @param user the empty string: clients log in without credentials
  */
-record Entrance(String host, String user, String password) {
-    static final Entrance LOOPBACK =
+public record Entrance(String host, String user, String password) {
+    public static final Entrance LOOPBACK =
             new Entrance(InetAddress.getLoopbackAddress().getHostAddress(), "", "");
 
     InetSocketAddress address(int port) {

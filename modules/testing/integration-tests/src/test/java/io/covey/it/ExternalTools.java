@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Programs beside Java that some tests want. A test is skipped where one is missing, unless {@code COVEY_REQUIRE_TOOLS=true}, which the
  * continuous build sets: there a missing program fails.
  */
-final class ExternalTools {
+public final class ExternalTools {
     private static final String MQTT_JS = "mqtt@5.16.0";
 
     private ExternalTools() {}
 
-    static void require(String... programs) throws IOException, InterruptedException {
+    public static void require(String... programs) throws IOException, InterruptedException {
         for (String program : programs) {
             boolean found = new ProcessBuilder("sh", "-c", "command -v " + program)
                             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -39,14 +39,14 @@ final class ExternalTools {
     }
 
     /** Skips the test, or fails it where nothing may be skipped, when something is said to be missing. */
-    static void missing(@Nullable String what) {
+    public static void missing(@Nullable String what) {
         if (what != null && "true".equals(System.getenv("COVEY_REQUIRE_TOOLS"))) {
             throw new AssertionError(what + ", and COVEY_REQUIRE_TOOLS wants it");
         }
         assumeTrue(what == null, what);
     }
 
-    static void requireMosquittoClients() throws IOException, InterruptedException {
+    public static void requireMosquittoClients() throws IOException, InterruptedException {
         require("mosquitto_pub", "mosquitto_sub");
     }
 
@@ -69,7 +69,7 @@ final class ExternalTools {
     }
 
     /** Returns a directory with this name in which a package is installed. The first call installs it. */
-    static synchronized Path npmPackage(String versioned, String name) throws IOException, InterruptedException {
+    public static synchronized Path npmPackage(String versioned, String name) throws IOException, InterruptedException {
         require("node", "npm");
         Path directory = Path.of("target", name).toAbsolutePath();
         Files.createDirectories(directory);

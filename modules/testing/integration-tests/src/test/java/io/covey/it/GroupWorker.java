@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A QoS 1 member of a shared group that reads on its own thread, and can withhold its acknowledgements. */
 @NullMarked
-final class GroupWorker implements Closeable {
+public final class GroupWorker implements Closeable {
     private final Wire wire;
     private final List<Packet> messages = new ArrayList<>();
     private final CompletableFuture<Void> reader;
@@ -20,7 +20,7 @@ final class GroupWorker implements Closeable {
     private int pendingRequests;
     private boolean stalled;
 
-    GroupWorker(Wire wire) throws IOException {
+    public GroupWorker(Wire wire) throws IOException {
         this.wire = wire;
         wire.waitForever();
         reader = CompletableFuture.runAsync(this::read, task -> new Thread(task, wire.clientId).start());
@@ -49,31 +49,31 @@ final class GroupWorker implements Closeable {
     }
 
     /** Acknowledges the messages that have arrived so far. */
-    synchronized void acknowledge() throws IOException {
+    public synchronized void acknowledge() throws IOException {
         while (acknowledged < messages.size()) {
             wire.accept(messages.get(acknowledged++));
         }
     }
 
-    synchronized void stall() {
+    public synchronized void stall() {
         stalled = true;
     }
 
-    synchronized void resume() throws IOException {
+    public synchronized void resume() throws IOException {
         stalled = false;
         acknowledge();
     }
 
-    void subscribe(String filter, int qos) throws IOException, InterruptedException {
+    public void subscribe(String filter, int qos) throws IOException, InterruptedException {
         request(wire.make.subscribe(wire.nextId(), filter, qos));
     }
 
-    void unsubscribe(String filter) throws IOException, InterruptedException {
+    public void unsubscribe(String filter) throws IOException, InterruptedException {
         request(wire.make.unsubscribe(wire.nextId(), filter));
     }
 
     /** Sends both packets without waiting for the UNSUBACK. */
-    void unsubscribeAndSubscribe(String filter) throws IOException, InterruptedException {
+    public void unsubscribeAndSubscribe(String filter) throws IOException, InterruptedException {
         request(wire.make.unsubscribe(wire.nextId(), filter), wire.make.subscribe(wire.nextId(), filter, 1));
     }
 
@@ -91,7 +91,7 @@ final class GroupWorker implements Closeable {
     }
 
     /** Returns the payloads in the order of their first arrival. */
-    synchronized List<String> payloads() {
+    public synchronized List<String> payloads() {
         reader.getNow(null); // throws the reader's failure
         return messages.stream().map(Packet::text).distinct().toList();
     }

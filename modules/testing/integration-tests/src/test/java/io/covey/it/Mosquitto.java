@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A Mosquitto that listens on this machine only. */
-final class Mosquitto implements AutoCloseable {
+public final class Mosquitto implements AutoCloseable {
     private final Path configuration;
     private final int port;
     private Process process;
@@ -25,7 +25,7 @@ final class Mosquitto implements AutoCloseable {
      * @param directory has the configuration and what Mosquitto keeps
      * @param lines more configuration
      */
-    static Mosquitto start(Path directory, String... lines) throws Exception {
+    public static Mosquitto start(Path directory, String... lines) throws Exception {
         ExternalTools.require("mosquitto");
         int port = LoopbackPorts.free(1)[0];
         Path configuration = Files.writeString(
@@ -36,7 +36,7 @@ final class Mosquitto implements AutoCloseable {
     }
 
     /** Starts it with a complete configuration file, and waits for the listener on this port. */
-    static Mosquitto startWith(Path configuration, int port) throws Exception {
+    public static Mosquitto startWith(Path configuration, int port) throws Exception {
         ExternalTools.require("mosquitto");
         return new Mosquitto(configuration, port);
     }
@@ -63,7 +63,7 @@ final class Mosquitto implements AutoCloseable {
         }
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
@@ -73,7 +73,7 @@ final class Mosquitto implements AutoCloseable {
         process = launch();
     }
 
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         process.destroy();
         process.waitFor();
     }

@@ -1,7 +1,7 @@
 package io.covey.it;
 
 /** The versions of MQTT that the probe speaks. */
-enum Mqtt {
+public enum Mqtt {
     V31("3.1", "MQIsdp", 3),
     V311("3.1.1", "MQTT", 4),
     V5("5.0", "MQTT", 5);

@@ -20,8 +20,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** HiveMQ's client for MQTT 5 with a User Name. Remembers the topics of what it receives. */
-final class NamedClient implements AutoCloseable {
-    static final String PASSWORD = "not a secret";
+public final class NamedClient implements AutoCloseable {
+    public static final String PASSWORD = "not a secret";
     private static final long SESSION_SECONDS = 600;
 
     private final Mqtt5BlockingClient mqtt;
@@ -41,7 +41,7 @@ final class NamedClient implements AutoCloseable {
     }
 
     /** Writes a password file for these users, as Mosquitto's mosquitto_passwd does. */
-    static Path passwords(Path file, String... users) throws Exception {
+    public static Path passwords(Path file, String... users) throws Exception {
         StringBuilder lines = new StringBuilder();
         byte[] salt = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12};
         MessageDigest digest = MessageDigest.getInstance("SHA-512");
@@ -64,7 +64,7 @@ final class NamedClient implements AutoCloseable {
      * @param user its User Name, or null for none
      * @param persistent whether its session outlives the connection, and goes on if there is one
      */
-    static NamedClient connect(int port, String clientId, @Nullable String user, boolean persistent) {
+    public static NamedClient connect(int port, String clientId, @Nullable String user, boolean persistent) {
         NamedClient client = new NamedClient(port, clientId);
         var connect = client.mqtt
                 .connectWith()
@@ -81,7 +81,7 @@ final class NamedClient implements AutoCloseable {
     }
 
     /** Subscribes at QoS 1. Returns whether the broker grants it; throws where it says anything but Not authorized. */
-    boolean subscribe(String filter) {
+    public boolean subscribe(String filter) {
         try {
             mqtt.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
             return true;
@@ -94,7 +94,7 @@ final class NamedClient implements AutoCloseable {
     }
 
     /** Publishes at QoS 1. Returns whether the broker takes it; throws where it says anything but Not authorized. */
-    boolean publish(String topic, boolean retained) {
+    public boolean publish(String topic, boolean retained) {
         try {
             mqtt.publishWith()
                     .topic(topic)
@@ -112,7 +112,7 @@ final class NamedClient implements AutoCloseable {
     }
 
     /** The topics of what comes, up to this one, which is left out. */
-    List<String> topicsUntil(String last) throws InterruptedException {
+    public List<String> topicsUntil(String last) throws InterruptedException {
         List<String> taken = new ArrayList<>();
         while (true) {
             List<String> next = Waiting.take(topics, 1);

@@ -16,7 +16,7 @@ import org.testcontainers.DockerClientFactory;
  * The container image of the distribution that the build made, built by {@code scripts/image} when the first test asks for it. Without a Docker
  * engine, or without a base for the image, the test is skipped, unless {@code COVEY_REQUIRE_TOOLS=true}: there it fails.
  */
-final class NodeImage {
+public final class NodeImage {
     private static final long BUILD_MINUTES_MAX = 5;
 
     private static @Nullable String built;
@@ -29,7 +29,7 @@ final class NodeImage {
     }
 
     /** The image's name. */
-    static synchronized String name() throws IOException, InterruptedException {
+    public static synchronized String name() throws IOException, InterruptedException {
         if (built == null) {
             ExternalTools.missing(
                     DockerClientFactory.instance().isDockerAvailable() ? null : "no Docker engine answers");

@@ -4,13 +4,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** One scrape of a node's metrics, which is empty if the node did not respond. */
 @NullMarked
-record NodeMetrics(String text) {
-    static NodeMetrics of(NodeProcess node) {
+public record NodeMetrics(String text) {
+    public static NodeMetrics of(NodeProcess node) {
         return new NodeMetrics(node.get("/metrics"));
     }
 
     /** Returns the sum of a metric's series, or NaN if there is none. The name may be followed by its first labels. */
-    double sum(String name) {
+    public double sum(String name) {
         return text.lines()
                 .filter(line -> line.startsWith(name) && " {,}".indexOf(line.charAt(name.length())) >= 0)
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
@@ -19,7 +19,7 @@ record NodeMetrics(String text) {
     }
 
     /** Returns the fraction of {@code storage.max-size} that is in use. */
-    double diskLimitUse() {
+    public double diskLimitUse() {
         return sum("covey_spill_bytes") / sum("covey_spill_limit_bytes");
     }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 
 /** One node as a process of its own, from the distribution that the build made. */
-final class NodeProcess {
+public final class NodeProcess {
     private static final Duration READY_LIMIT = Duration.ofSeconds(90);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
     private static final Pattern CONDITION = Pattern.compile(
@@ -41,13 +41,13 @@ final class NodeProcess {
     }
 
     /** Starts a node with an empty directory; {@link #awaitReady} tells when it serves clients. */
-    static NodeProcess start(String name, int mqttPort, int managementPort, List<String> assignments)
+    public static NodeProcess start(String name, int mqttPort, int managementPort, List<String> assignments)
             throws IOException {
         return start(name, mqttPort, managementPort, newData(name), assignments);
     }
 
     /** Starts a node on a directory. */
-    static NodeProcess start(String name, int mqttPort, int managementPort, Path data, List<String> assignments)
+    public static NodeProcess start(String name, int mqttPort, int managementPort, Path data, List<String> assignments)
             throws IOException {
         return start(name, mqttPort, managementPort, data, assignments, List.of());
     }
@@ -67,7 +67,7 @@ final class NodeProcess {
     }
 
     /** The same by way of a program that gets the node's command line as its last arguments, such as {@code env}. */
-    static NodeProcess startBy(
+    public static NodeProcess startBy(
             List<String> program, String name, int mqttPort, int managementPort, Path data, List<String> assignments)
             throws IOException {
         return launch(program, name, mqttPort, managementPort, data, assignments, SharedClasses.options(work()));
@@ -157,16 +157,16 @@ final class NodeProcess {
     }
 
     /** Returns the directory for the logs and data of nodes. */
-    static Path work() throws IOException {
+    public static Path work() throws IOException {
         return Files.createDirectories(Path.of(System.getProperty("covey.work")));
     }
 
     /** A new directory for the files of a node. */
-    static Path newData(String name) throws IOException {
+    public static Path newData(String name) throws IOException {
         return Files.createTempDirectory(work(), name + "-data-");
     }
 
-    void awaitReady() throws IOException, InterruptedException {
+    public void awaitReady() throws IOException, InterruptedException {
         long limit = System.nanoTime() + READY_LIMIT.toNanos();
         while (!Files.readString(log).contains("covey ready")) {
             if (!process.isAlive()) {
@@ -181,7 +181,7 @@ final class NodeProcess {
     }
 
     /** Waits for the end that the process comes to by itself; the exit status. */
-    int awaitEnd() throws InterruptedException {
+    public int awaitEnd() throws InterruptedException {
         if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
             throw new IllegalStateException(name + " did not end by itself");
@@ -190,12 +190,12 @@ final class NodeProcess {
     }
 
     /** SIGKILL, without waiting for the end. */
-    void signalKill() {
+    public void signalKill() {
         process.destroyForcibly();
     }
 
     /** SIGKILL. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
@@ -205,7 +205,7 @@ final class NodeProcess {
     }
 
     /** SIGTERM; the exit status. */
-    int terminate() throws InterruptedException {
+    public int terminate() throws InterruptedException {
         process.destroy();
         if (!process.waitFor(30, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
@@ -215,12 +215,12 @@ final class NodeProcess {
     }
 
     /** SIGSTOP: the process stands still, and whoever talks to it cannot tell. */
-    void freeze() throws IOException, InterruptedException {
+    public void freeze() throws IOException, InterruptedException {
         signal("STOP");
     }
 
     /** SIGCONT. */
-    void thaw() throws IOException, InterruptedException {
+    public void thaw() throws IOException, InterruptedException {
         signal("CONT");
     }
 
@@ -239,7 +239,7 @@ final class NodeProcess {
     }
 
     /** Whether the node says of itself that it serves clients. */
-    boolean isReady() {
+    public boolean isReady() {
         return get("/health/ready").replace(" ", "").contains("\"ready\":true");
     }
 
@@ -249,28 +249,28 @@ final class NodeProcess {
         return said.contains("\"connected\":false") || said.contains("nosessionforthisclientid");
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
-    String uri() {
+    public String uri() {
         return "tcp://127.0.0.1:" + mqttPort;
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
-    int mqttPort() {
+    public int mqttPort() {
         return mqttPort;
     }
 
-    int managementPort() {
+    public int managementPort() {
         return managementPort;
     }
 
     /** Whether anybody listens at its MQTT port. */
-    boolean acceptsConnections() {
+    public boolean acceptsConnections() {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), mqttPort)) {
             return socket.isConnected();
         } catch (IOException refused) {
@@ -279,10 +279,10 @@ final class NodeProcess {
     }
 
     /** One of the conditions for being ready. */
-    record Condition(boolean met, String detail) {}
+    public record Condition(boolean met, String detail) {}
 
     /** What the node says of the conditions for being ready, by their names; empty where it does not answer. */
-    Map<String, Condition> conditions() {
+    public Map<String, Condition> conditions() {
         Map<String, Condition> conditions = new LinkedHashMap<>();
         CONDITION
                 .matcher(get("/health/ready"))
@@ -293,32 +293,32 @@ final class NodeProcess {
     }
 
     /** The body of what the management interface answers, whatever its status; the empty string where it does not. */
-    String get(String path) {
+    public String get(String path) {
         return ask(HttpRequest.newBuilder(uri(path)));
     }
 
     /** The same for a request that changes something. */
-    String post(String path) {
+    public String post(String path) {
         return ask(HttpRequest.newBuilder(uri(path)).POST(HttpRequest.BodyPublishers.noBody()));
     }
 
     /** The same with a body of JSON. */
-    String post(String path, String json) {
+    public String post(String path, String json) {
         return ask(HttpRequest.newBuilder(uri(path)).POST(HttpRequest.BodyPublishers.ofString(json)));
     }
 
     /** Sends a PUT request and returns the body of the response. */
-    String put(String path, String json) {
+    public String put(String path, String json) {
         return ask(HttpRequest.newBuilder(uri(path)).PUT(HttpRequest.BodyPublishers.ofString(json)));
     }
 
     /** Sends a PATCH request and returns the body of the response. */
-    String patch(String path, String json) {
+    public String patch(String path, String json) {
         return ask(HttpRequest.newBuilder(uri(path)).method("PATCH", HttpRequest.BodyPublishers.ofString(json)));
     }
 
     /** The same for one that removes something. */
-    String delete(String path) {
+    public String delete(String path) {
         return ask(HttpRequest.newBuilder(uri(path)).DELETE());
     }
 
@@ -338,7 +338,7 @@ final class NodeProcess {
         }
     }
 
-    String log() throws IOException {
+    public String log() throws IOException {
         return Files.readString(log);
     }
 }

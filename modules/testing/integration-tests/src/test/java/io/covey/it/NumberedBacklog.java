@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** Numbered messages for one offline session. The consumer checks that each arrives once, intact and in order. */
-final class NumberedBacklog {
+public final class NumberedBacklog {
     static final int PAYLOAD_BYTES = 10_000;
     private static final int IN_FLIGHT = 32;
     private static final int ERROR = 0x80;
@@ -26,12 +26,12 @@ final class NumberedBacklog {
     }
 
     /** Creates the session, and leaves it offline. */
-    static NumberedBacklog create(NodeProcess node, String clientId) throws IOException {
+    public static NumberedBacklog create(NodeProcess node, String clientId) throws IOException {
         return subscribe(node, new NumberedBacklog(clientId, "backlog/" + clientId));
     }
 
     /** Like {@link #create}, but the session is the only member of a Shared Subscription. */
-    static NumberedBacklog createShared(NodeProcess node, String clientId) throws IOException {
+    public static NumberedBacklog createShared(NodeProcess node, String clientId) throws IOException {
         return subscribe(node, new NumberedBacklog(clientId, "$share/workers/backlog/" + clientId));
     }
 
@@ -43,7 +43,7 @@ final class NumberedBacklog {
         return backlog;
     }
 
-    static Wire connect(NodeProcess node, String clientId) throws IOException {
+    public static Wire connect(NodeProcess node, String clientId) throws IOException {
         Wire wire = new Wire(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), node.mqttPort()), Mqtt.V311, clientId, false);
         wire.send(new ConnectBytes(Mqtt.V311, clientId).keepAlive(0).resume().bytes());
@@ -57,7 +57,7 @@ final class NumberedBacklog {
     }
 
     /** Publishes more messages, and waits until all are acknowledged. */
-    void publish(NodeProcess node, int megabytes) throws IOException {
+    public void publish(NodeProcess node, int megabytes) throws IOException {
         int end = published + (int) (megabytes * 1_000_000L / PAYLOAD_BYTES);
         try (Wire wire = connect(node, "publisher-" + clientId)) {
             wire.waitForever();
@@ -72,21 +72,21 @@ final class NumberedBacklog {
         }
     }
 
-    int published() {
+    public int published() {
         return published;
     }
 
     /** Receives the next messages, and disconnects. */
-    void consume(NodeProcess node, int count) throws IOException, InterruptedException {
+    public void consume(NodeProcess node, int count) throws IOException, InterruptedException {
         consumeAs(node, clientId, count);
     }
 
-    void consumeAll(NodeProcess node) throws IOException, InterruptedException {
+    public void consumeAll(NodeProcess node) throws IOException, InterruptedException {
         consume(node, published - received);
     }
 
     /** Receives the next messages from the session to which they were moved. */
-    void consumeAs(NodeProcess node, String consumer, int count) throws IOException, InterruptedException {
+    public void consumeAs(NodeProcess node, String consumer, int count) throws IOException, InterruptedException {
         try (Wire wire = connect(node, consumer)) {
             wire.waitForever();
             for (int end = received + count; received < end; received++) {

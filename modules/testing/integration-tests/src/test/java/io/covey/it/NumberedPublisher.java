@@ -1,5 +1,7 @@
 package io.covey.it;
 
+import io.covey.it.ledger.MessageLedger;
+import io.covey.it.ledger.MessageStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages with ascending numbers at a steady rate, repeats what was not acknowledged after each loss of its connection, and notes what was. */
-final class NumberedPublisher extends RoamingClient {
-    static final int WINDOW = 50;
+public final class NumberedPublisher extends RoamingClient {
+    public static final int WINDOW = 50;
     private static final long PAUSE_MILLIS = 4;
     private static final int IDS = 65_535;
     private static final int ERROR = 0x80;
@@ -27,7 +29,7 @@ final class NumberedPublisher extends RoamingClient {
         }
     }
 
-    final int qos;
+    public final int qos;
     private final Thread pacing;
     private final Map<Integer, Sent> unacknowledged = new LinkedHashMap<>();
     private final MessageLedger ledger;
@@ -43,7 +45,8 @@ final class NumberedPublisher extends RoamingClient {
     private volatile boolean resting;
     private @Nullable Wire open;
 
-    NumberedPublisher(String clientId, Mqtt mqtt, List<Integer> ports, MessageLedger ledger, MessageStream stream) {
+    public NumberedPublisher(
+            String clientId, Mqtt mqtt, List<Integer> ports, MessageLedger ledger, MessageStream stream) {
         super(clientId, mqtt, ports);
         this.qos = stream.shape().qos();
         this.ledger = ledger;
@@ -54,7 +57,7 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     @Override
-    void begin() throws InterruptedException {
+    public void begin() throws InterruptedException {
         super.begin();
         mark();
         pacing.start();
@@ -105,7 +108,7 @@ final class NumberedPublisher extends RoamingClient {
 
     // [MQTT-4.4.0-1] What was not acknowledged comes first, in its order.
     @Override
-    synchronized void connected(Wire connection, boolean sessionPresent) {
+    public synchronized void connected(Wire connection, boolean sessionPresent) {
         unacknowledged.forEach((id, sent) -> sendTo(connection, bytes(connection, id, sent, true)));
         if (acknowledgedBefore < 0) {
             acknowledgedBefore = acknowledgedCount;
@@ -115,12 +118,12 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     @Override
-    synchronized void disconnected() {
+    public synchronized void disconnected() {
         open = null;
     }
 
     @Override
-    synchronized void received(Wire connection, Packet packet) throws IOException {
+    public synchronized void received(Wire connection, Packet packet) throws IOException {
         Sent sent = unacknowledged.get(packet.id());
         switch (packet.type()) {
             case Packet.PUBACK, Packet.PUBREC -> {
@@ -180,7 +183,7 @@ final class NumberedPublisher extends RoamingClient {
         return longestGapEnd;
     }
 
-    synchronized int acknowledgedCount() {
+    public synchronized int acknowledgedCount() {
         return acknowledgedCount;
     }
 
@@ -190,7 +193,7 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     /** The numbers that were acknowledged, by PUBACK or PUBREC. */
-    synchronized BitSet acknowledged() {
+    public synchronized BitSet acknowledged() {
         return ledger.acknowledged(stream);
     }
 
@@ -205,7 +208,7 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     /** Publishes nothing new. */
-    void stopPublishing() throws InterruptedException {
+    public void stopPublishing() throws InterruptedException {
         publishing = false;
         if (pacing.isAlive()) {
             pacing.join();
@@ -213,7 +216,7 @@ final class NumberedPublisher extends RoamingClient {
     }
 
     /** The numbers whose handshakes are not over. */
-    synchronized List<Integer> pending() {
+    public synchronized List<Integer> pending() {
         List<Integer> numbers = new ArrayList<>();
         unacknowledged.values().forEach(sent -> numbers.add(sent.number));
         return numbers;

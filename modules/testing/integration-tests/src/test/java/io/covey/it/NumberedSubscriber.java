@@ -1,5 +1,7 @@
 package io.covey.it;
 
+import io.covey.it.ledger.MessageLedger;
+import io.covey.it.ledger.MessageStream;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,7 @@ final class NumberedSubscriber extends RoamingClient {
     }
 
     @Override
-    synchronized void connected(Wire connection, boolean sessionPresent) throws IOException {
+    public synchronized void connected(Wire connection, boolean sessionPresent) throws IOException {
         if (!sessionPresent) {
             unreleased.clear();
             subscribed = false;
@@ -42,7 +44,7 @@ final class NumberedSubscriber extends RoamingClient {
     }
 
     @Override
-    synchronized void received(Wire connection, Packet packet) throws IOException {
+    public synchronized void received(Wire connection, Packet packet) throws IOException {
         switch (packet.type()) {
             case Packet.SUBACK -> {
                 subscribed = packet.code() == qos;

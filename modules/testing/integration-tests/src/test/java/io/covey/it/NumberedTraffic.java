@@ -2,6 +2,10 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.it.ledger.LedgerAccount;
+import io.covey.it.ledger.LedgerReceiver;
+import io.covey.it.ledger.MessageLedger;
+import io.covey.it.ledger.MessageStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,9 +23,9 @@ import java.util.stream.Stream;
  * Publishers that number their messages, at QoS 1 and 2, and subscribers with persistent sessions that note what they got: in the end nothing
  * acknowledged may be missing, nothing at QoS 2 may have come twice, and the order of each publisher is kept [durable before ack, exactly once, message ordering].
  */
-final class NumberedTraffic implements AutoCloseable {
+public final class NumberedTraffic implements AutoCloseable {
     /** The level above the publishers' topics. */
-    static final String TOPICS = "orders";
+    public static final String TOPICS = "orders";
 
     private static final long SETTLE_SECONDS_MAX = 60;
     private static final int EXAMPLES_MAX = 20;
@@ -40,7 +44,7 @@ final class NumberedTraffic implements AutoCloseable {
     private final Map<String, MessageStream> streams = new ConcurrentHashMap<>();
 
     /** Of clients on this machine. */
-    NumberedTraffic() {
+    public NumberedTraffic() {
         this(Entrance.LOOPBACK);
     }
 
@@ -50,7 +54,7 @@ final class NumberedTraffic implements AutoCloseable {
                 () -> clients().forEach(RoamingClient::look), 500, 500, TimeUnit.MILLISECONDS);
     }
 
-    synchronized List<RoamingClient> clients() {
+    public synchronized List<RoamingClient> clients() {
         return Stream.concat(subscribers.stream(), publishers.stream()).toList();
     }
 
@@ -75,7 +79,7 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     /** Adds a subscriber at each QoS, each with a session that is kept. */
-    void subscribe(String name, List<Integer> ports) throws InterruptedException {
+    public void subscribe(String name, List<Integer> ports) throws InterruptedException {
         for (int qos = 1; qos <= 2; qos++) {
             NumberedSubscriber subscriber = new NumberedSubscriber(
                     name + "-qos" + qos, version(subscribers.size() / 2), qos, ports, ledger, streams);
@@ -95,7 +99,7 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     /** Adds a publisher, which publishes at once. */
-    NumberedPublisher publish(String name, int qos, List<Integer> ports) throws InterruptedException {
+    public NumberedPublisher publish(String name, int qos, List<Integer> ports) throws InterruptedException {
         MessageStream stream = ledger.newStream(TOPICS + "/" + name, MessageStream.Shape.of(qos, 0, 0));
         streams.put(name, stream);
         receivers.forEach(receiver -> ledger.expect(receiver, List.of(stream)));
@@ -110,7 +114,7 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     /** Adds subscribers that begin at each node, and a publisher at each QoS that begins at each node. */
-    void begin(ClusterProcesses cluster) throws InterruptedException {
+    public void begin(ClusterProcesses cluster) throws InterruptedException {
         for (int node = 0; node < cluster.size(); node++) {
             subscribe("reader-" + node, cluster.portsFrom(node));
         }
@@ -125,19 +129,19 @@ final class NumberedTraffic implements AutoCloseable {
         return subscribers;
     }
 
-    List<NumberedPublisher> publishers() {
+    public List<NumberedPublisher> publishers() {
         return publishers;
     }
 
     /** How many messages were acknowledged so far. */
-    int acknowledged() {
+    public int acknowledged() {
         return publishers.stream()
                 .mapToInt(NumberedPublisher::acknowledgedCount)
                 .sum();
     }
 
     /** Waits until every publisher has had so many more acknowledged. */
-    void awaitProgress(int each) throws InterruptedException {
+    public void awaitProgress(int each) throws InterruptedException {
         awaitProgress(each, publisher -> true);
     }
 
@@ -160,7 +164,7 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     /** Forgets the gaps so far. */
-    void mark() {
+    public void mark() {
         publishers.forEach(NumberedPublisher::mark);
     }
 
@@ -173,7 +177,7 @@ final class NumberedTraffic implements AutoCloseable {
                 .orElse(0);
     }
 
-    long longestGapMillis() {
+    public long longestGapMillis() {
         return longestGapMillis(publisher -> true);
     }
 
@@ -187,7 +191,7 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     /** Ends the publishing, waits for what is on its way, and checks what came. */
-    void finishAndVerify(int acknowledgedMin) throws InterruptedException {
+    public void finishAndVerify(int acknowledgedMin) throws InterruptedException {
         Tally tally = finish();
         System.out.println(tally);
         assertThat(tally.faults()).as("lost, twice, out of order, or not MQTT").isEmpty();

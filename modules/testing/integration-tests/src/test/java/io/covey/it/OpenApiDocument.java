@@ -10,12 +10,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Validates responses against a node's OpenAPI document. A field that the document lacks is a violation too. */
-final class OpenApiDocument {
+public final class OpenApiDocument {
     private static final String PATH_PARAMETER = "\\{[^}]+}";
 
     private final JsonObject document;
 
-    OpenApiDocument(String json) {
+    public OpenApiDocument(String json) {
         document = new JsonObject(json);
     }
 
@@ -30,7 +30,7 @@ final class OpenApiDocument {
     }
 
     /** Returns how a JSON response to a request for this path, without its query, violates the document. */
-    List<String> violations(String method, String path, int status, String body) {
+    public List<String> violations(String method, String path, int status, String body) {
         JsonObject paths = document.getJsonObject("paths");
         String key = method.toLowerCase(Locale.ROOT);
         String template = paths.fieldNames().stream()

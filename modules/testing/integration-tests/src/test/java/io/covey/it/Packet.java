@@ -12,7 +12,7 @@ import java.util.Map;
  * @param codes Reason Codes, Return Codes; one unless it is a SUBACK or UNSUBACK
  * @param raw all of its bytes
  */
-record Packet(
+public record Packet(
         int type,
         int flags,
         int id,
@@ -22,13 +22,13 @@ record Packet(
         String topic,
         byte[] payload,
         byte[] raw) {
-    static final int CONNACK = 2;
-    static final int PUBLISH = 3;
-    static final int PUBACK = 4;
-    static final int PUBREC = 5;
-    static final int PUBREL = 6;
-    static final int PUBCOMP = 7;
-    static final int SUBACK = 9;
+    public static final int CONNACK = 2;
+    public static final int PUBLISH = 3;
+    public static final int PUBACK = 4;
+    public static final int PUBREC = 5;
+    public static final int PUBREL = 6;
+    public static final int PUBCOMP = 7;
+    public static final int SUBACK = 9;
     static final int UNSUBACK = 11;
     static final int PINGRESP = 13;
     static final int DISCONNECT = 14;
@@ -68,15 +68,15 @@ record Packet(
         return NAMES.get(type);
     }
 
-    int code() {
+    public int code() {
         return codes.isEmpty() ? 0 : codes.get(0);
     }
 
-    int qos() {
+    public int qos() {
         return flags >> 1 & 3;
     }
 
-    boolean dup() {
+    public boolean dup() {
         return (flags & 8) != 0;
     }
 
@@ -84,12 +84,12 @@ record Packet(
         return (flags & 1) != 0;
     }
 
-    String text() {
+    public String text() {
         return new String(payload, StandardCharsets.UTF_8);
     }
 
     /** The values of a property, in order. */
-    List<Object> all(int property) {
+    public List<Object> all(int property) {
         return properties.stream()
                 .filter(each -> each.id() == property)
                 .map(Property::value)
@@ -100,7 +100,7 @@ record Packet(
         return !all(property).isEmpty();
     }
 
-    long number(int property, long whenAbsent) {
+    public long number(int property, long whenAbsent) {
         List<Object> values = all(property);
         return values.isEmpty() ? whenAbsent : (Long) values.get(0);
     }

@@ -10,29 +10,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What one case has for itself: a version of MQTT, names that nobody else uses, and connections that are closed when it ends. */
-final class Probe implements Closeable {
+public final class Probe implements Closeable {
     private static final String RUN = Long.toString(System.nanoTime() % 1_679_616, 36);
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     final Mqtt mqtt;
-    final ClientBytes make;
+    public final ClientBytes make;
     final ProbeTarget target;
     private final String name = RUN + Integer.toString(NUMBER.incrementAndGet(), 36);
     private final List<Closeable> open = new ArrayList<>();
 
-    Probe(ProbeTarget target, Mqtt mqtt) {
+    public Probe(ProbeTarget target, Mqtt mqtt) {
         this.target = target;
         this.mqtt = mqtt;
         this.make = new ClientBytes(mqtt);
     }
 
     /** A topic or filter below this case's own first level. */
-    String topic(String rest) {
+    public String topic(String rest) {
         return "t" + name + "/" + rest;
     }
 
     /** A client id of at most 23 letters and digits. */
-    String id(String role) {
+    public String id(String role) {
         return name + role;
     }
 
@@ -50,12 +50,12 @@ final class Probe implements Closeable {
         return keep(new Wire(target.address(), version, "", target.reasonsAreOptional()));
     }
 
-    <T extends Closeable> T keep(T closeable) {
+    public <T extends Closeable> T keep(T closeable) {
         open.add(closeable);
         return closeable;
     }
 
-    ConnectBytes connect(String role) {
+    public ConnectBytes connect(String role) {
         return new ConnectBytes(mqtt, id(role));
     }
 
@@ -64,21 +64,21 @@ final class Probe implements Closeable {
     }
 
     /** Sends a CONNECT on a connection of its own and looks at nothing yet. */
-    Wire send(ConnectBytes connect) throws IOException {
+    public Wire send(ConnectBytes connect) throws IOException {
         Wire wire = new Wire(target.address(), connect.mqtt, connect.clientId, target.reasonsAreOptional());
         wire.maximumPacketBytes(connect.maximumPacketBytes);
         return keep(wire).send(connect.bytes());
     }
 
     /** An accepted connection. */
-    Wire accepted(ConnectBytes connect) throws IOException {
+    public Wire accepted(ConnectBytes connect) throws IOException {
         Wire wire = send(connect);
         assertThat(wire.next(Packet.CONNACK).code()).as("CONNACK").isZero();
         return wire;
     }
 
     /** An accepted connection that found its session, or did not. */
-    Wire accepted(ConnectBytes connect, boolean sessionPresent) throws IOException {
+    public Wire accepted(ConnectBytes connect, boolean sessionPresent) throws IOException {
         Wire wire = send(connect);
         Packet connack = wire.next(Packet.CONNACK);
         assertThat(connack.code()).as("CONNACK").isZero();
@@ -90,7 +90,7 @@ final class Probe implements Closeable {
     }
 
     /** A new client with a clean session. */
-    Wire client(String role) throws IOException {
+    public Wire client(String role) throws IOException {
         return accepted(connect(role));
     }
 
@@ -99,7 +99,7 @@ final class Probe implements Closeable {
     }
 
     /** Lets time pass where the time itself is what is asked about. */
-    static void elapse(long millis) throws InterruptedException {
+    public static void elapse(long millis) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(millis);
     }
 

@@ -8,4 +8,4 @@ import java.net.InetSocketAddress;
  * @param webSocket where it speaks WebSocket
  * @param reasonsAreOptional whether it may close without the Reason Code that MQTT 5 says it should send; Covey may not
  */
-record ProbeTarget(InetSocketAddress address, InetSocketAddress webSocket, boolean reasonsAreOptional) {}
+public record ProbeTarget(InetSocketAddress address, InetSocketAddress webSocket, boolean reasonsAreOptional) {}

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The properties of MQTT 5 as bytes: identifier and value. */
-final class Prop {
+public final class Prop {
     static final int PAYLOAD_FORMAT = 0x01;
     static final int MESSAGE_EXPIRY = 0x02;
     static final int CONTENT_TYPE = 0x03;
@@ -36,7 +36,7 @@ final class Prop {
     static final int MAXIMUM_QOS = 0x24;
     static final int RETAIN_AVAILABLE = 0x25;
     static final int USER_PROPERTY = 0x26;
-    static final int MAXIMUM_PACKET_SIZE = 0x27;
+    public static final int MAXIMUM_PACKET_SIZE = 0x27;
     static final int WILDCARD_AVAILABLE = 0x28;
     static final int SUBSCRIPTION_IDS_AVAILABLE = 0x29;
     static final int SHARED_AVAILABLE = 0x2A;
@@ -57,7 +57,7 @@ final class Prop {
         return of(PAYLOAD_FORMAT, value);
     }
 
-    static byte[] messageExpiry(long seconds) {
+    public static byte[] messageExpiry(long seconds) {
         return join(of(MESSAGE_EXPIRY), u32(seconds));
     }
 
@@ -77,7 +77,7 @@ final class Prop {
         return join(of(SUBSCRIPTION_ID), varint(id));
     }
 
-    static byte[] sessionExpiry(long seconds) {
+    public static byte[] sessionExpiry(long seconds) {
         return join(of(SESSION_EXPIRY), u32(seconds));
     }
 
@@ -97,7 +97,7 @@ final class Prop {
         return join(of(REASON_STRING), text(reason));
     }
 
-    static byte[] receiveMaximum(int maximum) {
+    public static byte[] receiveMaximum(int maximum) {
         return join(of(RECEIVE_MAXIMUM), u16(maximum));
     }
 
@@ -113,7 +113,7 @@ final class Prop {
         return join(of(USER_PROPERTY), text(name), text(value));
     }
 
-    static byte[] maximumPacketSize(long bytes) {
+    public static byte[] maximumPacketSize(long bytes) {
         return join(of(MAXIMUM_PACKET_SIZE), u32(bytes));
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
-class ReleasedDataTest {
+public class ReleasedDataTest {
     private static final String RELEASE = "/released/9183d44/";
 
     /** The Packet Identifier of the handshakes that were cut short. */
@@ -102,7 +102,7 @@ class ReleasedDataTest {
         assertNothingIsMissing();
     }
 
-    static String covey(String... arguments) throws IOException, InterruptedException {
+    public static String covey(String... arguments) throws IOException, InterruptedException {
         return CoveyCommand.run(0, "", List.of(arguments));
     }
 

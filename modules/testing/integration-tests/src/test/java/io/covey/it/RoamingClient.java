@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A client with a session that is kept. Whenever it loses its connection, is refused, or hears nothing for some seconds, it goes on to the next
  * node. Every packet of the server is checked against the standard.
  */
-abstract class RoamingClient implements Closeable {
+public abstract class RoamingClient implements Closeable {
     private static final int CONNECT_PATIENCE_MILLIS = 5_000;
     private static final long PING_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
@@ -27,7 +27,7 @@ abstract class RoamingClient implements Closeable {
         return thread;
     });
 
-    final String clientId;
+    public final String clientId;
     private final Mqtt mqtt;
     private final List<Integer> ports;
     private Entrance entrance = Entrance.LOOPBACK;
@@ -46,7 +46,7 @@ abstract class RoamingClient implements Closeable {
     private volatile @Nullable Wire wire;
 
     /** Does nothing yet. The ports are those of the nodes, the first one to begin with. */
-    RoamingClient(String clientId, Mqtt mqtt, List<Integer> ports) {
+    public RoamingClient(String clientId, Mqtt mqtt, List<Integer> ports) {
         this.clientId = clientId;
         this.mqtt = mqtt;
         this.ports = ports;
@@ -55,12 +55,12 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** Where the ports are, and who the client says it is. To be called before {@link #begin}. */
-    void enterBy(Entrance other) {
+    public void enterBy(Entrance other) {
         entrance = other;
     }
 
     /** Connects and waits until it has worked for the first time. */
-    void begin() throws InterruptedException {
+    public void begin() throws InterruptedException {
         heardNanos = System.nanoTime();
         thread.start();
         if (!begun.await(Waiting.PATIENCE_SECONDS, TimeUnit.SECONDS)) {
@@ -69,18 +69,18 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** Completes the CONNECT of each connection attempt. */
-    ConnectBytes connect(ConnectBytes packet) {
+    public ConnectBytes connect(ConnectBytes packet) {
         return packet.persistent().keepAlive(20);
     }
 
     /** An accepted connection; the client sends what it still owes. */
-    abstract void connected(Wire connection, boolean sessionPresent) throws IOException;
+    public abstract void connected(Wire connection, boolean sessionPresent) throws IOException;
 
     /** A packet of the server. */
-    abstract void received(Wire connection, Packet packet) throws IOException;
+    public abstract void received(Wire connection, Packet packet) throws IOException;
 
     /** To be called when the client has done for the first time what it is for. */
-    final void hasBegun() {
+    public final void hasBegun() {
         begun.countDown();
     }
 
@@ -139,7 +139,7 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** The connection has ended. */
-    void disconnected() {}
+    public void disconnected() {}
 
     private static void pause() {
         try {
@@ -150,7 +150,7 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** To be called now and then, from any one thread: asks a silent server whether it is there, and leaves one that does not answer. */
-    void look() {
+    public void look() {
         Wire open = wire;
         long silentNanos = System.nanoTime() - heardNanos;
         if (open == null || stays) {
@@ -177,7 +177,7 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** Packets whole, whichever threads send them. */
-    final void send(Wire connection, byte[] bytes) throws IOException {
+    public final void send(Wire connection, byte[] bytes) throws IOException {
         synchronized (connection) {
             connection.send(bytes);
         }
@@ -189,7 +189,7 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** Ends its connection without a word, and goes on to the next node. */
-    void leaveConnection() throws IOException {
+    public void leaveConnection() throws IOException {
         Wire open = wire;
         if (open != null) {
             open.drop();
@@ -197,24 +197,24 @@ abstract class RoamingClient implements Closeable {
     }
 
     /** Closes the connection and stays offline, or lets the client connect again. */
-    void setOffline(boolean offline) throws IOException {
+    public void setOffline(boolean offline) throws IOException {
         this.offline = offline;
         if (offline) {
             leaveConnection();
         }
     }
 
-    boolean isOffline() {
+    public boolean isOffline() {
         return offline;
     }
 
     /** Discards the session at the next connection. */
-    final void startCleanOnce() {
+    public final void startCleanOnce() {
         startsClean = true;
     }
 
     /** The port of the node that it is connected to, or tries next. */
-    int port() {
+    public int port() {
         return ports.get(next);
     }
 
@@ -223,16 +223,16 @@ abstract class RoamingClient implements Closeable {
         return ports.get(0) == node.mqttPort();
     }
 
-    boolean isConnected() {
+    public boolean isConnected() {
         return wire != null;
     }
 
-    final void fault(String what) {
+    public final void fault(String what) {
         faults.add(clientId + " at " + port() + ": " + what);
     }
 
     /** What the server did that no server may do, and sessions that were not there. */
-    List<String> faults() {
+    public List<String> faults() {
         return faults;
     }
 

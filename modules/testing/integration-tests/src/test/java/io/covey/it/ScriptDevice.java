@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A device that is a program of its own, with all that it starts. */
-final class ScriptDevice implements Device {
+public final class ScriptDevice implements Device {
     private final Process process;
     private final Path log;
 
@@ -73,7 +73,7 @@ final class ScriptDevice implements Device {
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
     }
 
-    static Path resource(String name) {
+    public static Path resource(String name) {
         return Path.of("src/test/resources", name).toAbsolutePath();
     }
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
 
 /** A tmpfs mount of a fixed size. Mounting needs root, or sudo without a password. */
 @NullMarked
-record SmallVolume(Path path) {
+public record SmallVolume(Path path) {
     /** This machine or user cannot mount a volume. */
-    static final class Unavailable extends IOException {
+    public static final class Unavailable extends IOException {
         private static final long serialVersionUID = 1L;
 
         Unavailable(Throwable cause) {
@@ -25,7 +25,7 @@ record SmallVolume(Path path) {
         }
     }
 
-    static SmallVolume mount(Path path, int mebibytes) throws IOException, InterruptedException {
+    public static SmallVolume mount(Path path, int mebibytes) throws IOException, InterruptedException {
         Files.createDirectories(path);
         try {
             asRoot("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "covey-soak", path.toString());
@@ -35,7 +35,7 @@ record SmallVolume(Path path) {
         return new SmallVolume(path);
     }
 
-    void unmount() throws IOException, InterruptedException {
+    public void unmount() throws IOException, InterruptedException {
         asRoot("umount", "--lazy", path.toString());
     }
 
@@ -48,7 +48,7 @@ record SmallVolume(Path path) {
     }
 
     /** Takes the free space, as another program would, until this much is left. */
-    void fill(long freeBytes) {
+    public void fill(long freeBytes) {
         byte[] block = new byte[1 << 20];
         try (OutputStream filler = new FileOutputStream(path.resolve("filler").toFile(), true)) {
             while (path.toFile().getUsableSpace() > freeBytes) {
@@ -59,11 +59,11 @@ record SmallVolume(Path path) {
         }
     }
 
-    void deleteFiller() throws IOException {
+    public void deleteFiller() throws IOException {
         Files.delete(path.resolve("filler"));
     }
 
-    long usedBytes() {
+    public long usedBytes() {
         return path.toFile().getTotalSpace() - path.toFile().getUsableSpace();
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.it;
 
 import io.covey.bucket.model.FormatVersion;
+import io.covey.it.soak.SoakGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,11 @@
 package io.covey.it;
 
+import io.covey.it.ledger.MessageLedger;
+import io.covey.it.ledger.MessageStream;
+import io.covey.it.soak.SoakClients;
+import io.covey.it.soak.SoakGroup;
+import io.covey.it.soak.SoakPublisher;
+import io.covey.it.soak.SoakTasks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,17 +10,17 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Waits for conditions, with patience for a busy machine. */
-final class Waiting {
-    static final long PATIENCE_SECONDS = 60;
+public final class Waiting {
+    public static final long PATIENCE_SECONDS = 60;
 
     private Waiting() {}
 
-    static void until(String what, BooleanSupplier condition) throws InterruptedException {
+    public static void until(String what, BooleanSupplier condition) throws InterruptedException {
         atMost(Duration.ofSeconds(PATIENCE_SECONDS)).alias(what).until(condition::getAsBoolean);
     }
 
     /** Polls on the calling thread, because probes and browsers are not thread-safe. */
-    static ConditionFactory atMost(Duration timeout) {
+    public static ConditionFactory atMost(Duration timeout) {
         return Awaitility.await()
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
@@ -30,12 +30,12 @@ final class Waiting {
     }
 
     /** What may fail while a library has not noticed yet that it is connected. */
-    interface Attempt {
+    public interface Attempt {
         void run() throws Exception;
     }
 
     /** Tries until it succeeds: throws neither an exception nor what a failed assertion throws. */
-    static void untilDone(String what, Attempt attempt) throws InterruptedException {
+    public static void untilDone(String what, Attempt attempt) throws InterruptedException {
         atMost(Duration.ofSeconds(PATIENCE_SECONDS))
                 .alias(what)
                 .pollInterval(Duration.ofMillis(50))
@@ -51,7 +51,7 @@ final class Waiting {
     }
 
     /** The next so many elements; fewer when they do not come. */
-    static <T> List<T> take(BlockingQueue<T> queue, int count) throws InterruptedException {
+    public static <T> List<T> take(BlockingQueue<T> queue, int count) throws InterruptedException {
         List<T> taken = new ArrayList<>();
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (taken.size() < count) {

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A client's end of one WebSocket: frames out, and the bytes of the server's binary frames in. */
-final class WebSocketWire implements Closeable {
+public final class WebSocketWire implements Closeable {
     static final int CONTINUATION = 0;
     static final int TEXT = 1;
     static final int BINARY = 2;
@@ -38,19 +38,19 @@ final class WebSocketWire implements Closeable {
         out = socket.getOutputStream();
     }
 
-    static WebSocketWire connect(Probe probe) throws IOException {
+    public static WebSocketWire connect(Probe probe) throws IOException {
         return new WebSocketWire(probe.target.webSocket());
     }
 
     /** A WebSocket that both sides have agreed on. */
-    static WebSocketWire open(Probe probe, String protocol) throws IOException {
+    public static WebSocketWire open(Probe probe, String protocol) throws IOException {
         WebSocketWire wire = probe.keep(connect(probe));
         assertThat(wire.upgrade(protocol)).startsWith("HTTP/1.1 101 ");
         return wire;
     }
 
     /** Asks for the upgrade; the answer's head. */
-    String upgrade(String protocols) throws IOException {
+    public String upgrade(String protocols) throws IOException {
         String request = "GET /mqtt HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                 + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n"
                 + "Sec-WebSocket-Protocol: " + protocols + "\r\n\r\n";
@@ -66,7 +66,7 @@ final class WebSocketWire implements Closeable {
         return head.toString();
     }
 
-    void binary(byte[] payload) throws IOException {
+    public void binary(byte[] payload) throws IOException {
         frame(true, BINARY, payload);
     }
 
@@ -101,7 +101,7 @@ final class WebSocketWire implements Closeable {
     }
 
     /** The next packets, each shorter than 128 bytes. */
-    List<byte[]> packets(int count) throws IOException {
+    public List<byte[]> packets(int count) throws IOException {
         List<byte[]> packets = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             byte[] header = bytes(2);

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * A client's end of one connection: bytes out, packets in. It answers nothing by itself, checks every packet that the server sends against the
  * standard, and waits at most {@link #PATIENCE_MILLIS} for anything.
  */
-final class Wire implements Closeable {
-    static final int PATIENCE_MILLIS = 20_000;
+public final class Wire implements Closeable {
+    public static final int PATIENCE_MILLIS = 20_000;
 
     final Mqtt mqtt;
-    final ClientBytes make;
+    public final ClientBytes make;
     final String clientId;
     private final Socket socket;
     private final InputStream in;
@@ -42,7 +42,7 @@ final class Wire implements Closeable {
         }
     }
 
-    Wire(InetSocketAddress address, Mqtt mqtt, String clientId, boolean reasonsAreOptional) throws IOException {
+    public Wire(InetSocketAddress address, Mqtt mqtt, String clientId, boolean reasonsAreOptional) throws IOException {
         this(address, mqtt, clientId, reasonsAreOptional, PATIENCE_MILLIS);
     }
 
@@ -75,13 +75,13 @@ final class Wire implements Closeable {
     }
 
     /** All in one segment, as far as TCP lets a client decide. */
-    Wire send(byte[]... parts) throws IOException {
+    public Wire send(byte[]... parts) throws IOException {
         out.write(Bytes.join(parts));
         return this;
     }
 
     /** Sends to a server that may close in the middle of it. */
-    Wire sendToTheDeaf(byte[]... parts) {
+    public Wire sendToTheDeaf(byte[]... parts) {
         try {
             out.write(Bytes.join(parts));
         } catch (IOException closed) {
@@ -98,12 +98,12 @@ final class Wire implements Closeable {
         return this;
     }
 
-    int nextId() {
+    public int nextId() {
         return ++lastId;
     }
 
     /** The next packet; fails when there is none or the connection ends. */
-    Packet next() throws IOException {
+    public Packet next() throws IOException {
         Packet packet = nextOrEnd();
         if (packet == null) {
             throw new AssertionError("the server closed the connection");
@@ -117,13 +117,13 @@ final class Wire implements Closeable {
         return aside.isEmpty() ? read() : aside.poll();
     }
 
-    Packet next(int type) throws IOException {
+    public Packet next(int type) throws IOException {
         Packet packet = next();
         assertThat(packet.type()).as("type of " + packet).isEqualTo(type);
         return packet;
     }
 
-    Packet next(int type, int id) throws IOException {
+    public Packet next(int type, int id) throws IOException {
         Packet packet = next(type);
         assertThat(packet.id()).as("Packet Identifier of " + packet).isEqualTo(id);
         return packet;
@@ -192,7 +192,7 @@ final class Wire implements Closeable {
     }
 
     /** The server ends an accepted connection: MQTT 5 servers say one of these codes, older ones nothing. */
-    void refused(Integer... codes) throws IOException {
+    public void refused(Integer... codes) throws IOException {
         Packet packet = nextOrEnd();
         while (packet != null && packet.type() == Packet.PUBLISH) {
             packet = read();
@@ -209,7 +209,7 @@ final class Wire implements Closeable {
     }
 
     /** The server refuses a CONNECT: MQTT 5 servers say one of these codes, older ones nothing. */
-    void connectRefused(Integer... codes) throws IOException {
+    public void connectRefused(Integer... codes) throws IOException {
         Packet packet = read();
         if (packet == null) {
             assertThat(mqtt.is5() && !reasonsAreOptional)
@@ -236,7 +236,7 @@ final class Wire implements Closeable {
     }
 
     /** Everything that was sent has been worked on, nothing is on its way, and the connection lives. */
-    Wire quiet() throws IOException {
+    public Wire quiet() throws IOException {
         send(ClientBytes.PINGREQ);
         Packet packet = next();
         assertThat(packet.type())
@@ -246,14 +246,14 @@ final class Wire implements Closeable {
     }
 
     /** Subscribes, expects to be granted what it asked for; publishes that come before SUBACK are kept. */
-    Wire subscribe(String filter, int options, byte[]... properties) throws IOException {
+    public Wire subscribe(String filter, int options, byte[]... properties) throws IOException {
         assertThat(subscribeFor(filter, options, properties))
                 .as("granted for " + filter)
                 .isEqualTo(options & 3);
         return this;
     }
 
-    int subscribeFor(String filter, int options, byte[]... properties) throws IOException {
+    public int subscribeFor(String filter, int options, byte[]... properties) throws IOException {
         int id = nextId();
         send(make.subscribe(id, filter, options, properties));
         Packet suback = answer(Packet.SUBACK);
@@ -270,12 +270,12 @@ final class Wire implements Closeable {
     }
 
     /** Publishes and completes the handshake. */
-    Wire publish(String topic, String payload, int qos, byte[]... properties) throws IOException {
+    public Wire publish(String topic, String payload, int qos, byte[]... properties) throws IOException {
         int id = nextId();
         return complete(qos, id, make.publish(topic, payload, qos, id, properties));
     }
 
-    Wire retain(String topic, String payload, int qos, byte[]... properties) throws IOException {
+    public Wire retain(String topic, String payload, int qos, byte[]... properties) throws IOException {
         int id = nextId();
         return complete(qos, id, make.retained(topic, payload, qos, id, properties));
     }
@@ -298,7 +298,7 @@ final class Wire implements Closeable {
     }
 
     /** The next packet is this message; it is acknowledged as its QoS wants. */
-    Packet receive(String topic, String payload) throws IOException {
+    public Packet receive(String topic, String payload) throws IOException {
         Packet message = next(Packet.PUBLISH);
         assertThat(message.topic()).as("Topic Name of " + message).isEqualTo(topic);
         assertThat(message.text()).as("payload of " + message).isEqualTo(payload);
@@ -306,14 +306,14 @@ final class Wire implements Closeable {
         return message;
     }
 
-    Packet receive(String topic, String payload, int qos) throws IOException {
+    public Packet receive(String topic, String payload, int qos) throws IOException {
         Packet message = receive(topic, payload);
         assertThat(message.qos()).as("QoS of " + message).isEqualTo(qos);
         return message;
     }
 
     /** Completes the handshake of a message. */
-    void accept(Packet message) throws IOException {
+    public void accept(Packet message) throws IOException {
         if (message.qos() == 1) {
             send(make.acknowledge(Packet.PUBACK, message.id()));
         } else if (message.qos() == 2) {
@@ -324,7 +324,7 @@ final class Wire implements Closeable {
     }
 
     /** Says DISCONNECT and waits until the server has closed. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         send(ClientBytes.DISCONNECT);
         awaitEnd();
     }
@@ -337,7 +337,7 @@ final class Wire implements Closeable {
     }
 
     /** Ends the connection as a broken network does: without DISCONNECT. */
-    void drop() throws IOException {
+    public void drop() throws IOException {
         socket.close();
     }
 

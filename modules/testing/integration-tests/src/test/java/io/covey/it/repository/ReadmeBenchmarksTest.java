@@ -1,0 +1,50 @@
+package io.covey.it.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.it.BesideOthers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keeps the performance tables of both READMEs equal to the results in the benchmarks page. */
+@Tag("smoke")
+@BesideOthers
+class ReadmeBenchmarksTest {
+    private static final Path ROOT = Path.of(System.getProperty("covey.root"));
+    private static final Pattern CPU_TIMES = Pattern.compile("[\\d.,]+ µs \\| [\\d.,]+ µs");
+
+    /** The start of each row of the benchmarks page that a README shows, in the README's order. */
+    private static final List<String> ROWS = List.of(
+            "| JDK 17 |",
+            "| transient, QoS 0 | 1 |",
+            "| transient, QoS 1 | 1 |",
+            "| transient, QoS 2 | 1 |",
+            "| dense | 3,",
+            "| dense, 64 KiB payloads,",
+            "| dense, 900 KB payloads,");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "README.zh-CN.md"})
+    void showsTheMeasuredCpuTimes(String readme) throws IOException {
+        List<String> results = Files.readAllLines(ROOT.resolve("docs/benchmarks.md"));
+        List<String> measured = ROWS.stream()
+                .flatMap(row -> results.stream().filter(line -> line.startsWith(row)))
+                .flatMap(ReadmeBenchmarksTest::cpuTimes)
+                .toList();
+
+        assertThat(measured).hasSameSizeAs(ROWS);
+        assertThat(cpuTimes(Files.readString(ROOT.resolve(readme)))).containsExactlyElementsOf(measured);
+    }
+
+    private static Stream<String> cpuTimes(String text) {
+        return CPU_TIMES.matcher(text).results().map(MatchResult::group);
+    }
+}

@@ -1,0 +1,147 @@
+package io.covey.it.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.it.NodeMetrics;
+import io.covey.it.NodeProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** What happens to the nodes in a soak run, by plan or by accident. */
+@NullMarked
+final class SoakNodeActions {
+    private SoakNodeActions() {}
+
+    static int majority(SoakSite site) {
+        return site.cluster.runningNodes().size() / 2 + 1;
+    }
+
+    static void restart(SoakSite site) throws IOException, InterruptedException {
+        int node = site.drawNode();
+        site.cluster.stop(node);
+        site.sleepBetween(1_000, 5_000);
+        site.cluster.launch(List.of(node));
+    }
+
+    static void kill(SoakSite site, int count) throws IOException, InterruptedException {
+        List<Integer> nodes = site.drawNodes(count);
+        site.ledger.setOutage(count > site.options.backups || count >= majority(site));
+        site.cluster.kill(nodes);
+        for (int node : nodes) {
+            site.sleepBetween(0, 4_000 / count);
+            site.cluster.launch(List.of(node));
+        }
+    }
+
+    /** Kills a node, and again while it starts or copies its replicas. */
+    static void killTwice(SoakSite site) throws IOException, InterruptedException {
+        List<Integer> node = site.drawNodes(1);
+        site.cluster.kill(node);
+        site.cluster.launch(node);
+        site.sleepBetween(1_000, 9_000);
+        site.cluster.kill(node);
+        site.cluster.launch(node);
+    }
+
+    /** Kills the node that runs the bridge, and the remote broker once another node has taken the bridge over. */
+    static void killBridge(SoakSite site) throws IOException, InterruptedException {
+        List<Integer> runner = awaitBridge(site);
+        site.log("  " + SoakCluster.name(runner.get(0)));
+        site.cluster.kill(runner);
+        awaitBridge(site);
+        site.sleepBetween(500, 1_500);
+        site.killAndRestartRemote();
+        site.cluster.launch(runner);
+    }
+
+    private static List<Integer> awaitBridge(SoakSite site) throws InterruptedException {
+        List<Integer> runner = new ArrayList<>();
+        site.tasks.await(
+                "a node runs the bridge",
+                () -> runner.addAll(site.cluster.runningNodes().stream()
+                        .filter(node -> NodeMetrics.of(site.cluster.node(node)).sum("covey_bridge_connected") == 1)
+                        .limit(1)
+                        .toList()));
+        return runner;
+    }
+
+    /** Stalls a node for about its lease, or until the others have removed it. */
+    static void freeze(SoakSite site) throws IOException, InterruptedException {
+        int least = site.random.nextBoolean() ? 500 : 25_000;
+        suspend(site, site.drawNodes(1), site.random.nextInt(least, least + 6_500));
+    }
+
+    static void freezeMajority(SoakSite site) throws IOException, InterruptedException {
+        site.ledger.setOutage(true);
+        suspend(site, site.drawNodes(majority(site)), site.random.nextInt(2_000, 20_000));
+    }
+
+    /** Stalls one node after another, each for less than its lease. */
+    static void freezeInTurn(SoakSite site) throws IOException, InterruptedException {
+        for (int node : site.drawNodes(site.cluster.runningNodes().size())) {
+            suspend(site, List.of(node), site.random.nextInt(500, 4_500));
+        }
+    }
+
+    private static void suspend(SoakSite site, List<Integer> nodes, int millis)
+            throws IOException, InterruptedException {
+        for (int node : nodes) {
+            site.cluster.node(node).freeze();
+        }
+        TimeUnit.MILLISECONDS.sleep(millis);
+        for (int node : nodes) {
+            site.cluster.node(node).thaw();
+        }
+    }
+
+    /** Adds a node with an empty disk. If the spare node already runs, drains one first. */
+    static void add(SoakSite site) throws Exception {
+        if (site.cluster.spareNodes().isEmpty()) {
+            drain(site);
+            site.cluster.awaitHealthy();
+        }
+        site.cluster.launch(site.cluster.spareNodes());
+    }
+
+    /** Removes a node and deletes its disk. If the cluster has its initial size, adds one first. */
+    static void drain(SoakSite site) throws Exception {
+        if (!site.cluster.spareNodes().isEmpty()) {
+            add(site);
+            site.cluster.awaitHealthy();
+        }
+        int index = site.drawNode();
+        NodeProcess node = site.cluster.node(index);
+        double use = site.cluster.diskLimitUse();
+        String result = requestDrain(site, node);
+        // Publishers continue while consumers are offline, so the backlog can outgrow the remaining nodes.
+        if (result.contains("the replicas do not fit") && use > SoakClientActions.backlogTarget(site)) {
+            site.log("  the drain was rejected, so the consumers return: " + result.strip());
+            SoakClientActions.returnTogether(site);
+            site.tasks.await(
+                    "the backlog has shrunk",
+                    () -> site.cluster.diskLimitUse() < SoakClientActions.backlogTarget(site) / 2);
+            result = requestDrain(site, node);
+        }
+        assertThat(result).contains("\"drained\"");
+        site.cluster.stop(index);
+        site.cluster.processes().replaceDisk(index);
+    }
+
+    private static String requestDrain(SoakSite site, NodeProcess node) throws InterruptedException {
+        assertThat(node.post("/api/v1/node/drain?deadline=120")).contains("\"draining\"");
+        site.tasks.await("the drain ends", () -> !node.get("/api/v1/node/drain").contains("\"draining\""));
+        return node.get("/api/v1/node/drain");
+    }
+
+    /** Kills a node, and starts a replacement with an empty disk. */
+    static void replace(SoakSite site) throws IOException, InterruptedException {
+        int node = site.drawNode();
+        site.cluster.kill(List.of(node));
+        site.cluster.processes().replaceDisk(node);
+        site.sleepBetween(0, 5_000);
+        site.cluster.launch(List.of(node));
+    }
+}

@@ -1,0 +1,29 @@
+package io.covey.it.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.it.ExternalTools;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** About three minutes of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
+@NullMarked
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class SoakTest {
+    private static final String STEPS = "pgbouncer,malformed-readings,"
+            + "kill-bridge,redeploy,revoke,acl,offline,restart,kill-all,restore,return,resubscribe";
+
+    @Test
+    void aBacklogSurvivesOrdinaryOperations() throws Exception { // [durable before ack, exactly once, message ordering]
+        ExternalTools.require("psql", "openssl");
+        ExternalTools.missing(System.getProperty("user.name").equals("root") ? null : "mounting volumes needs root");
+
+        int status = Soak.execute("--seed", "1", "--steps", STEPS);
+
+        assertThat(status)
+                .as("exit status; the output above has the timeline and the ledger")
+                .isZero();
+    }
+}
