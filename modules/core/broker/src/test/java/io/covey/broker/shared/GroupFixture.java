@@ -24,20 +24,20 @@ import org.jspecify.annotations.NullMarked;
 
 /** A cluster whose groups "client", "topic" and "sticky" have those strategies. Clients take the shards in turn. */
 @NullMarked
-final class GroupFixture {
-    static final int PERSISTENT = 3_600;
+public final class GroupFixture {
+    public static final int PERSISTENT = 3_600;
 
     /** The topics that no client may read. */
     final Set<String> denied = new HashSet<>();
 
-    TestCluster cluster;
+    public TestCluster cluster;
     private int clients;
 
     GroupFixture(int spreadAfter) {
         this(new TestCluster(), spreadAfter);
     }
 
-    GroupFixture(TestCluster empty, int spreadAfter) {
+    public GroupFixture(TestCluster empty, int spreadAfter) {
         Map<String, SharedStrategy> strategies = Map.of(
                 "client",
                 SharedStrategy.HASH_CLIENT_ID,
@@ -68,7 +68,7 @@ final class GroupFixture {
         }
     }
 
-    static String filter(String group) {
+    public static String filter(String group) {
         return "$share/" + group + "/t/#";
     }
 
@@ -76,28 +76,28 @@ final class GroupFixture {
         return cluster.nodes.values().iterator().next();
     }
 
-    TestClient connect(String id) {
+    public TestClient connect(String id) {
         return connect(id, 10, PERSISTENT);
     }
 
-    TestClient connect(String id, int receiveMaximum, int expirySeconds) {
+    public TestClient connect(String id, int receiveMaximum, int expirySeconds) {
         TestClient client = node().client(clients++ % 2);
         client.receiveMaximum = receiveMaximum;
         return client.connect(id, false, expirySeconds);
     }
 
-    TestClient member(String id, String group) {
+    public TestClient member(String id, String group) {
         TestClient client = connect(id);
         client.subscribe(filter(group), QoS.EXACTLY_ONCE);
         return client;
     }
 
-    List<TestClient> devices(int count) {
+    public List<TestClient> devices(int count) {
         return IntStream.range(0, count).mapToObj(i -> connect("device" + i)).toList();
     }
 
     /** Passes time, with the periodic work of the buckets' owners. */
-    void passSeconds(int seconds) {
+    public void passSeconds(int seconds) {
         for (int i = 0; i < seconds; i++) {
             cluster.deliverOutboxes();
             for (int tenth = 1; tenth < 10; tenth++) {
@@ -125,7 +125,7 @@ final class GroupFixture {
                 .count();
     }
 
-    void assertDrained() {
+    public void assertDrained() {
         assertThat(totals().queues()).isEqualTo(BucketStatistics.NONE.queues());
         assertThat(buckets().mapToLong(Bucket::inFlightBytes)).containsOnly(0L);
         assertThat(cluster.buckets.replicasAreEqual()).isTrue();

@@ -1,10 +1,11 @@
-package io.covey.broker.shared;
+package io.covey.broker.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestBuckets;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.shared.GroupFixture;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.GroupCommand;
