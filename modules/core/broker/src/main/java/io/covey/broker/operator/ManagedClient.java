@@ -39,6 +39,6 @@ public interface ManagedClient {
     /** Closes the connection with 0x87 if its credential or certificate has been revoked. */
     void closeIfRevoked();
 
-    /** Returns whether the client is connected over the network, and so can reconnect to another node. */
+    /** Returns whether the client can reconnect to another node, and closing it deletes no group's backlog. */
     boolean isMovable();
 }

@@ -53,6 +53,7 @@ record ManagedConnection(
 
     @Override
     public boolean isMovable() {
-        return session.isOpen() && !output.isInProcess();
+        // A group ends with its last member, and other nodes close their members concurrently.
+        return session.isOpen() && !output.isInProcess() && (session.persistent() || !receiver.memberships.hasGroups());
     }
 }

@@ -129,6 +129,11 @@ public final class SharedMemberships {
         return consumer;
     }
 
+    /** Returns whether the connection has a Shared Subscription. */
+    public boolean hasGroups() {
+        return !subscribed.isEmpty();
+    }
+
     void rejoin(Subscription subscription) {
         groups.join(connection, subscription, UNKNOWN, result -> {});
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Disconnect;
 import java.util.ArrayList;
@@ -36,6 +37,25 @@ class ConnectionSheddingTest {
         assertThat(clean.closed).isFalse();
         assertThat(shed(5, Long.MAX_VALUE)).isEqualTo(1);
         assertThat(clean.closed).isTrue();
+    }
+
+    @Test
+    void aGroupKeepsItsTransientMembersAndTheirBacklog() {
+        TestClient worker = node.client(0);
+        worker.acknowledges = false;
+        worker.receiveMaximum = 1;
+        worker.connect("worker", true, 0).subscribe("$share/g/jobs", QoS.AT_LEAST_ONCE);
+        node.client(1).connect("persistent", true, 60).subscribe("$share/other/jobs", QoS.AT_LEAST_ONCE);
+        TestClient device = node.client(1).connect("device", true, 0);
+        List.of("1", "2", "3").forEach(job -> device.publish("jobs", job, QoS.AT_LEAST_ONCE));
+        cluster.time.pass(100);
+
+        assertThat(shed(3, Long.MAX_VALUE)).isEqualTo(2);
+
+        worker.acknowledges = true;
+        worker.acknowledgeAll();
+        cluster.time.pass(1_000);
+        assertThat(worker.payloads()).containsExactly("1", "2", "3");
     }
 
     @Test
