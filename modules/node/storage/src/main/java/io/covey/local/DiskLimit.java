@@ -53,6 +53,11 @@ final class DiskLimit {
         return bytes > 0 ? bytes : automatic;
     }
 
+    /** Returns whether other data has left the automatic limit less than a tenth of its usual size. */
+    boolean isSqueezed() {
+        return configured == 0 && automatic < space.totalBytes() / 20;
+    }
+
     private long safeBytesMax() {
         return (space.usableBytes() + queueFileBytes) / 3 * 2;
     }

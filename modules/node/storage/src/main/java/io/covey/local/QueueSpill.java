@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node's long queues on disk. The host of the buckets calls it around each batch, on the partition's thread;
- * the other methods are thread-safe. Its threads start when the first message is on disk.
+ * the other methods are thread-safe. Its threads start when the first message is on disk, or if the
+ * volume is nearly full.
  */
 public final class QueueSpill implements AutoCloseable {
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
@@ -49,6 +50,10 @@ public final class QueueSpill implements AutoCloseable {
     private volatile boolean started;
     private volatile boolean closed;
     private volatile boolean full;
+
+    /** Confined to the maintenance thread. */
+    private boolean measured;
+
     private Consumer<Boolean> onFull = now -> {};
 
     /** Submits loaded messages through the lanes of one incarnation of the node. */
@@ -125,8 +130,10 @@ public final class QueueSpill implements AutoCloseable {
     /** Connects the node's current incarnation. */
     public void attach(Submitter incarnation) {
         loader.attach(incarnation);
-        if (IntStream.range(0, partitions.size())
-                .anyMatch(partition -> !store.of(partition).isEmpty())) {
+        // The budgets of sinks derive from the limit, so it must recover even if nothing spills.
+        if (limit.isSqueezed()
+                || IntStream.range(0, partitions.size())
+                        .anyMatch(partition -> !store.of(partition).isEmpty())) {
             start();
         }
     }
@@ -246,10 +253,12 @@ public final class QueueSpill implements AutoCloseable {
             return;
         }
         loop("covey-spill", () -> {
+            if (!measured) { // the limit dates from the node's start, and the volume may have been freed since
+                measure();
+            }
             overBudget.drainPermits();
             boolean evicting = maintenance.runOnce();
-            reclaimer.measure();
-            limit.measured(settings.volume().measure(), reclaimer.fileBytes());
+            measure();
             reportFull();
             if (!evicting && overBudget.tryAcquire(settings.maintenanceMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.debug("queues on disk have reached their limit");
@@ -261,6 +270,12 @@ public final class QueueSpill implements AutoCloseable {
             Thread.sleep(settings.maintenanceMillis());
         });
         started = true;
+    }
+
+    private void measure() throws IOException {
+        reclaimer.measure();
+        limit.measured(settings.volume().measure(), reclaimer.fileBytes());
+        measured = true;
     }
 
     private void loop(String name, Round round) {

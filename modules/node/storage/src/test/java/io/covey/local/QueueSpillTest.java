@@ -107,6 +107,39 @@ class QueueSpillTest {
         node.await(() -> System.nanoTime() - begun > 15 * MAINTENANCE_MILLIS * 1_000_000);
     }
 
+    private SpillingNode startOn(AtomicLong usableBytes, long totalBytes) {
+        QueueVolume volume = () -> new QueueVolume.Space(totalBytes, usableBytes.get(), 0);
+        return start(
+                new SpillSettings(true, 512 << 10, 128 << 10, 0, UNLIMITED, false, MAINTENANCE_MILLIS, 0, volume),
+                MEMORY_BYTES,
+                true);
+    }
+
+    @Test
+    void aLimitFromAFullVolumeRecoversBeforeAnythingSpills() {
+        AtomicLong usable = new AtomicLong(10_000);
+        SpillingNode node = startOn(usable, UNLIMITED);
+        assertThat(node.spill.diskLimit()).isLessThan(UNLIMITED / 20);
+
+        usable.set(UNLIMITED);
+
+        node.await(() -> node.spill.diskLimit() == UNLIMITED / 2);
+    }
+
+    @Test
+    void theFirstSpillIsNotEvictedByTheLimitFromTheStart() {
+        AtomicLong usable = new AtomicLong(100_000);
+        SpillingNode node = startOn(usable, 1 << 20);
+        usable.set(1 << 20);
+        node.subscribe(0, "a");
+
+        node.publish(0, "a", 0, 300);
+        pause(node);
+
+        assertThat(node.drops).isEmpty();
+        assertThat(node.drain(0, "a", 299)).isEqualTo(numbers(0, 300));
+    }
+
     @Test
     void queuesLargerThanMemoryDrainInOrderAfterARestartAndFreeTheDisk() {
         SpillingNode node = start();
