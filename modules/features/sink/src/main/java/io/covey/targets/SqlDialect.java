@@ -11,15 +11,25 @@ enum SqlDialect {
                     + "|(?<![\\w$])(?<tag>\\$(?:[A-Za-z_]\\w*+)?\\$).*?\\k<tag>",
             "'",
             "text") {
-        /** A check option, an index entry that is too large, JSON that is too deep, a subquery with several rows, RAISE. */
-        private static final Set<String> RECORD_STATES = Set.of("44000", "54000", "54001", "21000", "P0001");
+        /**
+         * A check option, an index entry that is too large, JSON that is too deep, a subquery with several rows, and in
+         * PL/pgSQL a CASE without a match, RAISE, SELECT INTO STRICT without exactly one row, and ASSERT.
+         */
+        private static final Set<String> RECORD_STATES =
+                Set.of("44000", "54000", "54001", "21000", "20000", "P0001", "P0002", "P0003", "P0004");
+
+        /** Matches a SQLSTATE of a class that neither PostgreSQL nor its driver uses, so that it comes from RAISE. */
+        private static final Pattern APPLICATION_STATE =
+                Pattern.compile("(?!0[0-9ABFLPZ]|10|2[0-8BDF]|3[489BDF]|4[024]|5[34578]|60|72|99|F0|HV|XX)[0-9A-Z]{5}");
 
         private static final String SEQUENCE_EXHAUSTED = "2200H";
 
         @Override
         boolean isCausedByRecord(SQLException error) {
             String state = String.valueOf(error.getSQLState());
-            return isDataOrConstraintError(state) && !state.equals(SEQUENCE_EXHAUSTED) || RECORD_STATES.contains(state);
+            return isDataOrConstraintError(state) && !state.equals(SEQUENCE_EXHAUSTED)
+                    || RECORD_STATES.contains(state)
+                    || APPLICATION_STATE.matcher(state).matches();
         }
     },
 
@@ -30,10 +40,10 @@ enum SqlDialect {
         /**
          * Errors of a value that have no specific SQLSTATE: a subquery with several rows, truncation, an invalid
          * string, an incorrect value, a check option, a function argument, no partition, SIGNAL, a check constraint,
-         * and a string that cannot be converted.
+         * a string that cannot be converted, and SELECT INTO with several rows.
          */
         private static final Set<Integer> RECORD_CODES =
-                Set.of(1242, 1265, 1300, 1366, 1369, 1411, 1526, 1644, 3819, 3854, 3988);
+                Set.of(1242, 1265, 1300, 1366, 1369, 1411, 1526, 1644, 3819, 3854, 3988, 1172);
 
         /** An exhausted AUTO_INCREMENT column, and an ambiguous column name. */
         private static final Set<Integer> SCHEMA_CODES = Set.of(167, 1052);
@@ -42,7 +52,8 @@ enum SqlDialect {
         boolean isCausedByRecord(SQLException error) {
             return isDataOrConstraintError(String.valueOf(error.getSQLState()))
                             && !SCHEMA_CODES.contains(error.getErrorCode())
-                    || RECORD_CODES.contains(error.getErrorCode());
+                    || RECORD_CODES.contains(error.getErrorCode())
+                    || String.valueOf(error.getSQLState()).startsWith("45"); // SIGNAL with its own MYSQL_ERRNO
         }
     };
 

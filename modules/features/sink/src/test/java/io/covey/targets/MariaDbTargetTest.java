@@ -2,6 +2,7 @@ package io.covey.targets;
 
 import static io.covey.targets.TestSink.deliver;
 import static io.covey.targets.TestSink.message;
+import static io.covey.targets.TestSink.numbered;
 import static io.covey.targets.TestSink.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MariaDbTargetTest extends SqlTargetContract {
     MariaDbTargetTest() {
         super(SqlDialect.MYSQL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SIGNAL SQLSTATE '45000'",
+                "SIGNAL SQLSTATE '45001' SET MYSQL_ERRNO = 30001",
+                "SELECT x INTO v FROM (SELECT 1 AS x UNION SELECT 2) AS two"
+            })
+    void callsAProcedureThatMayRejectARecord(String rejection) throws Exception {
+        createTable("n integer");
+        database.run("CREATE OR REPLACE PROCEDURE store(v integer) BEGIN IF v > 2 THEN " + rejection
+                + "; END IF; INSERT INTO t VALUES (v); END");
+        try (TestSink sink = sink("statement=CALL store(${n})")) {
+            assertThat(deliver(sink.writer, numbered(1, 3))).containsExactly(3L);
+        }
+        assertRows(2);
     }
 
     /** The server would close the connection, which looks like an outage. */

@@ -11,6 +11,8 @@ import io.covey.testkit.LoopbackPorts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class PostgresTargetTest extends SqlTargetContract {
@@ -53,10 +55,20 @@ class PostgresTargetTest extends SqlTargetContract {
         }
     }
 
-    @Test
-    void callsAProcedureThatMayRejectARecord() throws Exception {
-        database.run("CREATE PROCEDURE store(v integer) LANGUAGE plpgsql AS $$ BEGIN"
-                + " IF v > 2 THEN RAISE 'too large'; END IF; INSERT INTO t VALUES (v); END $$");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RAISE 'too large'",
+                "RAISE SQLSTATE 'U0001'",
+                "RAISE 'too large' USING ERRCODE = '45000'",
+                "SELECT 1 INTO STRICT v WHERE false",
+                "SELECT generate_series(1, 2) INTO STRICT v",
+                "ASSERT false",
+                "CASE v WHEN 0 THEN NULL; END CASE"
+            })
+    void callsAProcedureThatMayRejectARecord(String rejection) throws Exception {
+        database.run("CREATE OR REPLACE PROCEDURE store(v integer) LANGUAGE plpgsql AS $$ BEGIN IF v > 2 THEN "
+                + rejection + "; END IF; INSERT INTO t VALUES (v); END $$");
         try (TestSink sink = sink("statement=CALL store(${n})")) {
             assertThat(deliver(sink.writer, numbered(1, 3))).containsExactly(3L);
         }
