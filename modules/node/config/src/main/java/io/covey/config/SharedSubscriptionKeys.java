@@ -32,5 +32,11 @@ public final class SharedSubscriptionKeys {
             .tuning()
             .integer(500, 0, 1_000_000_000);
 
+    public static final Key<Integer> MAX_INFLIGHT = KEYS.define("mqtt.shared.max-inflight")
+            .describe("the most messages of one group that a member has unacknowledged; raise it for consumers that"
+                    + " acknowledge in batches")
+            .tuning()
+            .integer(256, 1, 16_384);
+
     private SharedSubscriptionKeys() {}
 }

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * they can still go to another member. Confined to the shard's event loop.
  */
 final class GroupConsumer {
-    /** The most messages of one group that a client has unacknowledged. Other members cannot process them meanwhile. */
-    static final int IN_FLIGHT_MAX = 256;
 
     /** The most messages that are prefetched for a fast client. */
     private static final int PREFETCH_MAX = 4_096;
@@ -210,7 +208,7 @@ final class GroupConsumer {
         if (has(LoanReport.OVERDUE) && has(LoanReport.BUSY)) {
             return 0;
         }
-        int total = Math.min(IN_FLIGHT_MAX, 2 * connection.receiveMaximum())
+        int total = Math.min(shard.policies.inFlightMax(), 2 * connection.receiveMaximum())
                 + Math.min(PREFETCH_MAX, Math.max(handled, handledBefore));
         int queues = feed.backlogged ? backloggedFeeds : feeds.length;
         return (total + queues - 1) / queues;
@@ -327,7 +325,7 @@ final class GroupConsumer {
         return !paused
                 && !awaitsSession
                 && !awaitsDowngraded()
-                && inFlight < IN_FLIGHT_MAX
+                && inFlight < shard.policies.inFlightMax()
                 && client.quota() > bound.unsent.size()
                 && client.hasSentBelow(inheritedBelow);
     }

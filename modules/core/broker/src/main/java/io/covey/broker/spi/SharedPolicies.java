@@ -11,15 +11,29 @@ import java.util.Map;
  * @param byName the strategies by ShareName
  * @param stallMillis see {@link SharedPolicy#stallMillis}
  * @param spreadAfter the backlog, or the messages in 0.5 s, at which a group is spread over the partitions; 0 for never
+ * @param inFlightMax the most messages of one group that a client has unacknowledged. Other members cannot process them
+ *     meanwhile
  */
 public record SharedPolicies(
-        SharedStrategy otherwise, Map<String, SharedStrategy> byName, int stallMillis, int spreadAfter) {
+        SharedStrategy otherwise,
+        Map<String, SharedStrategy> byName,
+        int stallMillis,
+        int spreadAfter,
+        int inFlightMax) {
+    private static final int DEFAULT_IN_FLIGHT_MAX = 256;
+
     public static final SharedPolicies ROUND_ROBIN = new SharedPolicies(SharedStrategy.ROUND_ROBIN, Map.of(), 30_000);
 
     private static final int NAME_START = "$share/".length();
 
     public SharedPolicies {
         byName = Map.copyOf(byName);
+    }
+
+    /** Creates policies with the default limit for messages in flight. */
+    public SharedPolicies(
+            SharedStrategy otherwise, Map<String, SharedStrategy> byName, int stallMillis, int spreadAfter) {
+        this(otherwise, byName, stallMillis, spreadAfter, DEFAULT_IN_FLIGHT_MAX);
     }
 
     /** Creates policies with the default threshold for spreading. */

@@ -70,7 +70,8 @@ public final class LimitReader {
                 strategy(configuration.get(SharedSubscriptionKeys.STRATEGY)),
                 byName,
                 (int) configuration.get(SharedSubscriptionKeys.STALL_TIMEOUT).toMillis(),
-                configuration.get(SharedSubscriptionKeys.SPREAD_AFTER));
+                configuration.get(SharedSubscriptionKeys.SPREAD_AFTER),
+                configuration.get(SharedSubscriptionKeys.MAX_INFLIGHT));
     }
 
     private static SharedStrategy strategy(String name) {

@@ -221,6 +221,7 @@ class ServerSettingsTest {
                         s -> s.node().shared().byName(),
                         Map.of("a=b", SharedStrategy.STICKY, "c", SharedStrategy.HASH_CLIENT_ID)),
                 to("mqtt.shared.stall-timeout", "2m", s -> s.node().shared().stallMillis(), 120_000),
+                to("mqtt.shared.max-inflight", "9", s -> s.node().shared().inFlightMax(), 9),
                 to("mqtt.shared.spread-after", "0", s -> s.node().shared().spreadAfter(), 0),
                 to("mqtt.subscriptions-per-client", "9", s -> s.node().session().subscriptionsMax(), 9),
                 to(

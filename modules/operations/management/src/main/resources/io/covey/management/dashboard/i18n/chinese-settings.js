@@ -170,6 +170,7 @@ export default {
   'mqtt.shared.groups': '单个组的策略，对 $share/NAME/ 写作 NAME=STRATEGY，例如 billing=hash-client-id',
   'mqtt.shared.stall-timeout': 'sticky 或哈希组等待不确认任何消息的成员多久，之后其后续消息交给其他成员',
   'mqtt.shared.spread-after': '积压或 0.5 秒内的消息数达到此值时，将组的队列分散到各分区；0：从不分散',
+  'mqtt.shared.max-inflight': '一个成员在一个组中未确认的消息数上限；消费者批量确认时请增大',
   'mqtt.queue.qos0': '是否也为持久会话排队 QoS 0 消息，其开销与 QoS 1 相同；对新的订阅生效',
   'mqtt.sparkplug-aware': '是否把最新的 Sparkplug NBIRTH 和 DBIRTH 消息保留在 $sparkplug/certificates/ 之下；参见 docs/sparkplug.md',
   'mqtt.auto-subscribe': '每个客户端连接时自动订阅的主题过滤器，例如 +/p2p/%c；%c 是客户端 ID',
