@@ -394,7 +394,15 @@ final class Shard implements ShardLifecycle {
             this.unread = new UnreadMemoryBudget(settings.waiting().unreadBytesMax());
             this.groups = new GroupCommands(self, lanes, settings.shared(), limits, legacy);
             this.table = new ShardSubscriptions(
-                    self, loop, status, ports.announcer, events, subscriptions, local, eventReports);
+                    self,
+                    loop,
+                    status,
+                    ports.announcer,
+                    events,
+                    subscriptions,
+                    local,
+                    eventReports,
+                    settings.subscriptionBytesMax());
             this.flows = new SubscribeFlows(clock, wheel, table, lanes, limits, retainedReads, systemTopics);
         }
 

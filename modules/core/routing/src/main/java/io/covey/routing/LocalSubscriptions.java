@@ -37,6 +37,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     private int transients;
 
     private int sharedTransients;
+    private long transientBytes;
 
     private final List<SessionSubscriptions<S>> matched = new ArrayList<>();
     private final List<Entry<S>> separate = new ArrayList<>();
@@ -92,6 +93,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
     private static final class SessionSubscriptions<S extends Subscriber> {
         private final S session;
         private final FilterList<Entry<S>> entries = new FilterList<>();
+        private long transientBytes;
         private boolean isMatched;
         private boolean queuesQos0;
         private QoS qos = QoS.AT_MOST_ONCE;
@@ -141,7 +143,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
         Entry<S> entry = new Entry<>(held, subscription);
         held.entries.add(entry);
         link(entry);
-        countTransient(session, subscription.filter(), 1);
+        countTransient(held, subscription.filter(), 1);
         return false;
     }
 
@@ -190,7 +192,7 @@ public final class LocalSubscriptions<S extends Subscriber> {
             sessions.remove(session);
         }
         unlink(entry);
-        countTransient(session, filter, -1);
+        countTransient(held, filter, -1);
         return true;
     }
 
@@ -202,14 +204,17 @@ public final class LocalSubscriptions<S extends Subscriber> {
         }
         held.entries.forEach(entry -> {
             unlink(entry);
-            countTransient(session, entry.filter(), -1);
+            countTransient(held, entry.filter(), -1);
         });
     }
 
-    private void countTransient(S session, String filter, int by) {
-        if (session.persistent()) {
+    private void countTransient(SessionSubscriptions<S> held, String filter, int by) {
+        if (held.session.persistent()) {
             return;
         }
+        long bytes = by * bytesOf(filter);
+        held.transientBytes += bytes;
+        transientBytes += bytes;
         if (TopicFilters.isShared(filter)) {
             sharedTransients += by;
         } else {
@@ -397,6 +402,22 @@ public final class LocalSubscriptions<S extends Subscriber> {
         };
         trie.match(topic, found);
         shared.match(topic, found);
+    }
+
+    /** Estimates the heap that a subscription takes on its shard and in the route table. */
+    public static long bytesOf(String filter) {
+        return 128 + 2L * filter.length() + 32L * TopicFilters.levels(filter);
+    }
+
+    /** Returns the size of the subscriptions of all transient sessions; see {@link #bytesOf}. */
+    public long transientBytes() {
+        return transientBytes;
+    }
+
+    /** Returns one session's part of {@link #transientBytes()}. */
+    public long transientBytes(S session) {
+        SessionSubscriptions<S> held = sessions.get(session);
+        return held == null ? 0 : held.transientBytes;
     }
 
     /** Returns how many Shared Subscriptions transient sessions have. */

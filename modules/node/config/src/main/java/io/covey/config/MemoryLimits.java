@@ -27,6 +27,12 @@ public final class MemoryLimits {
         return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 2;
     }
 
+    /** Returns the effective {@code mqtt.subscription-bytes}. */
+    public static long subscriptionBytes(Configuration configuration) {
+        long configured = configuration.get(MqttKeys.SUBSCRIPTION_BYTES);
+        return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 4;
+    }
+
     /** Returns the effective {@code mqtt.bucket.bytes}. */
     public static long bucketBytes(Configuration configuration) {
         long configured = configuration.get(MqttKeys.BUCKET_BYTES);

@@ -176,6 +176,12 @@ public final class MqttKeys {
             .reloadable()
             .duration(Unit.SECONDS, 8, 1, 3600);
 
+    public static final Key<Long> SUBSCRIPTION_BYTES = KEYS.define("mqtt.subscription-bytes")
+            .describe("memory for the subscriptions of transient sessions on this node; above it, further ones are"
+                    + " rejected; 0: a quarter of the heap")
+            .tuning()
+            .size(0, 0, 1L << 50);
+
     public static final Key<Long> OUTPUT_BYTES = KEYS.define("mqtt.output-bytes")
             .describe("maximum size of all output buffered on this node for slow consumers; above it, the"
                     + " clients that have been stalled longest are disconnected; 0: a quarter of the heap, at"

@@ -57,7 +57,8 @@ public enum ClientMessage {
     SUBSCRIBE_DENIED(
             "the ACL denies the Topic Filter {filter}", "Allow it in the ACL, then make the client subscribe again"),
     SUBSCRIPTION_QUOTA(
-            "the subscription to {filter} exceeds the subscription limit", "Raise mqtt.subscriptions-per-client"),
+            "the subscription to {filter} exceeds the subscription limit",
+            "Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes"),
     PUBLISH_DENIED(
             "the client is not authorized to publish to the topic",
             "Allow the topic in the ACL, or set access.refused-publish=drop to keep such clients connected"),

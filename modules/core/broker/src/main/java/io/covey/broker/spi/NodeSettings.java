@@ -13,6 +13,7 @@ import io.covey.control.MembershipSettings;
  * @param maintenance the intervals of background maintenance
  * @param queue the limits of a persistent session's queue
  * @param session the limits of connections
+ * @param subscriptionBytesMax the memory for the subscriptions of one shard's transient sessions
  */
 public record NodeSettings(
         MembershipSettings membership,
@@ -21,7 +22,8 @@ public record NodeSettings(
         Maintenance maintenance,
         QueueSettings queue,
         SessionSettings session,
-        SharedPolicies shared) {
+        SharedPolicies shared,
+        long subscriptionBytesMax) {
 
     /**
      * Batching of bucket commands.
@@ -86,7 +88,8 @@ public record NodeSettings(
             new Maintenance(/* tickMillis= */ 500, /* reconcileMillis= */ 5_000, /* stuckMillis= */ 10_000),
             new QueueSettings(BucketLimits.DEFAULT.queueMessagesMax(), BucketLimits.DEFAULT.queueBytesMax()),
             SessionSettings.DEFAULT,
-            SharedPolicies.ROUND_ROBIN);
+            SharedPolicies.ROUND_ROBIN,
+            /* subscriptionBytesMax= */ Long.MAX_VALUE);
 
     /** Returns the defaults of a node in a cluster of this size. */
     public static NodeSettings clustered(int configuredMembers, int minimumMembers) {
@@ -95,36 +98,38 @@ public record NodeSettings(
 
     /** Returns a copy with other membership settings. */
     public NodeSettings with(MembershipSettings other) {
-        return new NodeSettings(other, batching, waiting, maintenance, queue, session, shared);
+        return new NodeSettings(other, batching, waiting, maintenance, queue, session, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other batching settings. */
     public NodeSettings with(Batching other) {
-        return new NodeSettings(membership, other, waiting, maintenance, queue, session, shared);
+        return new NodeSettings(membership, other, waiting, maintenance, queue, session, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other buffer limits. */
     public NodeSettings with(BufferLimits other) {
-        return new NodeSettings(membership, batching, other, maintenance, queue, session, shared);
+        return new NodeSettings(membership, batching, other, maintenance, queue, session, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other maintenance intervals. */
     public NodeSettings with(Maintenance other) {
-        return new NodeSettings(membership, batching, waiting, other, queue, session, shared);
+        return new NodeSettings(membership, batching, waiting, other, queue, session, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other queue limits. */
     public NodeSettings with(QueueSettings other) {
-        return new NodeSettings(membership, batching, waiting, maintenance, other, session, shared);
+        return new NodeSettings(
+                membership, batching, waiting, maintenance, other, session, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other connection limits. */
     public NodeSettings with(SharedPolicies other) {
-        return new NodeSettings(membership, batching, waiting, maintenance, queue, session, other);
+        return new NodeSettings(
+                membership, batching, waiting, maintenance, queue, session, other, subscriptionBytesMax);
     }
 
     public NodeSettings with(SessionSettings other) {
-        return new NodeSettings(membership, batching, waiting, maintenance, queue, other, shared);
+        return new NodeSettings(membership, batching, waiting, maintenance, queue, other, shared, subscriptionBytesMax);
     }
 
     /** Returns a copy with other linger times. */
@@ -140,6 +145,11 @@ public record NodeSettings(
     /** Returns a copy with another limit for the bytes that a shard buffers for slow consumers. */
     public NodeSettings withUnreadBytesMax(long bytes) {
         return with(new BufferLimits(waiting.laneCommandsMax, waiting.laneBytesMax, waiting.shardBytesMax, bytes));
+    }
+
+    /** Returns a copy with another limit for the subscriptions of a shard's transient sessions. */
+    public NodeSettings withSubscriptionBytesMax(long bytes) {
+        return new NodeSettings(membership, batching, waiting, maintenance, queue, session, shared, bytes);
     }
 
     /** Returns a copy with this lease duration, renewed five times per duration. */

@@ -5,8 +5,10 @@ import io.covey.broker.delivery.Receiver;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
+import io.covey.protocol.ReasonCode;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
@@ -20,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * shard's event loop.
  */
 public final class ShardSubscriptions {
+    /** Every session may have this much, so that a full shard still serves ordinary devices. */
+    private static final long GUARANTEED_BYTES = 4 << 10;
+
+    /** A session with more than this cannot use the last quarter of the shard's limit. */
+    private static final long LARGE_SESSION_BYTES = 256 << 10;
 
     private final ShardAddress self;
     private final EventLoop loop;
@@ -29,6 +36,7 @@ public final class ShardSubscriptions {
     private final LocalSubscriptions<Receiver> subscriptions;
     private final LocalDelivery local;
     private final EventReports eventReports;
+    private final long transientBytesMax;
     private List<Runnable> awaitingRoutes = new ArrayList<>();
     private boolean announcing;
 
@@ -40,7 +48,8 @@ public final class ShardSubscriptions {
             BrokerEvents events,
             LocalSubscriptions<Receiver> subscriptions,
             LocalDelivery local,
-            EventReports eventReports) {
+            EventReports eventReports,
+            long transientBytesMax) {
         this.self = self;
         this.loop = loop;
         this.status = status;
@@ -49,6 +58,37 @@ public final class ShardSubscriptions {
         this.subscriptions = subscriptions;
         this.local = local;
         this.eventReports = eventReports;
+        this.transientBytesMax = transientBytesMax;
+    }
+
+    /**
+     * Returns the subscriptions of a transient session that fit into the shard's memory, and logs the others. A
+     * persistent session's bucket has its own limit [bounded resources].
+     */
+    List<Subscription> withinLimit(SubscribingClient connection, List<Subscription> wanted) {
+        List<Subscription> fitting = new ArrayList<>(wanted.size());
+        long own = subscriptions.transientBytes(connection);
+        long others = subscriptions.transientBytes() - own;
+        for (Subscription each : wanted) {
+            long added =
+                    subscription(connection, each.filter()) == null ? LocalSubscriptions.bytesOf(each.filter()) : 0;
+            if (added == 0 || fits(own + added, others)) {
+                own += added;
+                fitting.add(each);
+            } else {
+                events.rejected(
+                        connection.session().name(),
+                        ConnectionEvent.SUBSCRIPTION_REFUSED,
+                        ReasonCode.QUOTA_EXCEEDED,
+                        each.filter());
+            }
+        }
+        return fitting;
+    }
+
+    private boolean fits(long sessionBytes, long otherBytes) {
+        long bytesMax = sessionBytes > LARGE_SESSION_BYTES ? transientBytesMax / 4 * 3 : transientBytesMax;
+        return sessionBytes <= GUARANTEED_BYTES || sessionBytes + otherBytes <= bytesMax;
     }
 
     /** Adds or replaces a subscription, and returns whether it existed. */

@@ -65,7 +65,10 @@ final class SubscribeFlow {
     private final SubscribingClient connection;
     private final PublishPipeline pipeline;
     private final int packetId;
-    private final List<Subscription> subscriptions;
+    private final List<Subscription> requested;
+
+    /** The requested subscriptions that are within the shard's limit. */
+    private List<Subscription> subscriptions;
     /** Releases the client's later publishes. */
     private Runnable active = () -> {};
 
@@ -171,6 +174,7 @@ final class SubscribeFlow {
         this.pipeline = pipeline;
         this.arrivalsBefore = owner.arrivals();
         this.packetId = packetId;
+        this.requested = subscriptions;
         this.subscriptions = subscriptions;
     }
 
@@ -211,6 +215,7 @@ final class SubscribeFlow {
         if (!connection.session().isOpen() && !connection.persistent()) {
             return; // the session has ended
         }
+        subscriptions = connection.persistent() ? requested : table.withinLimit(connection, requested);
         awaitingRoutes = connection.persistent() ? 2 : 1;
         if (connection.session().isOpen()) {
             joinGroups(); // a disconnected client joins when it reconnects
@@ -429,20 +434,27 @@ final class SubscribeFlow {
         }
         if (!answered) {
             answered = true;
-            List<ReasonCode> reasons = new ArrayList<>(subscriptions.size());
-            for (Subscription subscription : subscriptions) {
-                boolean granted = !refused.contains(subscription.filter());
-                reasons.add(granted ? ReasonCode.granted(subscription.qos()) : ReasonCode.QUOTA_EXCEEDED);
-            }
             if (!refused.isEmpty()) {
                 owner.withdraw(List.copyOf(refused));
             }
-            connection.subscribed(packetId, reasons);
+            connection.subscribed(packetId, reasons());
         }
         if (enqueued != null) {
             connection.enqueued(enqueued);
         }
         deliverDirectly();
+    }
+
+    private List<ReasonCode> reasons() { // [MQTT-3.9.3-1]
+        List<ReasonCode> reasons = new ArrayList<>(requested.size());
+        int next = 0;
+        for (Subscription each : requested) {
+            boolean fits = next < subscriptions.size() && subscriptions.get(next).equals(each);
+            next += fits ? 1 : 0;
+            boolean granted = fits && !refused.contains(each.filter());
+            reasons.add(granted ? ReasonCode.granted(each.qos()) : ReasonCode.QUOTA_EXCEEDED);
+        }
+        return reasons;
     }
 
     /**

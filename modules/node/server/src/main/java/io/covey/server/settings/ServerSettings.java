@@ -116,6 +116,7 @@ public record ServerSettings(
                 // Half of the output limit is for queued QoS 0 messages that have not been encoded yet.
                 node(configuration)
                         .withUnreadBytesMax(LimitReader.outputLimit(configuration) / 2 / loops)
+                        .withSubscriptionBytesMax(MemoryLimits.subscriptionBytes(configuration) / loops)
                         .with(new NodeSettings.QueueSettings(buckets.queueMessagesMax(), buckets.queueBytesMax())),
                 buckets,
                 MemoryLimits.nodeBytes(configuration),

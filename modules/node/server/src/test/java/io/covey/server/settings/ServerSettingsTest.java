@@ -162,6 +162,7 @@ class ServerSettingsTest {
                 to("mqtt.input-bytes", "3000000", s -> s.connections().inputBytesMax(), 3_000_000L),
                 to("mqtt.output-bytes", "2000000", s -> s.connections().outputBytesMax(), 2_000_000L),
                 to("mqtt.output-bytes", "2000000", s -> s.node().waiting().unreadBytesMax() * s.shards(), 1_000_000L),
+                to("mqtt.subscription-bytes", "2000000", s -> s.node().subscriptionBytesMax() * s.shards(), 2_000_000L),
                 to("mqtt.send-timeout", "9", s -> s.connections().sendTimeoutSeconds(), 9),
                 to(
                         "mqtt.pending-publishes",

@@ -198,6 +198,7 @@ export default {
   'mqtt.takeover-rate': '同一客户端 ID 的会话接管速率上限（连接抖动检测）；超出后，使用该 ID 的每个 CONNECT 最多延迟 10 秒；0：不限制',
   'mqtt.admission-timeout': '重连风暴中新连接的最长等待时间，超时则以 Server Busy 拒绝；应小于客户端的连接超时',
   'mqtt.half-open-connections': '此节点上尚未发送 CONNECT 的连接数上限',
+  'mqtt.subscription-bytes': '本节点上临时会话的订阅可用的内存；超出后拒绝新的订阅；0：堆的四分之一',
   'mqtt.output-bytes': '此节点为慢消费者缓冲的全部输出的上限；超出后断开停滞最久的客户端；0：堆的四分之一，且不超过直接内存的一半',
   'mqtt.input-bytes': '此节点上所有未接收完的大报文（16 KiB 及以上）的总量上限；超出后断开未完成报文最早的客户端；0：直接内存的四分之一',
   'mqtt.large-publish-bytes': '此节点已接收但尚未存储的大消息（64 KiB 及以上）的总量上限；超出后，后续的大报文需要等待；0：堆的十六分之一',

@@ -789,7 +789,7 @@ const messages = {
 
   'cause.subscription_quota': '订阅 {filter} 超出了订阅数上限',
 
-  'remedy.subscription_quota': '请增大 mqtt.subscriptions-per-client',
+  'remedy.subscription_quota': '请增大 mqtt.subscriptions-per-client 或 mqtt.subscription-bytes',
 
   'cause.publish_denied': '客户端无权发布该主题',
 

@@ -790,7 +790,7 @@ const messages = {
 
   'cause.subscription_quota': 'the subscription to {filter} exceeds the subscription limit',
 
-  'remedy.subscription_quota': 'Raise mqtt.subscriptions-per-client',
+  'remedy.subscription_quota': 'Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes',
 
   'cause.publish_denied': 'the client is not authorized to publish to the topic',
 
