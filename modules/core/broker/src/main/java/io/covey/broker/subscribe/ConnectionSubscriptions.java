@@ -78,6 +78,7 @@ public final class ConnectionSubscriptions {
 
     /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
+        flow.barrier.release(loop);
         if (!flows.isEmpty() && flows.remove(flow) && flows.isEmpty()) {
             flows = List.of();
         }
@@ -209,6 +210,7 @@ public final class ConnectionSubscriptions {
     public void close() {
         table.removeAll(connection);
         table.announceRoutes(null);
+        flows.forEach(flow -> flow.barrier.release(loop));
         flows = List.of();
         newer = null;
         if (copies != null) {

@@ -64,6 +64,7 @@ final class SubscribeFlow {
     private final SharedMemberships memberships;
     private final SubscribingClient connection;
     private final PublishPipeline pipeline;
+    final RetainedBarrier barrier;
     private final int packetId;
     private final List<Subscription> requested;
 
@@ -172,6 +173,7 @@ final class SubscribeFlow {
         this.memberships = memberships;
         this.connection = connection;
         this.pipeline = pipeline;
+        this.barrier = new RetainedBarrier(pipeline);
         this.arrivalsBefore = owner.arrivals();
         this.packetId = packetId;
         this.requested = subscriptions;
@@ -319,6 +321,9 @@ final class SubscribeFlow {
     private void routesLive() {
         awaitingRoutes--;
         if (awaitingRoutes == 0) {
+            if (connection.session().isOpen() && hasMoreToRead()) {
+                barrier.searching();
+            }
             read();
             active.run();
         }
@@ -371,6 +376,9 @@ final class SubscribeFlow {
                 found.add(new FoundMessage(messages.get(i), read.subscription));
                 foundBytes += messages.get(i).sizeBytes();
             }
+        }
+        if (!found.isEmpty() && connection.session().isOpen()) {
+            barrier.found();
         }
         if (page.more()) {
             continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));
@@ -449,7 +457,8 @@ final class SubscribeFlow {
         List<ReasonCode> reasons = new ArrayList<>(requested.size());
         int next = 0;
         for (Subscription each : requested) {
-            boolean fits = next < subscriptions.size() && subscriptions.get(next).equals(each);
+            boolean fits =
+                    next < subscriptions.size() && subscriptions.get(next).equals(each);
             next += fits ? 1 : 0;
             boolean granted = fits && !refused.contains(each.filter());
             reasons.add(granted ? ReasonCode.granted(each.qos()) : ReasonCode.QUOTA_EXCEEDED);

@@ -1,0 +1,43 @@
+package io.covey.broker.subscribe;
+
+import io.covey.broker.publish.PublishPipeline;
+import io.covey.control.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds back a client's publishes until it has been sent the retained messages of an earlier SUBSCRIBE
+ * [per-client ordering]. Programs publish a marker to themselves, and take its arrival as the end of the stored state.
+ * Confined to the shard's event loop.
+ */
+final class RetainedBarrier {
+    /** The timeout while nothing has been found. It is short, because the reads may be waiting for a failover. */
+    private static final int SEARCH_MILLIS_MAX = 1_000;
+
+    /** The timeout for sending. A client may publish from its message handler, and acknowledge nothing meanwhile. */
+    private static final int SEND_MILLIS_MAX = 5_000;
+
+    private final PublishPipeline pipeline;
+    private final List<Runnable> steps = new ArrayList<>(2);
+
+    RetainedBarrier(PublishPipeline pipeline) {
+        this.pipeline = pipeline;
+    }
+
+    void searching() {
+        steps.add(pipeline.holdBack(SEARCH_MILLIS_MAX));
+    }
+
+    /** Extends the timeout, once. */
+    void found() {
+        if (steps.size() == 1) {
+            steps.add(pipeline.holdBack(SEND_MILLIS_MAX));
+        }
+    }
+
+    /** Lets the publishes continue. That is deferred, because the caller may be within a call of the connection. */
+    void release(EventLoop loop) {
+        steps.forEach(loop::atEndOfTurn);
+        steps.clear();
+    }
+}
