@@ -449,7 +449,7 @@ final class GroupConsumer {
                 if (feed.hasRegainedAccess(client, true)) {
                     recall(feed);
                 }
-                pending |= feed.tick(connection);
+                pending |= feed.tick(connection, prefetched.isEmpty() && hasCapacity(client));
             }
         }
         if (pending) {

@@ -313,10 +313,17 @@ final class LoanFeed {
         }
     }
 
-    /** Shrinks the window of a queue that has become quiet. Returns whether the feed needs another tick. */
-    boolean tick(GroupMember connection) {
+    /**
+     * Adapts the window to the queue's traffic. Returns whether the feed needs another tick.
+     *
+     * @param wantsMore whether the client could take another message now
+     */
+    boolean tick(GroupMember connection, boolean wantsMore) {
         if (backlogged && !delivering && held == 0) {
             consumer.setBacklogged(this, false);
+        } else if (wantsMore && held > 0 && held >= reportedWindow) {
+            // The queue reports a backlog only with a loan, so it is silent about one that arises behind a full window.
+            consumer.setBacklogged(this, true);
         }
         if (!delivering && reportedWindow != consumer.window(this)) {
             report(false);
