@@ -27,6 +27,11 @@ public final class SpareReplicas {
         return spare == null ? null : spare.bucket.get();
     }
 
+    /** Drops all buckets, because this member gets no further partitions. */
+    public void clear() {
+        spares.clear();
+    }
+
     /** Drops the buckets for which no owner keeps a tail any more. Call it periodically. */
     public void expire() {
         spares.values().removeIf(spare -> System.nanoTime() - spare.sinceNanos >= ReplicaTail.KEPT_NANOS);

@@ -26,6 +26,9 @@ public final class StaleFileCleaner {
     /** A member that gets no partition for this many runs, about two minutes, is not going to get any. */
     private static final int RUNS_WITHOUT_REPLICAS_MAX = 24;
 
+    /** Spare replicas count towards no memory limit. Half a minute is longer than the pause between two migrations. */
+    private static final int SETTLED_RUNS_WITH_SPARES_MAX = 6;
+
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.StaleFileCleaner");
 
     private final HazelcastInstance hazelcast;
@@ -36,6 +39,7 @@ public final class StaleFileCleaner {
     private long assignments = -1;
     private boolean hadReplicas;
     private int runsWithoutReplicas;
+    private int settledRuns;
 
     /** @param recovered whether files may be deleted: the owners have adopted this member's newer replicas, and it does not
      *     keep its files for a restart */
@@ -63,6 +67,10 @@ public final class StaleFileCleaner {
             }
         }
         boolean settled = isSettled();
+        settledRuns = settled && recovered.getAsBoolean() ? settledRuns + 1 : 0;
+        if (settledRuns == SETTLED_RUNS_WITH_SPARES_MAX) {
+            host.storage().spares().clear();
+        }
         for (int partition = 0; settled && partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
             if (isStale(partition) && !chunks(partition).isEmpty()) {
                 dropChunks(partition);
