@@ -105,11 +105,13 @@ final class SpillMaintenance {
     /** Does one round. Returns whether eviction has more to do immediately. */
     boolean runOnce() throws InterruptedException {
         long begun = System.nanoTime();
+        // Read before the backlogs are measured, so that a new limit protects everything that was published before it.
+        long bytesMax = budget.bytesMax();
         boolean current = true;
         for (int partition = 0; partition < partitions.size(); partition++) {
             current &= review(partition);
         }
-        updateAllowance(current && share.admit(partitions, begun));
+        updateAllowance(bytesMax, current && share.admit(partitions, begun));
         budget.sample(liveBytes(), System.nanoTime());
         boolean nearlyFull = budget.isNearlyFull(liveBytes());
         List<DiskBudget.Queue> queues = nearlyFull || budget.isAboveTarget(countedBytes()) ? queues() : List.of();
@@ -123,8 +125,7 @@ final class SpillMaintenance {
         return evictExcess();
     }
 
-    private void updateAllowance(boolean admitted) {
-        long bytesMax = budget.bytesMax();
+    private void updateAllowance(long bytesMax, boolean admitted) {
         long arrival = share.arrivedAtNanos();
         boolean degradedNow = host.layout().isDegraded();
         if (share.takePublished()) {

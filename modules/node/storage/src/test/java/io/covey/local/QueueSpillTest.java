@@ -332,6 +332,23 @@ class QueueSpillTest {
     }
 
     @Test
+    void aLimitThatIsLoweredDuringAMaintenanceRoundProtectsTheLatestMessagesToo() throws InterruptedException {
+        SpillingNode node = start();
+        node.subscribe(0, "a");
+        node.publish(0, "a", 0, 1_950);
+        node.applyDuringReview(
+                node.batch(0, SpillingNode.appends("a", 1_950)),
+                () -> node.spill.setDiskLimit(node.spill.statistics().bytes() / 108 * 100));
+        pause(node);
+
+        node.publish(0, "a", 2_000, 2_050);
+
+        node.await(() -> !node.drops.isEmpty());
+        pause(node);
+        assertThat(node.dropped("a", EVICTED_FOR_DISK)).isLessThan(70);
+    }
+
+    @Test
     void aRaisedLimitAcceptsPublishersAgain() {
         SpillingNode node = start(1_000_000, false, false);
         List<Boolean> full = new CopyOnWriteArrayList<>();

@@ -25,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -128,6 +130,29 @@ final class SpillingNode implements AutoCloseable {
 
     <T> T read(int partition, Function<Bucket, T> reader) {
         return buckets.read(partition, reader).join();
+    }
+
+    /** Applies a batch and then runs a task, between the reviews of the first two partitions of a maintenance round. */
+    void applyDuringReview(Batch batch, Runnable task) throws InterruptedException {
+        Semaphore blocked = new Semaphore(0);
+        var blocking = buckets.read(0, bucket -> {
+            blocked.acquireUninterruptibly();
+            return true;
+        });
+        Thread.sleep(200); // the next round now waits for its first partition
+        var applied = GatewayResponse.submit(gateway, loop, 0, batch);
+        Thread.sleep(100);
+        // Reads precede the batches of their turn, so the task needs the next turn.
+        CompletableFuture<Void> ran = new CompletableFuture<>();
+        var queued = buckets.read(0, before -> {
+            var unused = buckets.read(0, after -> {
+                task.run();
+                return ran.complete(null);
+            });
+            return true;
+        });
+        blocked.release();
+        CompletableFuture.allOf(blocking, applied, queued, ran).join();
     }
 
     Result.SessionOpened open(int partition, String client) {
