@@ -259,9 +259,14 @@ public final class MqttKeys {
 
     public static final Key<String> SERVER_REFERENCE = KEYS.define("mqtt.server-reference")
             .describe("server that MQTT 5 clients are redirected to (0x9C, Use another server) when the node"
-                    + " stops or drains, such as host:port of the load balancer; empty: clients get 0x8B,"
-                    + " Server shutting down")
+                    + " stops or drains, such as host:port of the load balancer; empty: no redirect")
             .text("");
+
+    public static final Key<String> TEMPORARY_ERRORS = KEYS.define("mqtt.temporary-errors")
+            .describe("what clients get while a node stops, is overloaded or is unavailable; close: only a closed"
+                    + " connection, after which client libraries reconnect; reason-code: CONNACK or DISCONNECT"
+                    + " with 0x88, 0x89, 0x8B or 0x9C, after which some give up")
+            .choice("close", List.of("close", "reason-code"));
 
     public static final Key<Boolean> CHECK_PAYLOAD_FORMAT = KEYS.define("mqtt.check-payload-format")
             .describe("whether payloads that are marked as UTF-8 by the Payload Format Indicator are validated")
@@ -274,7 +279,7 @@ public final class MqttKeys {
 
     public static final Key<Duration> SESSION_STUCK_AFTER = KEYS.define("mqtt.session.stuck-after")
             .describe("a session counts as stuck if it has queued messages and a free in-flight window but"
-                    + " receives nothing for this long; the node then fetches its messages again")
+                    + " receives nothing for this long; the node then logs what it waits for")
             .tuning()
             .duration(Unit.SECONDS, 10, 1, 3600);
 
@@ -356,7 +361,7 @@ public final class MqttKeys {
 
     public static final Key<Long> RETAINED_BYTES = KEYS.define("mqtt.retained.bytes")
             .describe("maximum size of the retained messages in the cluster, divided equally among the"
-                    + " partitions; 0: no limit")
+                    + " partitions; 0: half of mqtt.memory-limit on each node")
             .size(0, 0, 1L << 50);
 
     public static final Key<Long> BUCKET_BYTES = KEYS.define("mqtt.bucket.bytes")

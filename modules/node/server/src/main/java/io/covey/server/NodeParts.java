@@ -78,6 +78,7 @@ final class NodeParts {
                 settings.connections(),
                 settings.clients(),
                 new ConnectionReport(metrics, this::onDescriptorsExhausted));
+        gate.reportTemporaryErrors(settings.reportsTemporaryErrors());
         this.descriptors = FileDescriptors.ofProcess(
                 gate,
                 LimitReader.spills(settings.configuration()) ? ChunkStore.descriptorsMax(settings.partitions()) : 0);

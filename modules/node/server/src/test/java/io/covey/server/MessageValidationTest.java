@@ -71,6 +71,7 @@ class MessageValidationTest {
                 data,
                 "plugins.lab.directory=" + plugin,
                 "auth.plugins=lab",
+                "mqtt.temporary-errors=reason-code",
                 "validations.boss.topics=boss",
                 "validations.boss.condition=username = 'boss'",
                 "validations.slow.topics=slow",

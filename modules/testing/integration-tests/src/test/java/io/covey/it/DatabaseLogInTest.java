@@ -143,7 +143,9 @@ class DatabaseLogInTest {
                                 : "auth.sql.query=SELECT * FROM vmq_auth_acl WHERE mountpoint = '' AND client_id IN (%c, '*')"
                                         + " AND username = %u AND SLEEP(IF(username = 'slow', 600, 0)) = 0 ORDER BY client_id = '*'"));
         int[] ports = LoopbackPorts.free(2);
-        node = NodeProcess.start("users", ports[0], ports[1], directory.resolve("data"), assignments);
+        List<String> withCodes = new ArrayList<>(assignments);
+        withCodes.add("mqtt.temporary-errors=reason-code");
+        node = NodeProcess.start("users", ports[0], ports[1], directory.resolve("data"), withCodes);
         node.awaitReady();
         assertThat(logIn("anna", "public")).as("before the database is there").isEqualTo(UNAVAILABLE);
 

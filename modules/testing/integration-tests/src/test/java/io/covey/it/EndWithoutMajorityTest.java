@@ -2,6 +2,7 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +18,7 @@ class EndWithoutMajorityTest {
 
     @Test
     void whoIsLeftAloneLetsGoOfItsClientsAndEndsInOrder() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.start(3);
+        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("mqtt.temporary-errors=reason-code"));
                 Probe modern = cluster.probe(2, Mqtt.V5);
                 Probe old = cluster.probe(2, Mqtt.V311)) {
             Wire told = modern.accepted(modern.connect("told").persistent());

@@ -51,7 +51,7 @@ public final class ExternalTools {
     }
 
     /** A Python that has Eclipse Paho's client: the one that {@code PAHO_PYTHON} names, or python3. */
-    static String pahoPython() throws IOException, InterruptedException {
+    public static String pahoPython() throws IOException, InterruptedException {
         String python = System.getenv().getOrDefault("PAHO_PYTHON", "python3");
         boolean found = new ProcessBuilder("sh", "-c", "'" + python + "' -c 'import paho.mqtt.client'")
                         .redirectErrorStream(true)
@@ -64,7 +64,7 @@ public final class ExternalTools {
     }
 
     /** The directory where MQTT.js is installed, which the first call does. */
-    static Path mqttJs() throws IOException, InterruptedException {
+    public static Path mqttJs() throws IOException, InterruptedException {
         return npmPackage(MQTT_JS, "mqttjs");
     }
 

@@ -72,6 +72,7 @@ class SecretsStaySecretTest {
     private List<String> assignments(int[] ports) throws IOException {
         return List.of(
                 "log.level=trace",
+                "mqtt.temporary-errors=reason-code",
                 "listeners.secure.type=tls",
                 "listeners.secure.port=" + ports[2],
                 "listeners.secure.certificate-file=" + directory.resolve("covey.p12"),

@@ -112,8 +112,7 @@ public final class Wire implements Closeable {
     }
 
     /** The next packet, or null when the server has closed. */
-    @Nullable
-    Packet nextOrEnd() throws IOException {
+    public @Nullable Packet nextOrEnd() throws IOException {
         return aside.isEmpty() ? read() : aside.poll();
     }
 

@@ -131,6 +131,11 @@ public record ServerSettings(
                 SinkSettings.all(configuration, plugins.sinkExtensions()));
     }
 
+    /** Returns whether clients get a reason code before a connection closes for a temporary cause. */
+    public boolean reportsTemporaryErrors() {
+        return configuration.get(MqttKeys.TEMPORARY_ERRORS).equals("reason-code");
+    }
+
     private static @Nullable StorageSettings storage(Configuration configuration) {
         Durability durability =
                 Durability.valueOf(configuration.get(StorageKeys.DURABILITY).toUpperCase(Locale.ROOT));

@@ -230,6 +230,7 @@ class ServerSettingsTest {
                         "r/",
                         s -> s.node().session().information().responseInformation(),
                         "r/"),
+                to("mqtt.temporary-errors", "reason-code", ServerSettings::reportsTemporaryErrors, true),
                 to(
                         "mqtt.server-reference",
                         "lb:1883",

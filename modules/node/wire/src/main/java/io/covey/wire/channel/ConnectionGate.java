@@ -41,6 +41,7 @@ public final class ConnectionGate {
     private final AtomicInteger halfOpen = new AtomicInteger();
     private final AtomicInteger sockets = new AtomicInteger();
     private volatile int affordable = Integer.MAX_VALUE;
+    private volatile boolean reportsTemporaryErrors = true;
     private final AtomicLong outputBytes = new AtomicLong();
     private final AtomicLong inputBytes = new AtomicLong();
     private final PayloadCounts outputPayloads = new PayloadCounts();
@@ -567,5 +568,14 @@ public final class ConnectionGate {
     /** Returns the number of connections that have not sent CONNECT yet. */
     public int halfOpen() {
         return halfOpen.get();
+    }
+
+    /** Sets whether clients get a reason code before a connection closes for a temporary cause. */
+    public void reportTemporaryErrors(boolean on) {
+        reportsTemporaryErrors = on;
+    }
+
+    boolean reportsTemporaryErrors() {
+        return reportsTemporaryErrors;
     }
 }

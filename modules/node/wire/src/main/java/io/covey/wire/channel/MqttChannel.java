@@ -429,8 +429,10 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     public void send(ControlPacket packet) {
         if (maySend()) {
             ConnectInspector answering = packet.type() == PacketType.CONNACK ? connectInspector : null;
-            sendBuffer.add(answering == null ? packet : answering.answered((ConnAck) packet), version());
-            sent();
+            if (gate.reportsTemporaryErrors() || !TemporaryErrors.isOne(packet)) {
+                sendBuffer.add(answering == null ? packet : answering.answered((ConnAck) packet), version());
+                sent();
+            }
             if (answering != null) {
                 overloadPause.keepAlive((int) ((ConnAck) packet).properties().number(Property.SERVER_KEEP_ALIVE, 0));
                 answered();

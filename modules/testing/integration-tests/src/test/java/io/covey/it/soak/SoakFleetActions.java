@@ -19,7 +19,6 @@ import org.jspecify.annotations.NullMarked;
 final class SoakFleetActions {
     private static final int STORM_DEVICES = 2_000;
     private static final int REBALANCED_DEVICES = 150;
-    private static final int SERVER_BUSY = 0x89;
 
     private SoakFleetActions() {}
 
@@ -60,9 +59,11 @@ final class SoakFleetActions {
     private static int countAdmitted(List<Wire> devices) throws IOException {
         int admitted = 0;
         for (Wire device : devices) {
-            int code = device.next(Packet.CONNACK).code();
-            assertThat(code).as("CONNACK in a storm").isIn(0, SERVER_BUSY);
-            admitted += code == 0 ? 1 : 0;
+            Packet connAck = device.nextOrEnd(); // a busy node closes the connection
+            if (connAck != null) {
+                assertThat(connAck.code()).as("CONNACK in a storm").isZero();
+                admitted++;
+            }
         }
         return admitted;
     }
