@@ -20,8 +20,8 @@ public final class DelayedPublishKeys {
 
     public static final Key<Duration> RETRY_TIMEOUT = KEYS.define("mqtt.delayed.retry-timeout")
             .describe(
-                    "for how long after it became due a delayed message is retried if a full queue or partition rejects"
-                            + " it")
+                    "for how long after it became due a delayed message is retried if a full queue or a retained limit"
+                            + " rejects it")
             .tuning()
             .duration(Unit.SECONDS, 60, 0, 86_400);
 

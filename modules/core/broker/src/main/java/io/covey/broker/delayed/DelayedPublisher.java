@@ -186,7 +186,12 @@ public final class DelayedPublisher {
             publication.clearRejection();
             Message message = publication.message;
             int retrySeconds = limits.sessionSettings().extensions().delayed().retrySeconds();
-            if (message.qos() != QoS.AT_MOST_ONCE && clock.nowMillis() < effect.dueMillis() + 1_000L * retrySeconds) {
+            // A full node or partition accepts messages again as its queues drain, and is no fault of this message.
+            boolean full = rejection == QuotaReason.NODE
+                    || rejection == QuotaReason.BUCKET
+                    || rejection == QuotaReason.STORAGE;
+            long retryUntilMillis = full ? message.expiresAtMillis() : effect.dueMillis() + 1_000L * retrySeconds;
+            if (message.qos() != QoS.AT_MOST_ONCE && clock.nowMillis() < retryUntilMillis) {
                 pause(publication.publisher, enqueue(this), REJECTED_RETRY_MICROS);
                 return true;
             }

@@ -162,6 +162,27 @@ class DelayedPublishTest {
         assertThat(cluster.buckets.commands(DelayedCommand.Store.class)).hasSize(2);
     }
 
+    @Test
+    void aMessageThatIsDueInAFullPartitionOutlastsTheTimeout() {
+        cluster = new TestCluster(BucketLimits.builder().bucketBytesMax(20_000).build());
+        TestCluster.TestNode node = start(new DelayedSettings(true, 100, 10));
+        subscriber(node, "offline", 600, "t").disconnect();
+        TestClient publisher = node.client().connect("p", true, 0);
+        String due = "due".repeat(1_000);
+        publish(publisher, "$delayed/2/t", due);
+        for (int i = 0; i < 30; i++) {
+            publish(publisher, "t", "x".repeat(1_000));
+        }
+        assertThat(node.events.shortages).contains(QuotaReason.BUCKET);
+
+        passSeconds(30);
+        TestClient resumed = node.client().connect("offline", false, 600);
+        passSeconds(5);
+
+        assertThat(resumed.payloads()).endsWith(due);
+        assertThat(node.events.lost).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRejectedMessageIsRetriedUntilTheTimeout(boolean drained) {

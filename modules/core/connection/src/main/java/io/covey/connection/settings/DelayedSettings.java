@@ -5,7 +5,7 @@ package io.covey.connection.settings;
  *
  * @param enabled if false, topics below {@code $delayed/} are ordinary topics
  * @param partitionMessagesMax how many delayed messages one partition may store
- * @param retrySeconds for how long after it became due a message is retried if a quota rejects it
+ * @param retrySeconds for how long after it became due a message is retried if a queue or retained limit rejects it
  */
 public record DelayedSettings(boolean enabled, int partitionMessagesMax, int retrySeconds) {
     public static final DelayedSettings DEFAULT =
