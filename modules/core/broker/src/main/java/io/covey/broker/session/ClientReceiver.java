@@ -10,6 +10,7 @@ import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.broker.subscribe.SubscribingClient;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -108,7 +109,18 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     public void deliver(Delivery delivery, long nowMillis) {
         if (session.isOpen()) {
             subscriptions.delivered(delivery.message());
-            session.protocol().deliver(delivery, nowMillis);
+            if (!subscriptions.holdsBack(delivery)) {
+                session.protocol().deliver(delivery, nowMillis);
+            }
+        }
+    }
+
+    @Override
+    public void deliverHeld(Delivery delivery) {
+        if (session.isOpen()) {
+            session.protocol().deliver(delivery, clock.nowMillis());
+        } else if (delivery.qos() != QoS.AT_MOST_ONCE) {
+            session.events().lost(DropReport.of(clientId(), DropReport.Cause.SESSION_CLOSED, 0, delivery.message()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.covey.broker.shared.SharedMemberships;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.Subscription;
@@ -32,6 +33,9 @@ public final class ConnectionSubscriptions {
 
     /** Null unless a SUBSCRIBE is in flight or finished recently. */
     private @Nullable RetainedDeduplicator copies;
+
+    /** Null unless live messages wait for retained ones. */
+    private @Nullable HeldLiveMessages held;
 
     public ConnectionSubscriptions(
             SubscribingClient connection,
@@ -79,6 +83,9 @@ public final class ConnectionSubscriptions {
     /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
         flow.barrier.release(loop);
+        if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
+            releaseHeld();
+        }
         if (!flows.isEmpty() && flows.remove(flow) && flows.isEmpty()) {
             flows = List.of();
         }
@@ -94,6 +101,7 @@ public final class ConnectionSubscriptions {
     }
 
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
+        releaseHeld(); // they must not follow the UNSUBACK
         filters.forEach(memberships::leave);
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(
@@ -146,6 +154,35 @@ public final class ConnectionSubscriptions {
         if (!flows.isEmpty() && message.retain() && !copies().isDone(message)) {
             copies().arrived(message);
             sent(message);
+        }
+    }
+
+    /** Keeps a live message until the retained messages of its subscription are sent. Returns false if it need not wait. */
+    public boolean holdsBack(Delivery delivery) {
+        for (int i = 0; i < flows.size(); i++) {
+            SubscribeFlow flow = flows.get(i);
+            if ((held == null || !held.awaited.contains(flow))
+                    && flow.precedes(delivery.message().topic())) {
+                held = held == null ? new HeldLiveMessages(loop, this::releaseHeld) : held;
+                held.awaited.add(flow);
+            }
+        }
+        // Messages of other subscriptions wait too, to keep each publisher's order.
+        if (held == null) {
+            return false;
+        }
+        if (!held.add(delivery)) {
+            releaseHeld();
+        }
+        return true;
+    }
+
+    private void releaseHeld() {
+        HeldLiveMessages released = held;
+        held = null;
+        if (released != null) {
+            released.awaited.forEach(SubscribeFlow::letOvertake);
+            released.release(connection::deliverHeld);
         }
     }
 
@@ -208,6 +245,7 @@ public final class ConnectionSubscriptions {
 
     /** Removes the subscriptions and releases all state after the connection has closed. */
     public void close() {
+        releaseHeld();
         table.removeAll(connection);
         table.announceRoutes(null);
         flows.forEach(flow -> flow.barrier.release(loop));

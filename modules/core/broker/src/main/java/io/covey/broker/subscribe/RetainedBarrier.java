@@ -12,10 +12,10 @@ import java.util.List;
  */
 final class RetainedBarrier {
     /** The timeout while nothing has been found. It is short, because the reads may be waiting for a failover. */
-    private static final int SEARCH_MILLIS_MAX = 1_000;
+    static final int SEARCH_MILLIS_MAX = 1_000;
 
     /** The timeout for sending. A client may publish from its message handler, and acknowledge nothing meanwhile. */
-    private static final int SEND_MILLIS_MAX = 5_000;
+    static final int SEND_MILLIS_MAX = 5_000;
 
     private final PublishPipeline pipeline;
     private final List<Runnable> steps = new ArrayList<>(2);
@@ -26,6 +26,11 @@ final class RetainedBarrier {
 
     void searching() {
         steps.add(pipeline.holdBack(SEARCH_MILLIS_MAX));
+    }
+
+    /** Returns whether retained messages are being sent. */
+    boolean hasFound() {
+        return steps.size() > 1;
     }
 
     /** Extends the timeout, once. */

@@ -9,18 +9,15 @@ import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.spi.NodeSettings;
+import io.covey.broker.subscribe.RetainedSearch.FoundMessage;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.protocol.Delivery;
-import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
-import io.covey.protocol.topic.BridgeStateTopics;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,27 +36,12 @@ import org.jspecify.annotations.Nullable;
  * session's queue. More is read when there is capacity</td></tr></table>
  */
 final class SubscribeFlow {
-    /**
-     * The maximum number of concurrent reads while they find messages. Enough for one wildcard filter in every
-     * partition.
-     */
-    private static final int READS_MAX = 32;
-    /**
-     * How many more reads may run concurrently while they find nothing. Few topics have a retained message, and a
-     * SUBSCRIBE may have thousands of filters.
-     */
-    private static final int EMPTY_READS_MAX = 2_000;
-    /** A chunk is full at this many messages or bytes. Pages that are already being read may exceed it. */
-    private static final int CHUNK_MESSAGES_MAX = 1_000;
-
-    private static final long CHUNK_BYTES_MAX = 1 << 20;
-    private static final int[] NO_IDS = {};
 
     private final ShardSubscriptions table;
     private final Lanes lanes;
     private final ShardLimits limits;
     private final RetainedReads retainedReads;
-    private final SystemTopics systemTopics;
+    private final RetainedSearch search;
     private final ConnectionSubscriptions owner;
     private final SharedMemberships memberships;
     private final SubscribingClient connection;
@@ -74,6 +56,7 @@ final class SubscribeFlow {
     private Runnable active = () -> {};
 
     private int awaitingRoutes;
+    private int passingOverReads;
     /** The number of live retained messages that had arrived when the SUBSCRIBE began. */
     private final long arrivalsBefore;
 
@@ -84,6 +67,12 @@ final class SubscribeFlow {
     /** Lets the joined groups deliver, once the subscriptions are stored. */
     private final List<Runnable> joined = new ArrayList<>(0);
 
+    /** The responses to the chunks that were queued before SUBACK. Their messages follow it. */
+    private final List<Result> beforeAnswer = new ArrayList<>(0);
+
+    /** Whether live messages no longer wait for the retained ones. */
+    private boolean overtaken;
+
     private boolean enqueuing;
 
     /** The length of the session's queue in the bucket's last response. */
@@ -91,66 +80,6 @@ final class SubscribeFlow {
 
     private int enqueuedMessages;
     private long enqueuedBytes;
-
-    /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
-    private final List<Subscription> toRead = new ArrayList<>();
-
-    private int planned;
-    /** The partitions still to read for the subscription before {@code planned}. */
-    private BitSet plannedPartitions = new BitSet(0);
-
-    /** Reads that must continue, because they found more than one page. */
-    private final ArrayDeque<RetainedRead> continued = new ArrayDeque<>();
-
-    private int reading;
-    /** The number of consecutive reads that found nothing. */
-    private int emptyReads;
-
-    private final ArrayDeque<FoundMessage> found = new ArrayDeque<>();
-    private long foundBytes;
-
-    /** A read of the retained messages in one partition that match one subscription. */
-    private final class RetainedRead implements RetainedReads.Reader {
-        private final Subscription subscription;
-        private final int partition;
-        private final String after;
-
-        RetainedRead(Subscription subscription, int partition, String after) {
-            this.subscription = subscription;
-            this.partition = partition;
-            this.after = after;
-        }
-
-        /** Postpones the read if other reads have filled the chunk meanwhile. */
-        @Override
-        public boolean begins() {
-            if (connection.session().isOpen() && !isChunkFull()) {
-                return true;
-            }
-            reading--;
-            continued.addFirst(this);
-            if (reading == 0 && connection.session().isOpen()) {
-                answer();
-            }
-            return false;
-        }
-
-        @Override
-        public void page(Result.RetainedPage page) {
-            found(this, page);
-        }
-    }
-
-    /** A retained message and the subscription that it is for. */
-    private record FoundMessage(Message message, Subscription subscription) {
-        private QoS qos() {
-            return message.qos().min(subscription.qos());
-        }
-
-        private int[] subscriptionIds() {
-            return subscription.subscriptionId() == 0 ? NO_IDS : new int[] {subscription.subscriptionId()};
-        }
-    }
 
     SubscribeFlow(
             ShardSubscriptions table,
@@ -168,12 +97,12 @@ final class SubscribeFlow {
         this.lanes = lanes;
         this.limits = limits;
         this.retainedReads = retainedReads;
-        this.systemTopics = systemTopics;
         this.owner = owner;
         this.memberships = memberships;
         this.connection = connection;
         this.pipeline = pipeline;
         this.barrier = new RetainedBarrier(pipeline);
+        this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, barrier, this::answer);
         this.arrivalsBefore = owner.arrivals();
         this.packetId = packetId;
         this.requested = subscriptions;
@@ -189,12 +118,11 @@ final class SubscribeFlow {
             return;
         }
         Runnable looked = pipeline.holdBackAll();
-        reading = passingOver.size();
+        passingOverReads = passingOver.size();
         for (Subscription each : passingOver) {
             retainedReads.read(lanes.partitionOfTopic(each.filter()), each.filter(), "", page -> {
                 owner.passOver(page.messages(), each);
-                reading--;
-                if (reading == 0) {
+                if (--passingOverReads == 0) {
                     begin();
                     looked.run();
                 }
@@ -237,7 +165,7 @@ final class SubscribeFlow {
             for (Subscription subscription : subscriptions) {
                 existed.add(table.add(connection, subscription));
             }
-            planReads(existed);
+            search.plan(subscriptions, existed);
             active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
             table.announceRoutes(this::routesLive);
         }
@@ -268,7 +196,7 @@ final class SubscribeFlow {
                 table.add(connection, subscription);
             }
             joined.forEach(Runnable::run);
-            planReads(changed.existed());
+            search.plan(subscriptions, changed.existed());
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
@@ -279,111 +207,34 @@ final class SubscribeFlow {
         }
     }
 
-    private void planReads(List<Boolean> existed) {
-        for (int i = 0; i < subscriptions.size(); i++) {
-            Subscription subscription = subscriptions.get(i);
-            boolean wanted = subscription.retainHandling() == 0 // [MQTT-3.3.1-9] [MQTT-3.8.4-4] [MQTT311-3.3.1-6]
-                    || subscription.retainHandling() == 1 && !existed.get(i); // [MQTT-3.3.1-10]
-            // [MQTT-3.3.1-11] where it is 2: passOver
-            // A Shared Subscription gets none [MQTT 5.0, 4.8.2]
-            if (wanted && SystemTopics.areAllOf(subscription.filter())) {
-                systemTopics
-                        .matching(subscription.filter())
-                        .forEach(message -> found.add(new FoundMessage(message, subscription)));
-                if (BridgeStateTopics.mayMatch(subscription.filter())) {
-                    toRead.add(subscription); // the states of other brokers' bridges are stored in the buckets
-                }
-            } else if (wanted && !TopicFilters.isShared(subscription.filter())) {
-                toRead.add(subscription);
-            }
-        }
-    }
-
-    /** Returns whether there is another read. Must not be called before all nodes know the routes. */
-    private boolean hasMoreToRead() {
-        while (plannedPartitions.isEmpty() && planned < toRead.size()) {
-            plannedPartitions = retainedReads.partitions(toRead.get(planned++).filter());
-        }
-        return !continued.isEmpty() || !plannedPartitions.isEmpty();
-    }
-
-    /** Returns the next read. There must be one. */
-    private RetainedRead nextRead() {
-        RetainedRead more = continued.poll();
-        if (more != null) {
-            return more;
-        }
-        int partition = plannedPartitions.nextSetBit(0);
-        plannedPartitions.clear(partition);
-        return new RetainedRead(toRead.get(planned - 1), partition, "");
-    }
-
     private void routesLive() {
         awaitingRoutes--;
         if (awaitingRoutes == 0) {
-            if (connection.session().isOpen() && hasMoreToRead()) {
+            if (connection.session().isOpen() && search.hasMoreToRead()) {
                 barrier.searching();
             }
-            read();
+            search.read();
             active.run();
-        }
-    }
-
-    private void read() {
-        if (!connection.session().isOpen()) {
-            return;
-        }
-        while (reading < readsMax() && hasMoreToRead() && !isChunkFull()) {
-            RetainedRead read = nextRead();
-            reading++;
-            retainedReads.read(read.partition, read.subscription.filter(), read.after, read);
-        }
-        if (reading == 0) {
-            answer();
         }
     }
 
     /** Returns whether reads of retained messages are in flight. */
     boolean isReading() {
-        return reading > 0;
+        return passingOverReads > 0 || search.isReading();
     }
 
     /** Adds the topics of the retained messages that were read but not yet sent. */
     void addWaitingTopics(Set<String> topics) {
-        found.forEach(each -> topics.add(each.message.topic()));
+        search.addWaitingTopics(topics);
     }
 
-    /** Returns the limit of concurrent reads. It is lower for a small queue, which has to hold a page from each. */
-    private int readsMax() {
-        int finding = Math.max(1, Math.min(READS_MAX, limits.queueLimits().messagesMax() / CHUNK_MESSAGES_MAX));
-        return finding + Math.min(emptyReads, EMPTY_READS_MAX);
+    /** Returns whether a live message with this topic must wait for the retained messages. */
+    boolean precedes(String topic) {
+        return !overtaken && search.covers(topic);
     }
 
-    private boolean isChunkFull() {
-        return found.size()
-                        >= Math.min(
-                                CHUNK_MESSAGES_MAX,
-                                Math.max(1, limits.queueLimits().messagesMax() / 4))
-                || foundBytes >= CHUNK_BYTES_MAX;
-    }
-
-    private void found(RetainedRead read, Result.RetainedPage page) {
-        reading--;
-        List<Message> messages = page.messages();
-        emptyReads = messages.isEmpty() ? emptyReads + 1 : 0;
-        for (int i = 0; i < messages.size(); i++) {
-            if (!systemTopics.publishes(messages.get(i).topic())) {
-                found.add(new FoundMessage(messages.get(i), read.subscription));
-                foundBytes += messages.get(i).sizeBytes();
-            }
-        }
-        if (!found.isEmpty() && connection.session().isOpen()) {
-            barrier.found();
-        }
-        if (page.more()) {
-            continued.addFirst(new RetainedRead(read.subscription, read.partition, page.after()));
-        }
-        read();
+    void letOvertake() {
+        overtaken = true;
     }
 
     /**
@@ -410,17 +261,18 @@ final class SubscribeFlow {
     private List<Command.EnqueueRetained.Item> takeQueued() {
         List<Command.EnqueueRetained.Item> items = new ArrayList<>();
         long bytes = 0;
-        for (int i = found.size(); i > 0; i--) {
-            FoundMessage next = found.remove();
-            if (next.qos() == QoS.AT_MOST_ONCE || !fitsQueue(items.size(), bytes + next.message.sizeBytes())) {
-                found.add(next);
-            } else if (owner.wantsRetained(next.message, next.subscription, arrivalsBefore)) {
+        for (int i = search.size(); i > 0; i--) {
+            FoundMessage next = search.take();
+            if (next.qos() == QoS.AT_MOST_ONCE
+                    || !fitsQueue(items.size(), bytes + next.message().sizeBytes())) {
+                search.add(next);
+            } else if (owner.wantsRetained(next.message(), next.subscription(), arrivalsBefore)) {
                 // unlessOutdated: the queue may hold a newer value that this shard has not seen.
                 items.add(new Command.EnqueueRetained.Item(
-                        next.message, next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
+                        next.message(), next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
                 enqueuedMessages++;
-                enqueuedBytes += next.message.sizeBytes();
-                bytes += next.message.sizeBytes();
+                enqueuedBytes += next.message().sizeBytes();
+                bytes += next.message().sizeBytes();
             }
         }
         return items;
@@ -440,17 +292,34 @@ final class SubscribeFlow {
         if (!connection.session().isOpen()) {
             return;
         }
+        if (!answered && enqueued instanceof Result.Dispatched dispatched && queuesMoreFirst(dispatched)) {
+            beforeAnswer.add(enqueued);
+            search.read();
+            return;
+        }
+        enqueuing = true; // the dispatched messages go before the next chunk, and before live ones
         if (!answered) {
             answered = true;
             if (!refused.isEmpty()) {
                 owner.withdraw(List.copyOf(refused));
             }
             connection.subscribed(packetId, reasons());
+            beforeAnswer.forEach(connection::enqueued);
+            beforeAnswer.clear();
         }
         if (enqueued != null) {
             connection.enqueued(enqueued);
         }
+        enqueuing = false;
         deliverDirectly();
+    }
+
+    /** Returns whether to queue another chunk before SUBACK. A client that loses its connection after that never gets it. */
+    private boolean queuesMoreFirst(Result.Dispatched dispatched) {
+        // The client acknowledges nothing meanwhile, so the dispatched messages count too.
+        return search.hasMoreToRead()
+                && !search.isChunkFull()
+                && queueHasCapacity(Math.max(dispatched.waiting(), enqueuedMessages));
     }
 
     private List<ReasonCode> reasons() { // [MQTT-3.9.3-1]
@@ -471,13 +340,13 @@ final class SubscribeFlow {
      * has more.
      */
     void deliverDirectly() {
-        if (reading > 0 || enqueuing || !answered) {
+        if (search.isReading() || enqueuing || !answered) {
             return;
         }
-        while (!found.isEmpty() && connection.session().isOpen()) {
-            FoundMessage next = found.element();
+        while (search.size() > 0 && connection.session().isOpen()) {
+            FoundMessage next = search.first();
             if (connection.persistent() && next.qos() != QoS.AT_MOST_ONCE) {
-                if (queueHasCapacity()) {
+                if (queueHasCapacity(queued)) {
                     answer();
                 }
                 return;
@@ -485,17 +354,16 @@ final class SubscribeFlow {
             if (!connection.canSendNow(next.qos())) {
                 return;
             }
-            found.remove();
-            if (owner.wantsRetained(next.message, next.subscription, arrivalsBefore)) {
+            search.take();
+            if (owner.wantsRetained(next.message(), next.subscription(), arrivalsBefore)) {
                 // [MQTT-3.3.1-8] [MQTT311-3.3.1-8]
-                connection.deliverRetained(new Delivery(next.message, next.qos(), true, next.subscriptionIds()));
+                connection.deliverRetained(new Delivery(next.message(), next.qos(), true, next.subscriptionIds()));
             }
         }
-        foundBytes = 0;
-        if (!hasMoreToRead()) {
+        if (!search.hasMoreToRead()) {
             owner.done(this);
-        } else if (queueHasCapacity()) {
-            read();
+        } else if (queueHasCapacity(queued)) {
+            search.read();
         }
     }
 
@@ -509,10 +377,10 @@ final class SubscribeFlow {
      * Returns whether the session's queue can take another chunk. It may be at most a quarter full, to leave space for
      * live messages.
      */
-    private boolean queueHasCapacity() {
+    private boolean queueHasCapacity(int length) {
         NodeSettings.QueueSettings queue = limits.queueLimits().forRetained();
-        return queued == 0
-                || queued <= queue.messagesMax() / 4
-                        && queued * (enqueuedBytes / Math.max(1, enqueuedMessages)) <= queue.bytesMax() / 4;
+        return length == 0
+                || length <= queue.messagesMax() / 4
+                        && length * (enqueuedBytes / Math.max(1, enqueuedMessages)) <= queue.bytesMax() / 4;
     }
 }

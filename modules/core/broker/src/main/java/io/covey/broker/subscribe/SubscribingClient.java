@@ -26,6 +26,9 @@ public interface SubscribingClient extends Receiver {
     /** Sends a retained message that was read for a new subscription and is not in the session's queue. */
     void deliverRetained(Delivery delivery);
 
+    /** Sends a live message that has waited for retained ones, or reports its loss if the connection has closed. */
+    void deliverHeld(Delivery delivery);
+
     /** Delivers the messages that the bucket has dispatched in response to enqueued retained messages. */
     void enqueued(Result result);
 }

@@ -61,6 +61,72 @@ class RetainedBarrierTest {
         assertThat(reader.payloads()).hasSize(count + 1).endsWith("marker");
     }
 
+    @ParameterizedTest
+    @CsvSource({"AT_MOST_ONCE, 0", "AT_MOST_ONCE, 60", "AT_LEAST_ONCE, 0"})
+    void liveMessagesOfABusyTreeFollowAllRetainedMessages(QoS qos, int expirySeconds) {
+        retain(2_500);
+        TestClient reader = node.client(0).connect("reader", true, expirySeconds);
+
+        reader.packet(
+                new Subscribe(1, Properties.EMPTY, List.of(new SubscriptionRequest("state/#", qos, false, false, 0))));
+        for (int i = 0; i < 200; i++) {
+            other.publish("state/busy", "live", qos);
+            cluster.time.pass(1);
+        }
+        cluster.time.pass(100);
+
+        assertThat(reader.payloads().subList(0, 2_500)).containsOnly("stored");
+        assertThat(reader.payloads()).hasSizeGreaterThan(2_690);
+    }
+
+    @Test
+    void liveMessagesAtQos0FollowTheQueuedRetainedMessagesOfAPersistentSession() {
+        retain(500);
+        TestClient reader = node.client(0).connect("reader", true, 60);
+
+        reader.packet(new Subscribe(
+                1, Properties.EMPTY, List.of(new SubscriptionRequest("state/#", QoS.AT_LEAST_ONCE, false, false, 0))));
+        for (int i = 0; i < 50; i++) {
+            other.publish("state/busy", "live", QoS.AT_MOST_ONCE);
+            cluster.time.pass(1);
+        }
+
+        assertThat(reader.payloads().subList(0, 500)).containsOnly("stored");
+    }
+
+    @Test
+    void liveMessagesWaitForASlowReaderOnlyUntilTheTimeout() {
+        retain(50);
+        TestClient reader = node.client(0);
+        reader.receiveMaximum = 1;
+        reader.acknowledges = false;
+        reader.connect("reader", true, 0).subscribe("state/#", QoS.AT_LEAST_ONCE);
+        other.publish("state/busy", "live", QoS.AT_MOST_ONCE);
+
+        cluster.time.pass(4_000);
+        assertThat(reader.payloads()).containsExactly("stored");
+        cluster.time.pass(2_000);
+        assertThat(reader.payloads()).containsExactly("stored", "live");
+    }
+
+    @Test
+    void aPersistentSessionHasAllRetainedMessagesOnceItHasItsSubAck() {
+        retain(20_000);
+        TestClient reader = node.client(0).connect("reader", true, 60);
+        reader.acknowledges = false;
+        reader.packet(new Subscribe(
+                1, Properties.EMPTY, List.of(new SubscriptionRequest("state/#", QoS.AT_LEAST_ONCE, false, false, 0))));
+        for (int millis = 0; millis < 5_000 && reader.subAck() == null; millis++) {
+            cluster.time.pass(1);
+        }
+        reader.breakConnection();
+
+        TestClient again = node.client(0).connect("reader", false, 60);
+        cluster.time.pass(10_000);
+
+        assertThat(again.payloads()).hasSize(20_000);
+    }
+
     @Test
     void aClientThatAcknowledgesNothingPublishesAfterTheTimeout() {
         retain(50);

@@ -1,0 +1,48 @@
+package io.covey.broker.subscribe;
+
+import io.covey.control.EventLoop;
+import io.covey.protocol.Delivery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The live messages that wait for the retained messages of a SUBSCRIBE. Programs take the first message without the
+ * RETAIN flag as the end of the stored state. Confined to the shard's event loop.
+ */
+final class HeldLiveMessages {
+    private static final int MESSAGES_MAX = 4_096;
+    private static final long BYTES_MAX = 4 << 20;
+
+    /** The SUBSCRIBEs whose retained messages come first. */
+    final List<SubscribeFlow> awaited = new ArrayList<>(1);
+
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private final EventLoop.Cancellable searchTimer;
+    private final EventLoop.Cancellable sendTimer;
+    private long bytes;
+
+    /** @param timedOut runs after the timeouts of {@link RetainedBarrier}, unless {@link #release} is called first */
+    HeldLiveMessages(EventLoop loop, Runnable timedOut) {
+        searchTimer = loop.schedule(1_000L * RetainedBarrier.SEARCH_MILLIS_MAX, () -> {
+            if (awaited.stream().noneMatch(flow -> flow.barrier.hasFound())) {
+                timedOut.run();
+            }
+        });
+        sendTimer = loop.schedule(1_000L * RetainedBarrier.SEND_MILLIS_MAX, timedOut);
+    }
+
+    /** Adds a message. Returns false if no further one fits. */
+    boolean add(Delivery delivery) {
+        deliveries.add(delivery);
+        bytes += delivery.message().sizeBytes();
+        return deliveries.size() < MESSAGES_MAX && bytes < BYTES_MAX;
+    }
+
+    /** Passes on all messages, in order. */
+    void release(Consumer<Delivery> receiver) {
+        searchTimer.cancel();
+        sendTimer.cancel();
+        deliveries.forEach(receiver);
+    }
+}
