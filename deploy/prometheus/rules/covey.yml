@@ -237,7 +237,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} sessions on {{ $labels.instance }} are stuck with undelivered messages"
-          description: "Automatic retries did not help, which indicates a bug in the broker. Save the output of /api/v1/sessions/{client-id} for a report, and reconnect the client."
+          description: "The node's log names the clients and what they wait for. Run `covey explain` for one of them, and see docs/troubleshooting.md."
 
       - alert: CoveyHintsLost
         expr: rate(covey_hints_reconciled_total{job="covey"}[15m]) > 10

@@ -389,8 +389,7 @@ final class Shard implements ShardLifecycle {
             NodeSettings settings = ports.settings;
             this.authenticator = ports.authenticator;
             this.leaseMillis = settings.membership().leaseMillis();
-            this.monitor =
-                    new DeliveryMonitor(clock, events, settings.maintenance().stuckMillis());
+            this.monitor = new DeliveryMonitor(loop, clock, events, settings.maintenance());
             this.unread = new UnreadMemoryBudget(settings.waiting().unreadBytesMax());
             this.groups = new GroupCommands(self, lanes, settings.shared(), limits, legacy);
             this.table = new ShardSubscriptions(

@@ -160,7 +160,8 @@ public final class TestBuckets {
                         grant.nextSequence(),
                         grant.flags(),
                         List.of(),
-                        new int[0]))
+                        new int[0],
+                        grant.waitsFor()))
                 .toList();
         return new BatchResult(result.results(), result.routes(), result.outbox(), reminders);
     }

@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A client and its connection, as packets: sends what a test says, keeps what comes, and acknowledges by itself unless told not to. */
@@ -48,6 +49,10 @@ public final class TestClient implements ClientConnection {
     public int receiveMaximum = 65_535;
     public int packetBytesMax;
     public boolean acknowledges = true;
+
+    /** Selects the payloads whose handler fails, so that they are not acknowledged. */
+    public Predicate<String> fails = payload -> false;
+
     public boolean isWritable = true;
 
     /** Whether each message makes the socket unwritable, as one that reaches the high-water mark does. */
@@ -100,6 +105,9 @@ public final class TestClient implements ClientConnection {
                 delivery.qos(),
                 dup,
                 delivery.retain()));
+        if (fails.test(new String(delivery.message().payload(), StandardCharsets.UTF_8))) {
+            return;
+        }
         if (acknowledges && delivery.qos() == QoS.AT_LEAST_ONCE) {
             later(new PubAck(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
         } else if (acknowledges && delivery.qos() == QoS.EXACTLY_ONCE) {

@@ -154,6 +154,7 @@ public final class TestCluster {
         public int reconciled;
         public int kicked;
         public int stuck;
+        public final List<String> stuckReports = new ArrayList<>();
         public final List<String> admitted = new ArrayList<>();
 
         @Override
@@ -207,6 +208,11 @@ public final class TestCluster {
         @Override
         public void sessionKicked() {
             kicked++;
+        }
+
+        @Override
+        public void sessionStuck(String clientId, String waitsFor) {
+            stuckReports.add(clientId + ": " + waitsFor);
         }
 
         @Override

@@ -22,6 +22,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.bucket.retained.AdminRecordIndex;
@@ -144,23 +145,19 @@ public final class Bucket {
         long now = Math.max(timeMillis(), applyContext.timeMillis());
         now += now == ReplicationStep.TIME_OF_BATCH ? 1 : 0;
         int formatAfter = Math.max(format, applyContext.format());
-        if (formatAfter < FormatVersion.GROUP_LOANS && batch.hasGroupCommand()) {
-            formatAfter = FormatVersion.GROUP_LOANS; // the sender has learned of the new version before this node
-        }
-        if (formatAfter < FormatVersion.RETAINED_SHAPES
-                && batch.commands().stream().anyMatch(MaintenanceCommand.IndexRetained.class::isInstance)) {
-            formatAfter = FormatVersion.RETAINED_SHAPES;
+        if (formatAfter < FormatVersion.NEWEST) {
+            formatAfter = Math.max(formatAfter, batch.formatMin());
         }
         ReplicationStep step = new ReplicationStep(
                 applyContext.self(),
                 owner,
                 version,
                 after,
-                limitsFor(batch, applyContext.limits()),
+                limitsFor(batch, applyContext.limits(), formatAfter),
                 now,
                 applyContext.pressure(),
                 applyContext.spill(),
-                formatAfter >= FormatVersion.BACKLOG_BUDGETS ? applyContext.delivery() : null,
+                applyContext.delivery() == null ? null : applyContext.delivery().at(formatAfter),
                 formatAfter);
         state.memoryAccount().setObserver(applyContext.observer());
         state.memoryAccount().drops().start();
@@ -176,8 +173,9 @@ public final class Bucket {
      * hold it once. The limit is raised by that difference and replicated in the {@link ReplicationStep}, so all
      * replicas make the same decision however they share payloads.
      */
-    private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active) {
+    private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active, int formatAfter) {
         BucketLimits base = active == null ? limits : active;
+        base = formatAfter < FormatVersion.MEMORY_SHARES ? base.withExhaustedShares(0) : base;
         if (base.queueOverflow() == QueueOverflow.REFUSE && enforcesLimits(batch)) {
             base = base.forTrimming();
         }
@@ -453,6 +451,21 @@ public final class Bucket {
     /** Returns how much of the node's {@code DeliveryBudget} this replica uses. */
     public long deliveryBytes() {
         return state.memoryAccount().delivery().bytes();
+    }
+
+    /** Returns how much this bucket uses of a share. */
+    public long bytesOf(MemoryShare share) {
+        return switch (share) {
+            case RETAINED -> state.retained().bytes() - state.retained().admin().bytes();
+            case DELAYED -> state.delayed().bytes();
+            case SUBSCRIPTIONS ->
+                state.index().excessBytes() + state.groups().current().excessBytes();
+        };
+    }
+
+    /** Returns the part of {@link #deliveryBytes} whose consumers have acknowledged nothing for a few seconds. */
+    public long stalledDeliveryBytes() {
+        return state.memoryAccount().delivery().stalledBytes();
     }
 
     /** Returns the size of all messages in flight. A message counts once for each session. */

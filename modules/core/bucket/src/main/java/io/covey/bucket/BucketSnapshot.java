@@ -23,7 +23,7 @@ final class BucketSnapshot {
 
     static void write(BucketState state, BatchRetryCache senders, ByteWriter out, int format) {
         out.i64(state.timeMillis());
-        QueueEncoder queues = state.newEncoder(out);
+        QueueEncoder queues = state.newEncoder(out, format);
         SessionSnapshot.write(state.sessions(), queues);
         state.groups().writeSnapshot(queues, format);
         SessionSnapshot.writeSuperseded(state.sessions(), out);

@@ -28,6 +28,7 @@ import io.covey.bucket.group.SharedMessageTransfer;
 import io.covey.bucket.legacy.Format8Groups;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.publish.MessageQueues;
 import io.covey.bucket.publish.SinkQueues;
@@ -119,7 +120,9 @@ public final class BucketState {
     void beginBatch(ReplicationStep step) {
         memoryAccount.setLimits(step.limits(), step.pressure());
         memoryAccount.setFormat(step.format());
-        memoryAccount.delivery().beginBatch(step.delivery());
+        memoryAccount
+                .delivery()
+                .beginBatch(step.delivery(), step.format() >= FormatVersion.STALLED_CONSUMERS ? timeMillis : 0);
         spiller.beginBatch(step);
         batchOwner = step.owner();
     }
@@ -340,8 +343,8 @@ public final class BucketState {
     }
 
     /** Starts a snapshot or a fragment. Only the latest encoder may be used. */
-    QueueEncoder newEncoder(ByteWriter out) {
-        return new QueueEncoder(out, ++snapshotPasses, timeMillis);
+    QueueEncoder newEncoder(ByteWriter out, int format) {
+        return new QueueEncoder(out, ++snapshotPasses, timeMillis, format);
     }
 
     SpillIndex spillIndex() {

@@ -115,7 +115,7 @@ public final class Redistribution {
         sections.forEach(section -> targets.addAll(section.partitions()));
         for (int target : targets) {
             SplicedBytes bytes = new SplicedBytes(FIRST_CAPACITY, new PayloadReferences());
-            QueueEncoder encoder = state.newEncoder(bytes.writer());
+            QueueEncoder encoder = state.newEncoder(bytes.writer(), FormatVersion.NEWEST);
             sections.forEach(section -> section.write(target, encoder));
             fragments.accept(target, bytes);
         }

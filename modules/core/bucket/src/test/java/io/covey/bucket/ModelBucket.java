@@ -12,6 +12,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
@@ -58,6 +59,17 @@ public final class ModelBucket {
         long handedTo;
 
         boolean received;
+
+        /** The sequence that a waiting entry must get again, or 0. */
+        long parked;
+
+        boolean isPlaceholder() {
+            return message.topic().isEmpty();
+        }
+
+        boolean isExpired(long now) {
+            return sequence == 0 && parked == 0 && message.expiresAtMillis() <= now;
+        }
     }
 
     static final class Session {
@@ -76,6 +88,8 @@ public final class ModelBucket {
         final List<Subscription> subscriptions = new ArrayList<>();
         List<Entry> queue = new ArrayList<>();
         long nextSequence = 1;
+        long parkedBelow;
+        boolean parkedQos2;
         final Map<Integer, Long> receipts = new LinkedHashMap<>();
         long nextNumber = 1;
         long droppedByLimit;
@@ -89,6 +103,10 @@ public final class ModelBucket {
 
         long handed() {
             return queue.stream().filter(entry -> entry.sequence > 0).count();
+        }
+
+        long messages() {
+            return queue.stream().filter(entry -> !entry.isPlaceholder()).count();
         }
 
         long floor() {
@@ -158,6 +176,7 @@ public final class ModelBucket {
             for (Session session : List.copyOf(sessions.values())) {
                 if (session.owner != null && session.owner.node() == gone.node()) {
                     endConnection(session, true);
+                    park(session);
                 }
             }
             predecessors
@@ -316,7 +335,9 @@ public final class ModelBucket {
                 handed.entries(),
                 session.nextSequence,
                 receipts,
-                List.copyOf(session.subscriptions));
+                List.copyOf(session.subscriptions),
+                List.of(),
+                session.nextSequence < session.parkedBelow ? session.parkedBelow : 0);
     }
 
     private void remind(String clientId) {
@@ -354,7 +375,26 @@ public final class ModelBucket {
             session.expirySeconds = close.expirySeconds();
         }
         endConnection(session, close.publishWill());
+        park(session);
         return new Result.SessionClosed(!sessions.containsKey(close.clientId()));
+    }
+
+    private static void park(Session session) {
+        session.queue.forEach(entry -> entry.handedTo = 0);
+        session.parkedBelow = Math.max(session.parkedBelow, session.nextSequence);
+        for (int i = (int) session.handed() - 1; i >= 0; i--) {
+            Entry entry = session.queue.get(i);
+            if (entry.sequence != session.nextSequence - 1 || (entry.received && !entry.isPlaceholder())) {
+                return;
+            }
+            entry.parked = --session.nextSequence;
+            entry.sequence = 0;
+            if (entry.isPlaceholder()) {
+                session.queue.remove(i);
+            } else {
+                session.parkedQos2 |= entry.qos == QoS.EXACTLY_ONCE;
+            }
+        }
     }
 
     private void endConnection(Session session, boolean publishWill) {
@@ -409,7 +449,7 @@ public final class ModelBucket {
                 publishWill(session);
             }
             long before = session.queue.size();
-            session.queue.removeIf(entry -> entry.sequence == 0 && entry.message.expiresAtMillis() <= now);
+            session.queue.removeIf(entry -> entry.isExpired(now));
             session.droppedByExpiry += before - session.queue.size();
         }
         retained.values().removeIf(message -> message.expiresAtMillis() <= now);
@@ -489,7 +529,7 @@ public final class ModelBucket {
     }
 
     private boolean isFull(Session session) {
-        return session.queue.size() >= limits.queueMessagesMax();
+        return session.messages() >= limits.queueMessagesMax();
     }
 
     private Entry queue(Session session, Message message, QoS qos, boolean retain, int[] ids, boolean atOnce) {
@@ -516,7 +556,11 @@ public final class ModelBucket {
         entry.ids = ids;
         boolean first = session.queue.stream().allMatch(other -> other.sequence > 0);
         session.queue.add(entry);
-        if (atOnce && first && session.owner != null && session.handed() < session.window) {
+        if (atOnce
+                && first
+                && session.owner != null
+                && session.nextSequence >= session.parkedBelow
+                && session.handed() < session.window) {
             hand(session, entry);
         }
         return entry;
@@ -524,7 +568,8 @@ public final class ModelBucket {
 
     private static void hand(Session session, Entry entry) {
         entry.sequence = session.nextSequence++;
-        entry.handedTo = session.epoch;
+        entry.handedTo = entry.sequence < session.parkedBelow ? 0 : session.epoch;
+        entry.parked = 0;
     }
 
     private Result acknowledge(Session session, Command.Acknowledge acknowledge) {
@@ -542,34 +587,47 @@ public final class ModelBucket {
 
     /** Hands out waiting messages, and lists them after those that were handed out before, from this sequence on. */
     private Result.Dispatched handed(Session session, long fromSequence) {
-        List<QueueEntry> list = new ArrayList<>();
-        List<Entry> kept = new ArrayList<>();
-        boolean full = session.owner == null;
-        for (Entry entry : session.queue) {
-            boolean handedNow = false;
-            if (entry.sequence == 0 && !full) {
-                if (entry.message.expiresAtMillis() <= now) {
-                    session.droppedByExpiry++;
-                    continue;
-                }
-                full = session.handed() >= session.window;
-                if (!full) {
-                    hand(session, entry);
-                    handedNow = true;
-                }
-            }
-            kept.add(entry);
-            if (handedNow || entry.sequence > 0 && entry.sequence >= fromSequence) {
-                list.add(new QueueEntry(
+        long from = Math.min(fromSequence, session.nextSequence);
+        boolean more = session.owner != null;
+        while (more) {
+            more = handNext(session);
+        }
+        List<QueueEntry> list = session.queue.stream()
+                .filter(entry -> entry.sequence > 0 && entry.sequence >= from)
+                .map(entry -> new QueueEntry(
                         entry.sequence,
                         new Delivery(entry.message, entry.qos, entry.retain, entry.ids),
                         entry.received ? QueueEntry.State.RECEIVED : QueueEntry.State.HANDED,
-                        entry.handedTo != session.epoch));
-            }
-        }
-        session.queue = kept;
+                        entry.handedTo != session.epoch))
+                .toList();
         int waiting = (int) (session.queue.size() - session.handed());
         return new Result.Dispatched(list, session.nextSequence, waiting);
+    }
+
+    /** Hands out or drops the first waiting message, or fills the place of a parked one. Returns false if it cannot. */
+    private boolean handNext(Session session) {
+        int position = (int) session.handed();
+        Entry entry = position < session.queue.size() ? session.queue.get(position) : null;
+        if (entry != null && entry.isExpired(now)) {
+            session.droppedByExpiry++;
+            session.queue.remove(position);
+            return true;
+        }
+        boolean gone =
+                session.nextSequence < session.parkedBelow && (entry == null || entry.parked != session.nextSequence);
+        if (position >= session.window || (entry == null && !gone)) {
+            return false;
+        }
+        if (gone) {
+            entry = new Entry();
+            entry.qos = session.parkedQos2 ? QoS.EXACTLY_ONCE : QoS.AT_MOST_ONCE;
+            entry.message = new Message("", new byte[0], entry.qos, false, Properties.EMPTY, now, Message.NEVER);
+            entry.ids = new int[0];
+            entry.received = session.parkedQos2;
+            session.queue.add(position, entry);
+        }
+        hand(session, entry);
+        return true;
     }
 
     private static Result subscribe(Session session, Command.Subscribe subscribe) {
@@ -657,12 +715,12 @@ public final class ModelBucket {
                 session.disconnectedAt,
                 List.copyOf(session.subscriptions),
                 new Result.QueueStatistics(
-                        session.queue.size(),
+                        (int) session.messages(),
                         0,
                         session.queue.isEmpty()
                                 ? -1
                                 : session.queue.get(0).message.publishedAtMillis(),
-                        (int) session.handed(),
+                        (int) (session.handed() + session.messages() - session.queue.size()),
                         session.droppedByLimit,
                         session.droppedByExpiry),
                 session.receipts.size()));

@@ -156,7 +156,7 @@ public final class RandomGroupCommands {
         GroupCommand.Attach feed = close ? feeds.remove(index / 2) : feeds.get(index);
         long id = feed.connection().feed();
         long next = nextSequences.getOrDefault(id, 1L);
-        int flags = close ? LoanReport.CLOSED : random.nextInt(1 << random.nextInt(8)) & ~LoanReport.CLOSED;
+        int flags = close ? LoanReport.CLOSED : random.nextInt(1 << random.nextInt(9)) & ~LoanReport.CLOSED;
         LoanReport.Recall recall = random.nextInt(4) > 0
                 ? null
                 : new LoanReport.Recall(
@@ -174,6 +174,7 @@ public final class RandomGroupCommands {
                 sequences(next),
                 sequences(next),
                 sequences(next),
+                random.nextInt(4) == 0 ? sequences(next) : new long[0],
                 recall);
         return new GroupCommand.Settle(feed.queue(), feed.connection().shard(), List.of(report));
     }

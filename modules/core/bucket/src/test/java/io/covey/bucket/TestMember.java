@@ -81,7 +81,7 @@ public final class TestMember {
 
     private void report(int flags, long[] completed, long[] begun, long[] transferred) {
         LoanReport report =
-                new LoanReport(connection.feed(), window, flags, received, completed, begun, transferred, null);
+                new LoanReport(connection.feed(), window, flags, received, completed, begun, transferred, NONE, null);
         bucket.runQuietly(new GroupCommand.Settle(queue, connection.shard(), List.of(report)));
     }
 }

@@ -21,8 +21,8 @@ public final class SharedSubscriptionKeys {
             .list("");
 
     public static final Key<Duration> STALL_TIMEOUT = KEYS.define("mqtt.shared.stall-timeout")
-            .describe("how long a sticky or hashed group waits for a member that acknowledges nothing, before other"
-                    + " members get its later messages")
+            .describe("how long a sticky or hashed group waits for a member that acknowledges nothing or skips a"
+                    + " message, before other members get the later messages")
             .tuning()
             .duration(Unit.SECONDS, 30, 1, 86_400);
 

@@ -59,6 +59,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private final Map<Integer, ShardMetrics> shards = new ConcurrentHashMap<>();
     private final LongAdder[] drops = new LongAdder[DropReason.values().length];
     private final DropLog dropLog = new DropLog(LOG::warn);
+    final DeliveryLog deliveryLog = new DeliveryLog();
     private final ClientLog clientLog = new ClientLog(LOG::info);
     private final ClientHistory history = new ClientHistory();
     private volatile boolean userNamesHidden;

@@ -429,8 +429,7 @@ public enum Metric {
             "mqtt_stuck_sessions",
             "sessions on this node that have queued messages and a free window, but were sent nothing for"
                     + " `mqtt.session.stuck-after`",
-            "Above 0 for minutes indicates a bug. Save /api/v1/sessions/{client-id} for a report, and"
-                    + " reconnect the client."),
+            "The log and `covey explain` say what they wait for."),
     SESSIONS_KICKED(
             Kind.COUNTER,
             "mqtt_sessions_kicked_total",

@@ -173,6 +173,16 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
+    public void sessionStuck(String clientId, String waitsFor) {
+        node.deliveryLog.stuck(clientId, waitsFor);
+    }
+
+    @Override
+    public void messageSkipped(String clientId, String filter, String topic) {
+        node.deliveryLog.skipped(clientId, filter, topic);
+    }
+
+    @Override
     public void sessionKicked() {
         add(KICKED, 1);
     }

@@ -60,7 +60,13 @@ class TakeoverLogTest {
         return new SessionReport(
                 new SessionDescription(clientId, 2, new ShardAddress(1, 0), 0, -1, List.of(), QueueStatistics.NONE, 0),
                 new LiveConnection(
-                        view, "tcp", address, List.of(), Map.of(), -1, new LiveConnection.StuckStatus(false, 0, -1)),
+                        view,
+                        "tcp",
+                        address,
+                        List.of(),
+                        Map.of(),
+                        -1,
+                        new LiveConnection.StuckStatus(false, 0, -1, null)),
                 true);
     }
 

@@ -50,6 +50,7 @@ public final class BucketMemoryTracker {
     private final AtomicReferenceArray<@Nullable ReplicaUsage> replicas;
     private final SharedPayloads payloads;
     private final DeliveryMemory delivery;
+    private final MemoryShares shares;
 
     /** The bytes of all replicas without their large payloads. */
     private final AtomicLong bytes = new AtomicLong();
@@ -144,6 +145,7 @@ public final class BucketMemoryTracker {
         this.replicas = new AtomicReferenceArray<>(partitions);
         this.payloads = new SharedPayloads(partitions);
         this.delivery = new DeliveryMemory(partitions, bytesMax);
+        this.shares = new MemoryShares(partitions, bytesMax);
         this.scannedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
         this.comparedWith = new BucketLimits[partitions];
@@ -172,6 +174,15 @@ public final class BucketMemoryTracker {
     /** Returns the limits for the next batch of an owned bucket, or null if none were set. */
     public @Nullable BucketLimits limits() {
         return limitsKnown.getAsBoolean() ? limits : limitsWithoutDrops;
+    }
+
+    /** Like {@link #limits()}, with the shares that the bucket must not grow. Call it on the partition's thread. */
+    public @Nullable BucketLimits limits(int partition) {
+        if (bytes() >= bytesMax && !evictsFromMemory()) {
+            shares.warnFull(bytes());
+        }
+        BucketLimits active = limits();
+        return active == null ? null : shares.restrict(partition, active);
     }
 
     public DeliveryMemory delivery() {
@@ -306,7 +317,8 @@ public final class BucketMemoryTracker {
             delivery.countThrottledBatch();
         }
         payloads.track(partition, bucket);
-        delivery.track(partition, bucket.deliveryBytes());
+        delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
+        shares.track(partition, bucket);
         BucketStatistics now = bucket.statistics();
         BucketStatistics before = update(
                 partition,
@@ -375,7 +387,8 @@ public final class BucketMemoryTracker {
     public void replicated(int partition, Bucket bucket) {
         observe(partition, bucket);
         payloads.track(partition, bucket);
-        delivery.track(partition, bucket.deliveryBytes());
+        delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
+        shares.track(partition, bucket);
         update(
                 partition,
                 new ReplicaUsage(
@@ -392,7 +405,8 @@ public final class BucketMemoryTracker {
     /** Removes the statistics of a partition of which this node no longer has a replica. */
     public void removed(int partition) {
         payloads.forget(partition);
-        delivery.track(partition, 0);
+        delivery.track(partition, 0, 0);
+        shares.track(partition, null);
         update(partition, null);
     }
 

@@ -16,6 +16,8 @@ public final class DeliveryMemory {
     private final long bytesMax;
     private final AtomicLongArray partitionBytes;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLongArray partitionStalledBytes;
+    private final AtomicLong stalledBytes = new AtomicLong();
     private final LongAdder throttledBatches = new LongAdder();
     private final LongAdder throttledLoads = new LongAdder();
     private volatile LongSupplier diskLimit = () -> Long.MAX_VALUE;
@@ -23,17 +25,23 @@ public final class DeliveryMemory {
     DeliveryMemory(int partitions, long memoryLimit) {
         bytesMax = memoryLimit / MEMORY_DIVISOR;
         partitionBytes = new AtomicLongArray(partitions);
+        partitionStalledBytes = new AtomicLongArray(partitions);
     }
 
     /** Returns the budget for the next batch of an owned bucket. */
     public DeliveryBudget budget(int partition) {
         // A group's messages are written again when they move to a member, so a full disk limits them too.
         return new DeliveryBudget(
-                Math.min(bytesMax, diskBytesMax()), Math.max(0, bytes.get() - partitionBytes.get(partition)));
+                Math.min(bytesMax, diskBytesMax()),
+                Math.max(0, bytes.get() - partitionBytes.get(partition)),
+                Math.max(0, stalledBytes.get()));
     }
 
-    /** Records what a replica uses. */
-    void track(int partition, long used) {
+    /** Records what a replica uses, and how much of that its stalled consumers hold. */
+    void track(int partition, long used, long stalled) {
+        if (stalled != partitionStalledBytes.get(partition)) {
+            stalledBytes.addAndGet(stalled - partitionStalledBytes.getAndSet(partition, stalled));
+        }
         if (used != partitionBytes.get(partition)) {
             bytes.addAndGet(used - partitionBytes.getAndSet(partition, used));
         }

@@ -318,7 +318,7 @@ public final class LocalBuckets implements AutoCloseable {
                 load.pressure(work.partition, work.batch),
                 load.observer(),
                 spill.decide(work.partition, bucket),
-                load.limits(),
+                load.limits(work.partition),
                 load.delivery().budget(work.partition),
                 format);
         BatchOutcome outcome = bucket.apply(work.batch, context);

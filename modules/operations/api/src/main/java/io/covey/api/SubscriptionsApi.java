@@ -120,7 +120,7 @@ public final class SubscriptionsApi {
             String clientId,
             boolean connected,
             @Doc("whether it is overdue, or much slower than the median member") boolean lagging,
-            @Doc("any of busy, overdue, denied-topics and size-limit") List<String> conditions,
+            @Doc("any of busy, overdue, denied-topics, size-limit and skipped") List<String> conditions,
             @Doc("its unacknowledged and prefetched messages") long held,
             @Doc("the publish time of the oldest one, except QoS 2 messages in its session") @Nullable Instant oldestAt,
             @Doc("the messages that its connection has completed") long completed,

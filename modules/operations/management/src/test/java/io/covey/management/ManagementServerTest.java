@@ -504,7 +504,7 @@ class ManagementServerTest {
                         List.of(),
                         Map.of(ConnectionEvent.DROPPED_EXPIRED, 2L, ConnectionEvent.DROPPED_TOO_LARGE, 1L),
                         1_000,
-                        new LiveConnection.StuckStatus(false, 2, 60_000)),
+                        new LiveConnection.StuckStatus(false, 2, 60_000, null)),
                 true));
 
         JsonObject json = json("/api/v1/sessions/c", 200);

@@ -37,7 +37,11 @@ class RebalanceTest {
         try (ClusterProcesses cluster = ClusterProcesses.startFirst(
                         FIRST,
                         FIRST + 1,
-                        List.of("cluster.partitions=" + PARTITIONS, "mqtt.bucket.bytes=" + (2L * BUCKET_MIB << 20)),
+                        List.of(
+                                "cluster.partitions=" + PARTITIONS,
+                                "mqtt.bucket.bytes=" + (2L * BUCKET_MIB << 20),
+                                // The ballast exceeds the default share of retained messages.
+                                "mqtt.retained.bytes=" + (2L * PARTITIONS * BUCKET_MIB << 20)),
                         List.of("-Xmx" + (448 + PARTITIONS * BUCKET_MIB * 4) + "m"));
                 NumberedTraffic traffic = new NumberedTraffic();
                 Probe probe = cluster.probe(0, Mqtt.V5)) {

@@ -1,6 +1,7 @@
 package io.covey.broker.delivery;
 
 import io.covey.broker.link.LiveConnection;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +33,18 @@ public final class DeliveryProgress {
     }
 
     /** Records that the bucket has handed out messages that have not arrived. */
-    public void behind(boolean hasRoom, long nowMillis) {
-        if (stuck == null) {
-            stuck = monitor.newDetector();
-        }
-        stuck.behind(hasRoom, nowMillis);
+    public void behind(String clientId, boolean hasRoom, long nowMillis) {
+        detector().behind(clientId, hasRoom, nowMillis);
+    }
+
+    /** Records why the bucket does not dispatch a message. */
+    public void waitsFor(String clientId, DeliveryWait wait, boolean hasRoom, long nowMillis) {
+        detector().waitsFor(clientId, wait, hasRoom, nowMillis);
+    }
+
+    private StuckSessionDetector detector() {
+        stuck = stuck == null ? monitor.newDetector() : stuck;
+        return stuck;
     }
 
     /** Records a fetch whose oldest message was published at the given time. */
@@ -62,6 +70,7 @@ public final class DeliveryProgress {
         StuckSessionDetector watch = stuck;
         return watch == null
                 ? LiveConnection.StuckStatus.NEVER
-                : new LiveConnection.StuckStatus(watch.isStuck(), watch.times(), watch.foundAtMillis());
+                : new LiveConnection.StuckStatus(
+                        watch.isStuck(), watch.times(), watch.foundAtMillis(), watch.waitsFor());
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.broker.delivery;
 
 import io.covey.broker.registry.SessionHandle;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.protocol.Delivery;
 
 /** A connection as the consumer of its session's queue. */
@@ -27,4 +28,7 @@ public interface QueueConsumer {
 
     /** Fetches the messages that the bucket has dispatched but that have not arrived. */
     void fetchMissing();
+
+    /** Records why a stored message is not dispatched to the connection. */
+    default void waitsFor(DeliveryWait wait) {}
 }

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Periodically compares what the buckets have handed out to this shard's connections with what has arrived, so that a
@@ -129,7 +131,9 @@ public final class Reconciler {
         if (!(result instanceof Result.Reconciled reconciled)) {
             throw new IllegalStateException("unexpected result for Reconcile: " + result);
         }
-        if (reconciled.behind().isEmpty() && reconciled.fenced().isEmpty()) {
+        if (reconciled.behind().isEmpty()
+                && reconciled.fenced().isEmpty()
+                && reconciled.waiting().isEmpty()) {
             return;
         }
         Map<String, Command.Reconcile.ConnectionProgress> progress = new HashMap<>();
@@ -142,16 +146,22 @@ public final class Reconciler {
             }
         }
         for (String clientId : reconciled.behind()) {
-            QueueConsumer.Session connection = registry.current(clientId);
-            Command.Reconcile.ConnectionProgress then = progress.get(clientId);
-            // A connection that has received messages meanwhile was only busy. If it is stuck, the next round finds it.
-            if (connection != null
-                    && then != null
-                    && connection.isOpen()
-                    && connection.epoch() == then.epoch()
-                    && connection.consumer().nextSequence() == then.nextSequence()) {
-                connection.consumer().fetchMissing();
-            }
+            unlessProgressed(progress.get(clientId), QueueConsumer::fetchMissing);
+        }
+        for (Result.Reconciled.Waiting each : reconciled.waiting()) {
+            unlessProgressed(progress.get(each.clientId()), consumer -> consumer.waitsFor(each.reason()));
+        }
+    }
+
+    /** A connection that has received messages meanwhile was only busy. If it is stuck, the next round finds it. */
+    private void unlessProgressed(Command.Reconcile.@Nullable ConnectionProgress then, Consumer<QueueConsumer> action) {
+        QueueConsumer.Session connection = then == null ? null : registry.current(then.clientId());
+        if (then != null
+                && connection != null
+                && connection.isOpen()
+                && connection.epoch() == then.epoch()
+                && connection.consumer().nextSequence() == then.nextSequence()) {
+            action.accept(connection.consumer());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.broker.link;
 
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ByteReader;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a client's connection, for the management API.
@@ -27,16 +29,20 @@ public record LiveConnection(
         Map<ConnectionEvent, Long> drops,
         long sentAtMillis,
         StuckStatus stuck) {
+    // The flags of an encoded StuckStatus.
+    private static final int STUCK = 1;
+    private static final int WITH_WAIT = 2;
 
     /**
      * Whether queued messages could be sent but are not.
      *
      * @param now whether the session is stuck now
-     * @param times how often it was found stuck and its queue was fetched again
+     * @param times how often it was found stuck
      * @param lastAtMillis the cluster time at which it was last found stuck, or -1
+     * @param waitsFor why the bucket does not dispatch the next message, or null
      */
-    public record StuckStatus(boolean now, int times, long lastAtMillis) {
-        public static final StuckStatus NEVER = new StuckStatus(false, 0, -1);
+    public record StuckStatus(boolean now, int times, long lastAtMillis, @Nullable DeliveryWait waitsFor) {
+        public static final StuckStatus NEVER = new StuckStatus(false, 0, -1, null);
     }
 
     public LiveConnection {
@@ -55,7 +61,11 @@ public record LiveConnection(
         ListCodec.write(subscriptions, (to, subscription) -> subscription.write(to), out);
         out.varInt(drops.size());
         drops.forEach((event, count) -> out.u8(wireValue(event).ordinal()).varLong(count));
-        out.i64(sentAtMillis).bool(stuck.now).varInt(stuck.times).i64(stuck.lastAtMillis);
+        out.i64(sentAtMillis).u8((stuck.now ? STUCK : 0) | (stuck.waitsFor == null ? 0 : WITH_WAIT));
+        out.varInt(stuck.times).i64(stuck.lastAtMillis);
+        if (stuck.waitsFor != null) {
+            stuck.waitsFor.write(out);
+        }
     }
 
     static LiveConnection read(ByteReader in) {
@@ -79,7 +89,9 @@ public record LiveConnection(
             drops.put(fromWireValue(of(ConnectionEvent.values(), in.u8())), in.varLong());
         }
         long sentAtMillis = in.i64();
-        StuckStatus stuck = new StuckStatus(in.bool(), in.varInt(), in.i64());
+        int flags = in.u8();
+        StuckStatus stuck = new StuckStatus(
+                (flags & STUCK) != 0, in.varInt(), in.i64(), (flags & WITH_WAIT) == 0 ? null : DeliveryWait.read(in));
         return new LiveConnection(view, listener, remoteAddress, subscriptions, drops, sentAtMillis, stuck);
     }
 

@@ -16,7 +16,9 @@ public enum SendState {
     NOT_WRITABLE("socket not writable: the client is a slow consumer"),
     /** The client has reached its limit of unacknowledged messages. */
     WINDOW_FULL("window full"),
-    /** Messages are queued and deliverable, but none has been sent for a long time. This is a bug. */
+    /** The window has space, and the next message waits for something else. */
+    WAITING("the window has space"),
+    /** Messages are queued and the window has space, but none has been sent for a long time. */
     STUCK("stuck: messages are queued and the window has space, but none are sent; retrying every few seconds"),
     /** Messages are queued and deliverable. */
     SENDING("messages are being sent");

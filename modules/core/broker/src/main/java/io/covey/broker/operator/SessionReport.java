@@ -2,6 +2,7 @@ package io.covey.broker.operator;
 
 import io.covey.broker.link.LiveConnection;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -38,7 +39,7 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
             return ownerAnswered ? SendState.CONNECTION_CHANGING : SendState.CONNECTION_UNKNOWN;
         }
         ConnectionSnapshot view = live.view();
-        if (waiting() == 0) {
+        if (waiting() == 0 && waitsFor() == null && !live.stuck().now()) { // a group's messages are not counted
             return subscriptions().isEmpty() ? SendState.NO_SUBSCRIPTION : SendState.QUEUE_EMPTY;
         }
         if (!view.writable()) {
@@ -47,12 +48,24 @@ public record SessionReport(SessionDescription session, @Nullable LiveConnection
         if (view.inFlight() >= view.receiveMaximum()) {
             return SendState.WINDOW_FULL;
         }
-        return live.stuck().now() ? SendState.STUCK : SendState.SENDING;
+        if (live.stuck().now()) {
+            return SendState.STUCK;
+        }
+        return waitsFor() == null ? SendState.SENDING : SendState.WAITING;
+    }
+
+    /** Returns why the next message is not dispatched although the window has space, or null. */
+    public @Nullable DeliveryWait waitsFor() {
+        return live == null ? null : live.stuck().waitsFor();
     }
 
     /** Describes {@link #state}, with the number of outstanding acknowledgements if relevant. */
     public String reason() {
         SendState state = state();
+        DeliveryWait wait = waitsFor();
+        if (wait != null && (state == SendState.STUCK || state == SendState.WAITING)) {
+            return (state == SendState.STUCK ? "stuck: waiting for " : "waiting for ") + wait.description();
+        }
         int inFlight = live == null ? 0 : live.view().inFlight();
         return state == SendState.WINDOW_FULL || state == SendState.QUEUE_EMPTY && inFlight > 0
                 ? state.description() + ", waiting for " + inFlight + " acknowledgements"

@@ -153,7 +153,17 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     }
 
     @Override
+    public void skipped(String filter, String topic) {
+        session.events().messageSkipped(clientId(), filter, topic);
+    }
+
+    @Override
+    public void closeForPacketId() {
+        session.shutDown(ReasonCode.QUOTA_EXCEEDED);
+    }
+
+    @Override
     public void groupBehind() {
-        progress.behind(session.protocol().canSendNow(), clock.nowMillis());
+        progress.behind(clientId(), session.protocol().canSendNow(), clock.nowMillis());
     }
 }

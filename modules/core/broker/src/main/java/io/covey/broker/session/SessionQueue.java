@@ -8,6 +8,7 @@ import io.covey.broker.shared.SharedMemberships;
 import io.covey.broker.subscribe.ConnectionSubscriptions;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Delivery;
 import java.util.List;
@@ -126,8 +127,13 @@ final class SessionQueue implements QueueConsumer {
 
     @Override
     public void fetchMissing() { // [persist before delivery]
-        progress.behind(client.protocol().canSendNow(), clock.nowMillis());
+        progress.behind(client.clientId(), client.protocol().canSendNow(), clock.nowMillis());
         fetch(client.protocol().nextSequence());
+    }
+
+    @Override
+    public void waitsFor(DeliveryWait wait) {
+        progress.waitsFor(client.clientId(), wait, client.protocol().canSendNow(), clock.nowMillis());
     }
 
     /** Fetches the handed-out messages from this sequence number on. */

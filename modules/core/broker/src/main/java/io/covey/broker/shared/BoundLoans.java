@@ -11,6 +11,7 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
@@ -167,12 +168,20 @@ final class BoundLoans {
     void follow(LentDeliveries client) {
         for (LentMessage next = unsent.peek(); next != null && isSent(next, client); next = unsent.peek()) {
             inSession.add(unsent.remove());
+            consumer.sent(next);
         }
         for (LentMessage next = inSession.peek();
                 next != null && client.hasCompleted(next.sessionFrom, next.sessionTo);
                 next = inSession.peek()) {
             inSession.remove().completed();
         }
+    }
+
+    /** Completes the messages that the client has acknowledged out of order. Scans all that the session has sent. */
+    void followAll(LentDeliveries client) {
+        List<LentMessage> completed = new ArrayList<>(0);
+        inSession.removeIf(each -> client.hasCompleted(each.sessionFrom, each.sessionTo) && completed.add(each));
+        completed.forEach(LentMessage::completed);
     }
 
     private boolean isSent(LentMessage message, LentDeliveries client) {

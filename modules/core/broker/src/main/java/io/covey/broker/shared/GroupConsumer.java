@@ -2,6 +2,8 @@ package io.covey.broker.shared;
 
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
 import io.covey.connection.delivery.LentDeliveries;
@@ -39,6 +41,8 @@ final class GroupConsumer {
     private final GroupConsumers shard;
     private final ArrayDeque<LentMessage> prefetched = new ArrayDeque<>(1);
     private final BoundLoans bound;
+    private final StallDetector stalls;
+    private final ThrottledFeeds throttled = new ThrottledFeeds();
     private Subscription subscription;
     private int[] subscriptionIds;
 
@@ -75,13 +79,13 @@ final class GroupConsumer {
     private boolean ticking;
     private int ticks;
     private int failedAttaches;
-    private int progressAtTick;
 
     GroupConsumer(SharedMemberships owner, GroupMember connection, GroupConsumers shard, Subscription subscription) {
         this.owner = owner;
         this.connection = connection;
         this.shard = shard;
         this.bound = new BoundLoans(this, connection, shard);
+        this.stalls = new StallDetector(shard.policies.stallMillis());
         this.subscription = subscription;
         this.subscriptionIds = LocalSubscriptions.idsOf(subscription);
     }
@@ -109,8 +113,8 @@ final class GroupConsumer {
         return inheritedBelow != UNKNOWN;
     }
 
-    int flags() {
-        return flags;
+    int flags(LoanFeed feed) {
+        return throttled.isStarved(feed) ? flags | LoanReport.STARVED : flags;
     }
 
     private boolean has(int flag) {
@@ -119,7 +123,7 @@ final class GroupConsumer {
 
     private void set(int flag, boolean on) {
         if (has(flag) != on) {
-            flags ^= flag;
+            flags = on ? flags | flag : flags & ~flag;
             forEachFeed(feed -> feed.report(true));
         }
     }
@@ -208,6 +212,9 @@ final class GroupConsumer {
         if (has(LoanReport.OVERDUE) && has(LoanReport.BUSY)) {
             return 0;
         }
+        if (stalls.isInTrial()) {
+            return feed.held() + (stalls.awaitsTrialMessage() ? 1 : 0);
+        }
         int total = Math.min(shard.policies.inFlightMax(), 2 * connection.receiveMaximum())
                 + Math.min(PREFETCH_MAX, Math.max(handled, handledBefore));
         int queues = feed.backlogged ? backloggedFeeds : feeds.length;
@@ -223,19 +230,29 @@ final class GroupConsumer {
     }
 
     void arrived(LoanFeed feed, long sequence, Message message, int slot) {
-        if (inFlight == 0 && prefetched.isEmpty()) {
-            progressAtTick = ticks;
+        boolean idle = inFlight == (has(LoanReport.OVERDUE) ? 0 : stalls.skipped()) || stalls.awaitsTrialMessage();
+        if (idle && prefetched.isEmpty()) {
+            stalls.restart(ticks);
         }
+        throttled.delivered(feed);
         prefetched.add(new LentMessage(feed, sequence, message, slot, ticks));
         wake();
     }
 
+    /** Records that a message is being sent to the client. */
+    void sent(LentMessage message) {
+        stalls.sent(message, ticks);
+    }
+
     void completed(LentMessage message) {
+        if (stalls.isInTrial()) {
+            forEachFeed(feed -> feed.report(true)); // with the usual window
+        }
         inFlight--;
         downgraded -= message.downgraded ? 1 : 0;
         handled++;
-        progressAtTick = ticks;
-        message.feed.complete(message.sequence);
+        stalls.completed(message, ticks);
+        message.feed.complete(message);
     }
 
     void begun(List<LentMessage> messages, Result.Settled.Outcome outcome) {
@@ -292,6 +309,7 @@ final class GroupConsumer {
                 && (inFlight > 0
                         || !prefetched.isEmpty()
                         || has(LoanReport.BUSY | LoanReport.OVERDUE)
+                        || !throttled.isEmpty()
                         || !has(LoanReport.RESUMED));
         return !active;
     }
@@ -314,18 +332,37 @@ final class GroupConsumer {
         if (has(LoanReport.BUSY | LoanReport.OVERDUE) && prefetched.isEmpty() && hasCapacity(client)) {
             set(LoanReport.BUSY, false);
         }
-        if (has(LoanReport.OVERDUE) && (progressAtTick == ticks || inFlight == 0) && !has(LoanReport.BUSY)) {
+        if (has(LoanReport.OVERDUE) && (stalls.hasProgressedAt(ticks) || inFlight == 0) && !has(LoanReport.BUSY)) {
             set(LoanReport.OVERDUE, false);
+        }
+        if (inFlight == stalls.skipped() && prefetched.isEmpty() && throttled.requestOne()) {
+            wake();
         }
         closeIfComplete();
         return sent;
+    }
+
+    /** Records why a queue lends nothing, unless the client could not take a message anyway. */
+    void waitsFor(DeliveryWait wait) {
+        LentDeliveries client = connection.lent();
+        if (client != null && prefetched.isEmpty() && hasCapacity(client) && !has(LoanReport.OVERDUE)) {
+            connection.queue().waitsFor(wait);
+        }
+    }
+
+    /** Notes that only the delivery budget keeps a message of this queue from the member. */
+    void throttled(LoanFeed feed) {
+        throttled.add(feed);
+        wake();
     }
 
     private boolean hasCapacity(LentDeliveries client) {
         return !paused
                 && !awaitsSession
                 && !awaitsDowngraded()
-                && inFlight < shard.policies.inFlightMax()
+                && (stalls.isInTrial()
+                        ? stalls.awaitsTrialMessage()
+                        : inFlight - stalls.skipped() < shard.policies.inFlightMax())
                 && client.quota() > bound.unsent.size()
                 && client.hasSentBelow(inheritedBelow);
     }
@@ -356,6 +393,7 @@ final class GroupConsumer {
             return false;
         }
         if (accepts(delivery, client)) {
+            sent(next);
             client.send(bound.unsent.remove(), delivery, shard.clock.nowMillis());
             bound.follow(client);
         } else {
@@ -380,12 +418,14 @@ final class GroupConsumer {
             reject(take(prefetched, next.feed), client);
         } else {
             prefetched.remove(next);
+            stalls.taken();
             inFlight++;
             if (delivery.qos() != QoS.AT_LEAST_ONCE) {
                 bound.begin(next, delivery);
             } else {
                 next.downgraded = next.message.qos() == QoS.EXACTLY_ONCE;
                 downgraded += next.downgraded ? 1 : 0;
+                sent(next);
                 client.send(next, delivery, shard.clock.nowMillis());
             }
         }
@@ -437,9 +477,12 @@ final class GroupConsumer {
             owner.rejoin(subscription);
         }
         attach();
+        throttled.withdrawRequest();
+        bound.followAll(client);
         pumpAll();
-        detectDelay();
+        detectDelay(client);
         boolean pending = inFlight > 0
+                || !throttled.isEmpty()
                 || !prefetched.isEmpty()
                 || handledBefore > 0
                 || has(LoanReport.BUSY)
@@ -457,17 +500,34 @@ final class GroupConsumer {
         }
     }
 
-    private void detectDelay() {
+    private void detectDelay(LentDeliveries client) {
         LentMessage oldest = prefetched.peek();
         if (oldest != null && ticks - oldest.arrivedAtTick >= BUSY_TICKS) {
             set(LoanReport.BUSY, true);
         }
-        long idleMillis = (long) (ticks - progressAtTick - 1) * GroupConsumers.TICK_MILLIS;
-        if ((inFlight > 0 || oldest != null) && idleMillis >= shard.policies.stallMillis()) {
-            if (!has(LoanReport.OVERDUE) || (oldest != null && has(LoanReport.BUSY))) {
-                flags |= LoanReport.OVERDUE;
-                forEachFeed(this::recall);
-            }
+        boolean reportsOverdue = shard.hasFormat(FormatVersion.OVERDUE_LOANS);
+        if (reportsOverdue) {
+            stalls.findSkipped(ticks, each -> connection.skipped(subscription.filter(), each.message.topic()));
         }
+        if (stalls.checkStalled(ticks, inFlight, oldest != null) && !has(LoanReport.OVERDUE)) {
+            flags |= LoanReport.OVERDUE;
+            stalls.scheduleTrial(ticks);
+            forEachFeed(this::recall);
+        } else if (has(LoanReport.OVERDUE) && oldest != null && has(LoanReport.BUSY)) {
+            forEachFeed(this::recall);
+        } else if (reportsOverdue && has(LoanReport.OVERDUE) && stalls.isTrialDue(ticks) && mayTry(client)) {
+            stalls.beginTrial(ticks);
+            set(LoanReport.OVERDUE | LoanReport.BUSY, false);
+        }
+        // The session cannot skip a Packet Identifier. After a reconnect, the group's message has another.
+        if (client.blockingSession() instanceof LentMessage blocking
+                && blocking.feed.consumer == this
+                && stalls.isOlderThanTimeout(blocking, ticks)) {
+            connection.closeForPacketId();
+        }
+    }
+
+    private boolean mayTry(LentDeliveries client) {
+        return isSubscribed() && prefetched.isEmpty() && bound.unsent.isEmpty() && client.quota() > 0;
     }
 }

@@ -71,7 +71,11 @@ public final class GroupConsumers {
 
     /** Returns whether the cluster's format version has loans. */
     boolean isEnabled() {
-        return state.members().formatVersion() >= FormatVersion.GROUP_LOANS;
+        return hasFormat(FormatVersion.GROUP_LOANS);
+    }
+
+    boolean hasFormat(int version) {
+        return state.members().formatVersion() >= version;
     }
 
     LoanFeed open(GroupConsumer consumer, QueueName queue) {

@@ -20,4 +20,10 @@ public interface GroupMember extends Receiver {
 
     /** Records that a group has messages for the client that have not arrived, to detect a stuck session. */
     void groupBehind();
+
+    /** Reports that the client has left a message of this group unacknowledged, and acknowledged later ones. */
+    void skipped(String filter, String topic);
+
+    /** Closes the connection, because a message that the client does not acknowledge blocks the session's own. */
+    void closeForPacketId();
 }

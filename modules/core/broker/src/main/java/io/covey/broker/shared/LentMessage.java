@@ -31,6 +31,18 @@ final class LentMessage implements SharedDeliveryCallback {
     long sessionFrom;
     long sessionTo;
 
+    // Used only by StallDetector, once the message is sent.
+    long sendOrder;
+    int sentAtTick;
+    boolean overdue;
+    boolean skipped;
+
+    @Nullable
+    LentMessage previous;
+
+    @Nullable
+    LentMessage next;
+
     LentMessage(LoanFeed feed, long sequence, Message message, int slot, int arrivedAtTick) {
         this.slot = slot;
         this.feed = feed;

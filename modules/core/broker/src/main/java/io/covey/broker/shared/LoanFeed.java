@@ -30,8 +30,11 @@ final class LoanFeed {
     private final LoanStream stream;
     private State state = State.ATTACHING;
 
-    /** The messages that have arrived and are neither completed nor recalled. */
+    /** The messages that have arrived and are neither completed, recalled nor skipped. */
     private int held;
+
+    /** The messages that the client has skipped. They are added to the window. */
+    private int skipped;
 
     /** Whether the queue has recently had more messages than the window allowed. */
     boolean backlogged;
@@ -46,6 +49,7 @@ final class LoanFeed {
     private long[] completed = NONE;
     private int completedCount;
     private List<LentMessage> begun = List.of();
+    private List<LentMessage> overdue = List.of();
     private long recallFrom = NO_RECALL;
     private long[] returned = NONE;
     private int recalled;
@@ -140,6 +144,12 @@ final class LoanFeed {
         if (grant.has(LoanGrant.WANTED)) {
             consumer.yieldPrefetched(this);
         }
+        if (grant.waitsFor() != null) {
+            consumer.waitsFor(grant.waitsFor());
+        }
+        if (grant.has(LoanGrant.THROTTLED)) {
+            consumer.throttled(this);
+        }
         if (grant.flags() == 0) {
             report(false);
         }
@@ -193,13 +203,39 @@ final class LoanFeed {
         }
     }
 
-    void complete(long sequence) {
+    void complete(LentMessage message) {
         if (completedCount == completed.length) {
             completed = Arrays.copyOf(completed, Math.max(4, completedCount * 2));
         }
-        completed[completedCount++] = sequence;
-        held--;
+        completed[completedCount++] = message.sequence;
+        if (message.skipped) {
+            skipped--;
+        } else {
+            held--;
+        }
         report(2 * completedCount >= reportedWindow || (backlogged && held == 0));
+    }
+
+    int held() {
+        return held;
+    }
+
+    /** Frees the key and the window of a message that the client has skipped. */
+    void skipped(LentMessage message) {
+        held--;
+        skipped++;
+        overdue(message);
+        report(true);
+    }
+
+    /** Frees the key of a sent message. */
+    void overdue(LentMessage message) {
+        if (!message.overdue) {
+            message.overdue = true;
+            overdue = overdue.isEmpty() ? new ArrayList<>() : overdue;
+            overdue.add(message);
+            report(true);
+        }
     }
 
     /** Requests that a message be bound to this member. */
@@ -228,8 +264,9 @@ final class LoanFeed {
     /** Returns everything, because the connection has closed. */
     void recallAll() {
         recallFrom = 0;
-        recalled += held;
+        recalled += held + skipped;
         held = 0;
+        skipped = 0;
         begun = List.of();
         report(true);
     }
@@ -261,19 +298,23 @@ final class LoanFeed {
     LoanReport takeReport() {
         recallInFlight = recallFrom != NO_RECALL;
         reportedWindow = consumer.window(this);
-        reportedFlags = consumer.flags() | (fetch && stream.isBehind() ? LoanReport.FETCH : 0);
+        reportedFlags = consumer.flags(this) | (fetch && stream.isBehind() ? LoanReport.FETCH : 0);
         begunInFlight = begun;
         LoanReport report = new LoanReport(
                 id,
-                reportedWindow,
+                reportedWindow + skipped,
                 reportedFlags,
                 stream.nextSequence(),
                 Arrays.copyOf(completed, completedCount),
                 begunSequences(false),
                 begunSequences(true),
+                overdue.isEmpty()
+                        ? NONE
+                        : overdue.stream().mapToLong(each -> each.sequence).toArray(),
                 recallInFlight ? rejections().takeRecall(recallFrom, returned, recalled) : null);
         listed = false;
         completedCount = 0;
+        overdue = List.of();
         begun = List.of();
         recallFrom = NO_RECALL;
         recalled = 0;

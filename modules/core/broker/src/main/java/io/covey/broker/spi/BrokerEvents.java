@@ -80,6 +80,12 @@ public interface BrokerEvents {
     /** Reports that a session was found stuck, and that its queue is fetched again. */
     void sessionKicked();
 
+    /** Reports that a group's member has skipped a message for the stall timeout. */
+    default void messageSkipped(String clientId, String filter, String topic) {}
+
+    /** Reports that a session has become stuck, and what it is waiting for. */
+    default void sessionStuck(String clientId, String waitsFor) {}
+
     /** Reports the number of stuck sessions on this shard. */
     void stuckSessions(int now);
 }

@@ -140,28 +140,32 @@ class StuckSessionTest {
 
     @Test
     void whoStaysBehindAlthoughAskedForIsStuckUntilItMoves() {
-        List<Integer> counted = new ArrayList<>();
-        StuckSessionDetector watch = new StuckSessionDetector(STUCK_MILLIS, two.events, counted::add);
+        StuckSessionDetector watch = new DeliveryMonitor(
+                        two.node.operatorLoop(),
+                        null,
+                        two.events,
+                        seldomReconciled().maintenance())
+                .newDetector();
 
-        watch.behind(true, 1_000);
-        watch.behind(true, 1_000 + STUCK_MILLIS - 1);
+        watch.behind("s", true, 1_000);
+        watch.behind("s", true, 1_000 + STUCK_MILLIS - 1);
         assertThat(watch.isStuck()).isFalse();
-        watch.behind(true, 1_000 + STUCK_MILLIS);
-        watch.behind(true, 2_000 + STUCK_MILLIS);
+        watch.behind("s", true, 1_000 + STUCK_MILLIS);
+        watch.behind("s", true, 2_000 + STUCK_MILLIS);
         assertThat(watch.isStuck()).isTrue();
         assertThat(watch.times()).isEqualTo(2);
         assertThat(watch.foundAtMillis()).isEqualTo(2_000 + STUCK_MILLIS);
         assertThat(two.events.kicked).isEqualTo(2);
-        assertThat(counted).containsExactly(1);
+        assertThat(two.events.stuck).isEqualTo(1);
 
         watch.moved();
         watch.moved();
         assertThat(watch.isStuck()).isFalse();
-        assertThat(counted).containsExactly(1, -1);
-        watch.behind(true, 20_000);
+        assertThat(two.events.stuck).isZero();
+        watch.behind("s", true, 20_000);
         assertThat(watch.isStuck()).as("the time begins anew").isFalse();
-        watch.behind(false, 20_000 + STUCK_MILLIS);
-        watch.behind(true, 21_000 + STUCK_MILLIS);
+        watch.behind("s", false, 20_000 + STUCK_MILLIS);
+        watch.behind("s", true, 21_000 + STUCK_MILLIS);
         assertThat(watch.isStuck()).as("there was no room").isFalse();
     }
 
@@ -171,7 +175,7 @@ class StuckSessionTest {
                 "s", 1, new ShardAddress(1, 0), 60, -1, List.of(), new QueueStatistics(5, 50, 0, 0, 0, 0), 0);
         ConnectionSnapshot view = new ConnectionSnapshot("s", ProtocolVersion.V5, 0, 60, 60, 10, 2, 0, 0, true);
         LiveConnection stuck = new LiveConnection(
-                view, "tcp", "10.0.0.1:1", List.of(), Map.of(), 7, new LiveConnection.StuckStatus(true, 3, 9));
+                view, "tcp", "10.0.0.1:1", List.of(), Map.of(), 7, new LiveConnection.StuckStatus(true, 3, 9, null));
 
         SessionReport report = new SessionReport(session, stuck, true);
 

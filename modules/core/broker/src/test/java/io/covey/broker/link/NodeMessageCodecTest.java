@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.connection.ConnectionSnapshot;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.ControlMessage;
@@ -76,7 +77,8 @@ class NodeMessageCodecTest {
                             List.of(new Subscription("a/#", QoS.AT_LEAST_ONCE, true, false, 1, 31)),
                             Map.of(ConnectionEvent.DROPPED_EXPIRED, 32L, ConnectionEvent.DROPPED_NOT_AUTHORIZED, 33L),
                             34,
-                            new LiveConnection.StuckStatus(true, 35, 36))));
+                            new LiveConnection.StuckStatus(
+                                    true, 35, 36, new DeliveryWait(DeliveryWait.Cause.KEY_LOCKED, "other")))));
 
     private static byte[] written(List<NodeMessage> messages) {
         ByteWriter out = new ByteWriter(16);
@@ -148,8 +150,17 @@ class NodeMessageCodecTest {
     @Test
     void leasesAreReadAsTheyWereWritten() {
         List<NodeMessage> loans = List.of(new ShardMessage.Loans(List.of(
-                new LoanGrant(SHARD, 1, 2, 5, LoanGrant.BACKLOGGED, List.of(MESSAGE, MESSAGE), new int[] {1_024, 0}),
-                new LoanGrant(SHARD, 6, 7, 7, LoanGrant.SPREAD, List.of(), new int[0]))));
+                new LoanGrant(
+                        SHARD, 1, 2, 5, LoanGrant.BACKLOGGED, List.of(MESSAGE, MESSAGE), new int[] {1_024, 0}, null),
+                new LoanGrant(
+                        SHARD,
+                        6,
+                        7,
+                        7,
+                        LoanGrant.SPREAD,
+                        List.of(),
+                        new int[0],
+                        DeliveryWait.of(DeliveryWait.Cause.DISK)))));
         List<NodeMessage> read = new ArrayList<>();
 
         NodeMessageCodec.read(new ByteReader(written(loans)), (to, message) -> read.add(message));

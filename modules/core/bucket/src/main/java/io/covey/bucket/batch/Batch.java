@@ -7,6 +7,7 @@ import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
@@ -70,8 +71,20 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                         || each instanceof GroupCommand.Append);
     }
 
-    public boolean hasGroupCommand() {
-        return commands.stream().anyMatch(GroupCommand.class::isInstance);
+    /** Returns the oldest {@link FormatVersion} that has these commands. Their sender may learn of a new one first. */
+    public int formatMin() {
+        int format = FormatVersion.OLDEST;
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            if (command instanceof GroupCommand.Settle settle) {
+                format = Math.max(format, settle.formatMin());
+            } else if (command instanceof GroupCommand) {
+                format = Math.max(format, FormatVersion.GROUP_LOANS);
+            } else if (command instanceof MaintenanceCommand.IndexRetained) {
+                format = Math.max(format, FormatVersion.RETAINED_SHAPES);
+            }
+        }
+        return format;
     }
 
     /** Returns the large payloads of the messages in one command. */

@@ -93,7 +93,7 @@ public record ReplicationStep(
             spill.write(out);
         }
         if (delivery != null) {
-            delivery.write(out);
+            delivery.write(out, format);
         }
     }
 
@@ -110,7 +110,7 @@ public record ReplicationStep(
             throw new UnknownFormatException("a replication step", format, FormatVersion.NEWEST);
         }
         Spill spill = (flags & WITH_SPILL) == 0 ? null : Spill.read(in);
-        DeliveryBudget delivery = (flags & WITH_DELIVERY) == 0 ? null : DeliveryBudget.read(in);
+        DeliveryBudget delivery = (flags & WITH_DELIVERY) == 0 ? null : DeliveryBudget.read(in, format);
         MemoryPressure pressure = MemoryPressure.of(flags & ~(WITH_SPILL | WITH_DELIVERY | WITH_FORMAT));
         return new ReplicationStep(
                 owner, ownerBefore, before, after, limits, timeMillis, pressure, spill, delivery, format);

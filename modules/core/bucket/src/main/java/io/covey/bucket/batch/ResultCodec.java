@@ -4,6 +4,7 @@ import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.ResultType;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializes results as a tag followed by the fields in order. A tag is never reused for another result. */
 public final class ResultCodec {
+    // The flags of a SessionOpened.
+    private static final int SESSION_PRESENT = 1;
+    private static final int WITH_PARKED = 2;
+
     private ResultCodec() {}
 
     /** Writes the tag and fields of a result, and returns {@code out}. */
@@ -34,8 +39,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeByType(ByteWriter out, Result result) {
         ResultType type = result.type();
-        boolean withShapes = result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0;
-        out.u8(withShapes ? ResultType.STORED_WITH_SHAPES_TAG : type.tag());
+        out.u8(tagOf(result));
         return switch (type) {
             case DONE -> out;
             case FENCED -> out;
@@ -79,6 +83,16 @@ public final class ResultCodec {
         };
     }
 
+    private static int tagOf(Result result) {
+        if (result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0) {
+            return ResultType.STORED_WITH_SHAPES_TAG;
+        }
+        return result instanceof Result.Reconciled reconciled
+                        && !reconciled.waiting().isEmpty()
+                ? ResultType.RECONCILED_WITH_WAITS_TAG
+                : result.type().tag();
+    }
+
     static Result read(ByteReader in, int format) {
         int tag = in.u8();
         return tag == ResultType.APPENDED.tag() ? readAppended(in) : readByType(in, tag, format);
@@ -104,7 +118,7 @@ public final class ResultCodec {
             case RETAINED_PAGE -> readPage(in);
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
-            case RECONCILED -> readReconciled(in);
+            case RECONCILED -> readReconciled(in, tag == ResultType.RECONCILED_WITH_WAITS_TAG);
             case WILL_PAGE -> new Result.WillPage(ListCodec.read(in, OutboxEntry::read), in.varLong());
             case PENDING_SESSIONS -> new Result.PendingSessions(ListCodec.read(in, ByteReader::string), in.varInt());
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
@@ -211,11 +225,20 @@ public final class ResultCodec {
     private static ByteWriter writeReconciled(ByteWriter out, Result.Reconciled reconciled) {
         ListCodec.write(reconciled.behind(), ByteWriter::string, out);
         ListCodec.write(reconciled.fenced(), ByteWriter::string, out);
+        if (!reconciled.waiting().isEmpty()) {
+            ListCodec.write(reconciled.waiting(), (to, each) -> each.reason().write(to.string(each.clientId())), out);
+        }
         return out;
     }
 
-    private static Result readReconciled(ByteReader in) {
-        return new Result.Reconciled(ListCodec.read(in, ByteReader::string), ListCodec.read(in, ByteReader::string));
+    private static Result readReconciled(ByteReader in, boolean withWaits) {
+        return new Result.Reconciled(
+                ListCodec.read(in, ByteReader::string),
+                ListCodec.read(in, ByteReader::string),
+                withWaits
+                        ? ListCodec.read(
+                                in, from -> new Result.Reconciled.Waiting(from.string(), DeliveryWait.read(from)))
+                        : List.of());
     }
 
     private static ByteWriter writeWillPage(ByteWriter out, Result.WillPage page) {
@@ -364,27 +387,32 @@ public final class ResultCodec {
     }
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {
-        out.varLong(opened.epoch()).varLong(opened.incarnation()).bool(opened.sessionPresent());
+        out.varLong(opened.epoch()).varLong(opened.incarnation());
+        out.u8((opened.sessionPresent() ? SESSION_PRESENT : 0) | (opened.parkedBelow() != 0 ? WITH_PARKED : 0));
         ListCodec.write(opened.predecessors(), (writer, predecessor) -> predecessor.write(writer), out);
         ListCodec.write(opened.entries(), ResultCodec::writeEntry, out);
         out.varLong(opened.nextSequence());
         ListCodec.write(opened.received(), ResultCodec::writeReceipt, out);
         ListCodec.write(opened.subscriptions(), (writer, subscription) -> subscription.write(writer), out);
         ListCodec.write(opened.shares(), ResultCodec::writeProgress, out);
-        return out;
+        return opened.parkedBelow() == 0 ? out : out.varLong(opened.parkedBelow());
     }
 
     private static Result readOpened(ByteReader in, int format) {
+        long epoch = in.varLong();
+        long incarnation = in.varLong();
+        int flags = in.u8();
         return new Result.SessionOpened(
-                in.varLong(),
-                in.varLong(),
-                in.bool(),
+                epoch,
+                incarnation,
+                (flags & SESSION_PRESENT) != 0,
                 format == 1 ? readPrevious(in) : ListCodec.read(in, Result.SupersededConnection::read),
                 ListCodec.read(in, ResultCodec::readEntry),
                 in.varLong(),
                 ListCodec.read(in, ResultCodec::readReceipt),
                 ListCodec.read(in, Subscription::read),
-                ListCodec.read(in, ResultCodec::readProgress));
+                ListCodec.read(in, ResultCodec::readProgress),
+                (flags & WITH_PARKED) == 0 ? 0 : in.varLong());
     }
 
     private static void writeProgress(ByteWriter out, Result.ShareProgress progress) {

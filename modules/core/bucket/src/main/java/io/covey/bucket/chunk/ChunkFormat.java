@@ -18,6 +18,9 @@ public final class ChunkFormat {
     /** The entry has a reference to a shared chunk in place of its message. */
     public static final int SHARED = 16;
 
+    /** The entry may have been sent. Its Packet Identifier follows the flag byte, and is in the higher bits of the flags. */
+    private static final int PARKED = 32;
+
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 32;
 
@@ -33,9 +36,26 @@ public final class ChunkFormat {
     /** A shared chunk, and the position of the last entry that references it. */
     record Dependency(long chunk, long lastPosition) {}
 
-    /** Returns an entry's delivery options as bits. */
-    public static int flagsOf(QoS qos, boolean retain, boolean unlessOutdated) {
-        return qos.value() | (retain ? RETAIN : 0) | (unlessOutdated ? UNLESS_OUTDATED : 0);
+    /**
+     * Returns an entry's delivery options as bits.
+     *
+     * @param parkedPacketId the Packet Identifier with which the entry may have been sent, or 0
+     */
+    public static int flagsOf(QoS qos, boolean retain, boolean unlessOutdated, int parkedPacketId) {
+        return qos.value()
+                | (retain ? RETAIN : 0)
+                | (unlessOutdated ? UNLESS_OUTDATED : 0)
+                | (parkedPacketId == 0 ? 0 : PARKED | parkedPacketId << Byte.SIZE);
+    }
+
+    public static ByteWriter writeFlags(int flags, ByteWriter out) {
+        out.u8(flags & 0xFF);
+        return (flags & PARKED) == 0 ? out : out.varInt(flags >>> Byte.SIZE);
+    }
+
+    static int readFlags(ByteReader in) {
+        int flags = in.u8();
+        return (flags & PARKED) == 0 ? flags : flags | in.varInt() << Byte.SIZE;
     }
 
     /**

@@ -43,7 +43,7 @@ final class RunCursor {
             return null;
         }
         int before = in.remaining();
-        int flags = in.u8();
+        int flags = ChunkFormat.readFlags(in);
         int[] ids = ListCodec.readInts(in);
         Message message =
                 (flags & ChunkFormat.SHARED) == 0 ? Message.read(in) : sharedMessage(in.varInt(), in.varInt());
@@ -81,7 +81,7 @@ final class RunCursor {
     }
 
     private void skipEntry() {
-        int flags = in.u8();
+        int flags = ChunkFormat.readFlags(in);
         ListCodec.readInts(in);
         if ((flags & ChunkFormat.SHARED) == 0) {
             Message.read(in);

@@ -6,8 +6,10 @@ import io.covey.protocol.Message;
 
 /** What a bucket knows about the first message of a run without reading it. */
 public record RunFront(long publishedAtMillis, long expiresAtMillis, long queueBytes) {
-    public static RunFront of(Message message, long queueBytes) {
-        return new RunFront(message.publishedAtMillis(), message.expiresAtMillis(), queueBytes);
+    /** @param parked whether the message may have been sent, so that it no longer expires [MQTT-4.3.3-7] */
+    public static RunFront of(Message message, long queueBytes, boolean parked) {
+        return new RunFront(
+                message.publishedAtMillis(), parked ? Message.NEVER : message.expiresAtMillis(), queueBytes);
     }
 
     /** Returns the placeholder for a message that was not read. It looks expired, which causes a read. */

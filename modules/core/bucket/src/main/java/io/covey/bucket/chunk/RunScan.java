@@ -52,7 +52,9 @@ final class RunScan {
             entry = cursor.next();
         }
         return part(
-                entry == null ? RunFront.unknown(publishedAtMillis) : RunFront.of(entry.message(), entry.queueBytes()));
+                entry == null
+                        ? RunFront.unknown(publishedAtMillis)
+                        : RunFront.of(entry.message(), entry.queueBytes(), entry.parkedPacketId() != 0));
     }
 
     /** Estimates the encoded size of the messages to drop and to keep. */
@@ -69,7 +71,7 @@ final class RunScan {
         Message message = entry.message();
         QueueRead.Excess excess = read.excess();
         long expiresAtMillis = read.limits().expiresAtMillis(message);
-        if (read.nowMillis() >= expiresAtMillis) { // [MQTT-3.3.2-5]
+        if (read.nowMillis() >= expiresAtMillis && entry.parkedPacketId() == 0) { // [MQTT-3.3.2-5] [MQTT-4.3.3-7]
             if (expiresAtMillis < message.expiresAtMillis()) {
                 drop(QueuePart.Reason.QUEUE_EXPIRED, read.limits().secondsMax(), message);
             } else {

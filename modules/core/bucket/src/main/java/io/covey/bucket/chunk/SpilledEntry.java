@@ -30,12 +30,17 @@ public record SpilledEntry(Message message, int flags, int[] subscriptionIds) {
         return (flags & ChunkFormat.UNLESS_OUTDATED) != 0;
     }
 
+    /** Returns the Packet Identifier with which the entry may have been sent, or 0. */
+    public int parkedPacketId() {
+        return flags >>> Byte.SIZE;
+    }
+
     void write(ByteWriter out) {
         message.write(out);
-        ListCodec.writeInts(subscriptionIds, out.u8(flags));
+        ListCodec.writeInts(subscriptionIds, ChunkFormat.writeFlags(flags, out));
     }
 
     static SpilledEntry read(ByteReader in) {
-        return new SpilledEntry(Message.read(in), in.u8(), ListCodec.readInts(in));
+        return new SpilledEntry(Message.read(in), ChunkFormat.readFlags(in), ListCodec.readInts(in));
     }
 }

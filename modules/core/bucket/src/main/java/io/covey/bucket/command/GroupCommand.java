@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -103,6 +104,11 @@ public sealed interface GroupCommand extends Command.SharedBase {
             shard.write(out);
             ListCodec.write(reports, LoanReport::write, out);
             return out;
+        }
+
+        /** Returns the oldest {@link FormatVersion} that has all parts of the reports. */
+        public int formatMin() {
+            return reports.stream().mapToInt(LoanReport::formatMin).max().orElse(FormatVersion.GROUP_LOANS);
         }
 
         public static Settle read(ByteReader in) {

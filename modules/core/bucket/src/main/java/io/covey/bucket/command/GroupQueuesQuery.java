@@ -46,7 +46,8 @@ public record GroupQueuesQuery(String filter, String topic) implements RankedQue
         BUSY,
         OVERDUE,
         DENIED_TOPICS,
-        SIZE_LIMIT;
+        SIZE_LIMIT,
+        SKIPPED;
 
         public int bitIf(boolean applies) {
             return applies ? 1 << ordinal() : 0;

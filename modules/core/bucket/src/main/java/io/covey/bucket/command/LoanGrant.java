@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -7,6 +8,7 @@ import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies a shard of the messages that a group's queue has lent to one of its connections. Like a hint, it may be
@@ -16,6 +18,7 @@ import java.util.List;
  * @param firstSequence the sequence of the first message; the others follow without gaps
  * @param nextSequence the sequence of the next loan. The shard must fetch those before it that are not included
  * @param slots the key slot of each message; {@link SharedStrategy#SLOTS} if it is unknown
+ * @param waitsFor why the connection gets none of the messages that are waiting for it, or null
  */
 public record LoanGrant(
         ShardAddress shard,
@@ -24,7 +27,8 @@ public record LoanGrant(
         long nextSequence,
         int flags,
         List<Message> messages,
-        int[] slots) {
+        int[] slots,
+        @Nullable DeliveryWait waitsFor) {
     /** The window is full, and more messages are waiting. */
     public static final int BACKLOGGED = 1;
 
@@ -33,6 +37,12 @@ public record LoanGrant(
 
     /** Another member is idle, so the connection should return what it has not sent. */
     public static final int WANTED = 4;
+
+    /** The connection has no loan of this queue, and only the delivery budget keeps a message from it. */
+    public static final int THROTTLED = 8;
+
+    /** Announces {@link #waitsFor} in the encoding. */
+    private static final int WITH_WAIT = 16;
 
     public boolean has(int flag) {
         return (flags & flag) != 0;
@@ -43,19 +53,28 @@ public record LoanGrant(
         out.varLong(grant.feed)
                 .varLong(grant.firstSequence)
                 .varLong(grant.nextSequence)
-                .u8(grant.flags);
+                .u8(grant.flags | (grant.waitsFor == null ? 0 : WITH_WAIT));
         ListCodec.write(grant.messages, (writer, message) -> message.write(writer), out);
         ListCodec.writeInts(grant.slots, out);
+        if (grant.waitsFor != null) {
+            grant.waitsFor.write(out);
+        }
     }
 
     public static LoanGrant read(ByteReader in) {
+        ShardAddress shard = ShardAddress.read(in);
+        long feed = in.varLong();
+        long firstSequence = in.varLong();
+        long nextSequence = in.varLong();
+        int flags = in.u8();
         return new LoanGrant(
-                ShardAddress.read(in),
-                in.varLong(),
-                in.varLong(),
-                in.varLong(),
-                in.u8(),
+                shard,
+                feed,
+                firstSequence,
+                nextSequence,
+                flags & ~WITH_WAIT,
                 ListCodec.read(in, Message::read),
-                ListCodec.readInts(in));
+                ListCodec.readInts(in),
+                (flags & WITH_WAIT) == 0 ? null : DeliveryWait.read(in));
     }
 }

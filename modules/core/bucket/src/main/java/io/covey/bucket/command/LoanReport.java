@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param completed the messages that the client has acknowledged, or that must not go to another member
  * @param begun the messages that are about to be sent at QoS 0, or to a transient session at QoS 2
  * @param transferred the messages to move into a persistent session for QoS 2, in order
+ * @param overdue the messages that have been unacknowledged for so long that they no longer lock their keys
  * @param recall the messages that the connection returns, or null
  */
 public record LoanReport(
@@ -26,6 +28,7 @@ public record LoanReport(
         long[] completed,
         long[] begun,
         long[] transferred,
+        long[] overdue,
         @Nullable Recall recall) {
     /** State: messages wait for the client, so other members are preferred. */
     public static final int BUSY = 1;
@@ -48,8 +51,16 @@ public record LoanReport(
     /** Request: send the messages from {@link #received} on again. */
     public static final int FETCH = 64;
 
+    /** State: the client has no message at all, so this queue lends it one whatever the delivery budget. */
+    public static final int STARVED = 128;
+
+    /** Announces {@link #overdue} in the encoding. */
+    private static final int WITH_OVERDUE = 256;
+
     /** The most topics that a queue records as denied for one connection. The connection then starts a new list. */
     public static final int DENIED_TOPICS_MAX = 4_096;
+
+    private static final long[] NONE = {};
 
     /**
      * Returns unsent messages together with the loans in transit, so that none overtakes another.
@@ -78,11 +89,20 @@ public record LoanReport(
         return begun.length + transferred.length;
     }
 
+    /** Returns the oldest {@link FormatVersion} that has all parts of this report. */
+    int formatMin() {
+        return overdue.length > 0 || has(STARVED) ? FormatVersion.OVERDUE_LOANS : FormatVersion.GROUP_LOANS;
+    }
+
     static void write(ByteWriter out, LoanReport report) {
-        out.varLong(report.feed).varInt(report.window).varInt(report.flags).varLong(report.received);
+        int flags = report.flags | (report.overdue.length > 0 ? WITH_OVERDUE : 0);
+        out.varLong(report.feed).varInt(report.window).varInt(flags).varLong(report.received);
         ListCodec.writeLongs(report.completed, out);
         ListCodec.writeLongs(report.begun, out);
         ListCodec.writeLongs(report.transferred, out);
+        if (report.overdue.length > 0) {
+            ListCodec.writeLongs(report.overdue, out);
+        }
         Recall recall = report.recall;
         out.bool(recall != null);
         if (recall != null) {
@@ -94,14 +114,18 @@ public record LoanReport(
     }
 
     static LoanReport read(ByteReader in) {
+        long feed = in.varLong();
+        int window = in.varInt();
+        int flags = in.varInt();
         return new LoanReport(
+                feed,
+                window,
+                flags & ~WITH_OVERDUE,
                 in.varLong(),
-                in.varInt(),
-                in.varInt(),
-                in.varLong(),
                 ListCodec.readLongs(in),
                 ListCodec.readLongs(in),
                 ListCodec.readLongs(in),
+                (flags & WITH_OVERDUE) == 0 ? NONE : ListCodec.readLongs(in),
                 in.bool() ? readRecall(in) : null);
     }
 

@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
@@ -75,6 +76,8 @@ public sealed interface Result {
      * @param received the incoming QoS 2 messages that await PUBREL
      * @param subscriptions the session's subscriptions
      * @param shares the number of messages that the session has completed, per Shared Subscription
+     * @param parkedBelow the sequences from {@code nextSequence} up to this one follow later, and earlier connections
+     *     may have sent them; 0 if there are none
      */
     record SessionOpened(
             long epoch,
@@ -85,7 +88,8 @@ public sealed interface Result {
             long nextSequence,
             List<PendingPubrel> received,
             List<Subscription> subscriptions,
-            List<ShareProgress> shares)
+            List<ShareProgress> shares,
+            long parkedBelow)
             implements Result {
         /** Creates the result for a session without Shared Subscriptions. */
         public SessionOpened(
@@ -106,7 +110,8 @@ public sealed interface Result {
                     nextSequence,
                     received,
                     subscriptions,
-                    List.of());
+                    List.of(),
+                    0);
         }
 
         @Override
@@ -381,7 +386,15 @@ public sealed interface Result {
      * The result of {@link Command.Reconcile}: the client ids whose connections are missing messages, and those whose
      * sessions were taken over.
      */
-    record Reconciled(List<String> behind, List<String> fenced) implements Result {
+    record Reconciled(List<String> behind, List<String> fenced, List<Waiting> waiting) implements Result {
+        /** A session that has a free window and a message that cannot be dispatched. */
+        public record Waiting(String clientId, DeliveryWait reason) {}
+
+        /** Creates the result for sessions that wait for nothing. */
+        public Reconciled(List<String> behind, List<String> fenced) {
+            this(behind, fenced, List.of());
+        }
+
         @Override
         public ResultType type() {
             return ResultType.RECONCILED;

@@ -55,6 +55,9 @@ public enum ResultType {
     /** The tag of a {@link #RETAINED_STORED} that has a shapes version. */
     public static final int STORED_WITH_SHAPES_TAG = 22;
 
+    /** The tag of a {@link #RECONCILED} that lists waiting sessions. */
+    public static final int RECONCILED_WITH_WAITS_TAG = 24;
+
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 
     static {
@@ -62,6 +65,7 @@ public enum ResultType {
             register(type.tag, type);
         }
         register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
+        register(RECONCILED_WITH_WAITS_TAG, RECONCILED);
     }
 
     private final int tag;

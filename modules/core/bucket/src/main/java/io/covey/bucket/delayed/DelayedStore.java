@@ -10,6 +10,7 @@ import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.outbox.Outbox;
@@ -67,6 +68,7 @@ public final class DelayedStore {
             return EmptyResults.DONE; // [MQTT-4.3.3-10]
         }
         boolean full = messages.size() >= store.messagesMax()
+                || memoryAccount.limits().isExhausted(MemoryShare.DELAYED)
                 || bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE;
         QuotaReason quotaReason =
                 full ? QuotaReason.DELAYED_MESSAGES : memoryAccount.checkMessageQuota(delayed.bytes());
@@ -178,6 +180,10 @@ public final class DelayedStore {
     /** Returns the time at which the first message is due, or {@link Message#NEVER}. */
     public long dueMillis() {
         return messages.isEmpty() ? Message.NEVER : messages.firstKey().dueMillis();
+    }
+
+    public long bytes() {
+        return bytes;
     }
 
     /** Returns the stored messages in the order in which they are due. */

@@ -104,7 +104,7 @@ final class Assignment {
         if (!view.restricted) {
             return true;
         }
-        for (LoanHolder holder : view.active) {
+        for (LoanHolder holder : queue.setsAsideForOverdue() ? view.owners : view.active) {
             if (holder.accepts(message)) {
                 return true;
             }

@@ -10,19 +10,15 @@ import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
-import io.covey.bucket.queue.Backlog;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** Describes a bucket's groups for operators. It runs on one replica only, so it must not even fill a cache. */
 public final class GroupInspector {
-    /** How many waiting messages of a queue are attributed to members. The rest is extrapolated. */
-    private static final int SAMPLE_MAX = 4 * GroupQueue.LOOKAHEAD;
 
     private final Groups groups;
 
@@ -92,7 +88,8 @@ public final class GroupInspector {
         // A topic that starts with $ may be a client event, which is hashed by its client.
         boolean hasOneKey = strategy == SharedStrategy.STICKY
                 || (strategy == SharedStrategy.HASH_TOPIC && !topic.isEmpty() && !topic.startsWith("$"));
-        LoanHolder owner = hasOneKey && !owners.isEmpty() ? ownerOf(strategy.slot("", topic), owners, strategy) : null;
+        LoanHolder owner =
+                hasOneKey && !owners.isEmpty() ? GroupWaits.ownerOf(strategy.slot("", topic), owners, strategy) : null;
         return new Home(
                 strategy,
                 spreading(group, spreadGroups()),
@@ -152,7 +149,8 @@ public final class GroupInspector {
                     | Condition.BUSY.bitIf(holder.has(LoanReport.BUSY))
                     | Condition.OVERDUE.bitIf(holder.has(LoanReport.OVERDUE))
                     | Condition.DENIED_TOPICS.bitIf(holder.hasDeniedTopics())
-                    | Condition.SIZE_LIMIT.bitIf(holder.hasSizeLimit());
+                    | Condition.SIZE_LIMIT.bitIf(holder.hasSizeLimit())
+                    | Condition.SKIPPED.bitIf(holder.loans.stream().anyMatch(loan -> loan.overdue));
             members.add(new Member(
                     holder.clientId(),
                     holder.has(LoanReport.CLOSED) ? 0 : conditions,
@@ -164,26 +162,22 @@ public final class GroupInspector {
         return members;
     }
 
+    /** Attributes a sample of the waiting messages to members, and extrapolates it. */
     private static Map<LoanHolder, Long> waitingByOwner(GroupQueue queue) {
-        SharedStrategy strategy = queue.policy().strategy();
-        Backlog backlog = queue.waiting().backlog();
-        int sample = Math.min(SAMPLE_MAX, backlog.head().size());
-        List<LoanHolder> owners = strategy.isOrdered() && sample > 0 ? owners(queue, queue.isHome()) : List.of();
         Map<LoanHolder, Long> waiting = new HashMap<>();
-        for (int i = 0; i < sample && !owners.isEmpty(); i++) {
-            int slot = Loan.slotOf(Objects.requireNonNull(backlog.head().at(i)));
-            waiting.merge(ownerOf(slot, owners, strategy), 1L, Long::sum);
+        if (!queue.policy().strategy().isOrdered()) {
+            return waiting;
         }
-        waiting.replaceAll((owner, count) -> count * backlog.size() / sample);
+        GroupWaits waits = new GroupWaits(queue);
+        int sample = waits.sampleSize();
+        for (int i = 0; i < sample; i++) {
+            waiting.merge(waits.responsibleFor(i), 1L, Long::sum);
+        }
+        waiting.replaceAll((owner, count) -> count * queue.waiting().backlog().size() / sample);
         return waiting;
     }
 
     private static List<LoanHolder> owners(GroupQueue queue, boolean atHome) {
         return queue.loans.holders.owners(atHome && queue.policy().strategy() == SharedStrategy.STICKY);
-    }
-
-    private static LoanHolder ownerOf(int slot, List<LoanHolder> owners, SharedStrategy strategy) {
-        boolean first = strategy == SharedStrategy.STICKY || slot == Loan.ANY_KEY;
-        return owners.get(first ? 0 : slot * owners.size() / SharedStrategy.SLOTS);
     }
 }

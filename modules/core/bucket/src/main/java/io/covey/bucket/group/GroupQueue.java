@@ -2,6 +2,7 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
@@ -27,6 +28,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     static final int LOOKAHEAD = 1_024;
 
     private static final int BYTES = 640;
+    private static final int WAIT_REPORT_MILLIS = 2_000;
 
     final QueueLoans loans;
     private final GroupContext context;
@@ -48,6 +50,9 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Whether this queue is in {@link GroupContext#changed}. */
     private boolean touched;
+
+    /** Only affects notifications, so it is not replicated. */
+    private long waitsReportedAtMillis;
 
     GroupQueue(QueueName name, GroupContext context) {
         this(name, context, null);
@@ -120,6 +125,11 @@ final class GroupQueue implements GroupBacklog.Owner {
         selective = now;
     }
 
+    /** Returns whether messages that only overdue members accept are set aside, instead of delaying later ones. */
+    boolean setsAsideForOverdue() {
+        return context.memory().hasFormat(FormatVersion.OVERDUE_LOANS);
+    }
+
     /** Returns whether a rejected message must keep its place among those of its key. */
     boolean keepsOrderOfRejected() {
         return !selective && keepsOrder();
@@ -133,6 +143,16 @@ final class GroupQueue implements GroupBacklog.Owner {
     /** Returns whether members are connected, and none of them accepts the messages that were set aside. */
     boolean isSetAsideRejected() {
         return !reviewing && !isOffline();
+    }
+
+    /** Returns whether the waiting messages must not overtake those that were set aside, and are offered again. */
+    boolean awaitsReview() {
+        return reviewing && policy.strategy().isOrdered();
+    }
+
+    /** Returns false while a part waits for older messages in the home queue. */
+    boolean isOpen() {
+        return open;
     }
 
     void setOpen(boolean now) {
@@ -281,9 +301,29 @@ final class GroupQueue implements GroupBacklog.Owner {
             }
         }
         loans.tick(nowMillis);
+        reportWaits(nowMillis);
         if (loans.count() > 0 || !waiting.backlog().isEmpty() || reviewing) {
             touch();
         }
+    }
+
+    /** Notifies the members that have made no progress for a while of what they wait for. */
+    private void reportWaits(long nowMillis) {
+        long dueMillis = nowMillis - WAIT_REPORT_MILLIS;
+        if (waitsReportedAtMillis > dueMillis
+                || waiting.backlog().isEmpty()
+                || waiting.backlog().oldestPublishedAtMillis() > dueMillis
+                || !loans.holders.hasCapacity()
+                || !context.memory().hasFormat(FormatVersion.NAMED_WAITS)) {
+            return;
+        }
+        waitsReportedAtMillis = nowMillis;
+        new GroupWaits(this).find().forEach((holder, wait) -> {
+            if (holder.progressAtMillis <= dueMillis) {
+                holder.notifyWait = wait;
+                context.grants().remind(holder, 0);
+            }
+        });
     }
 
     /** Drops and reports all messages, because no member is left to receive them. */

@@ -11,6 +11,7 @@ import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupLayout;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedPolicy;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * joins and deleted when its last member leaves.
  */
 public final class Groups {
+    /** The size of a group with one member and a short filter. */
+    private static final long GROUP_BYTES = 1_280;
+
     /** How many groups of one home bucket may be spread, which bounds the memory and the Ticks of their parts. */
     static final int SPREAD_MAX = 16;
 
@@ -126,6 +130,11 @@ public final class Groups {
         updateRoute(group);
     }
 
+    /** Estimates what the groups use of {@link MemoryShare#SUBSCRIPTIONS}. */
+    public long excessBytes() {
+        return Math.max(0, homes.size() - MemoryShare.BUCKET_GROUPS) * GROUP_BYTES;
+    }
+
     /**
      * Adds or updates a member. Returns {@link Result.Fenced} while the parts of an earlier group with this filter are being
      * deleted: they may still take messages, so the shard must delay the SUBACK and join again.
@@ -135,6 +144,11 @@ public final class Groups {
         Membership present = group == null ? null : group.member(join.clientId());
         long bytes = GroupQueue.baseBytes(join.filter()) + 2L * join.clientId().length();
         QuotaReason quotaReason = present == null ? context.memory().checkSessionQuota(bytes) : null;
+        if (group == null
+                && homes.size() >= MemoryShare.BUCKET_GROUPS
+                && context.memory().limits().isExhausted(MemoryShare.SUBSCRIPTIONS)) {
+            quotaReason = QuotaReason.NODE;
+        }
         if (quotaReason != null) {
             context.memory().countRejected();
             return new Result.QuotaExceeded(quotaReason);

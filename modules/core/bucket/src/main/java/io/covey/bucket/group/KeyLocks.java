@@ -37,10 +37,10 @@ final class KeyLocks {
         Map<Integer, LoanHolder> found = new HashMap<>();
         view.keysWithOwners = true;
         for (LoanHolder holder : holders.all()) {
-            if (holder.has(LoanReport.OVERDUE)) {
-                continue;
-            }
             for (Loan loan : holder.loans) {
+                if (!holder.locks(loan)) {
+                    continue;
+                }
                 boolean withOwner = holder == ownerOf(loan.slot);
                 view.keysWithOwners &= withOwner && loan.slot != ANY_KEY;
                 if (!withOwner || !found.containsKey(loan.slot)) {

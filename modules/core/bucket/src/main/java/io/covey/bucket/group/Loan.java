@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a group's queue has given to a connection. It locks the message's key until it ends. */
+/** A message that a group's queue has given to a connection. It locks the message's key until it ends or is overdue. */
 final class Loan {
     /** The slot of a message whose key is unknown, because a session has returned it. No message may overtake it. */
     static final int ANY_KEY = SharedStrategy.SLOTS;
@@ -18,6 +18,9 @@ final class Loan {
     /** A group's queue stores an entry's slot in place of Subscription Identifiers. Entries share these arrays. */
     private static final int[][] SLOTS =
             IntStream.rangeClosed(0, ANY_KEY).mapToObj(slot -> new int[] {slot}).toArray(int[][]::new);
+
+    /** Stores {@link #overdue} beside the state. */
+    private static final int OVERDUE = 0x80;
 
     /** The ordinals are serialized, so do not reorder the constants. */
     enum State {
@@ -38,6 +41,9 @@ final class Loan {
     final long bytes;
     final boolean setAside;
     State state = State.LENT;
+
+    /** Whether the message has been unacknowledged for so long that it no longer locks its key. */
+    boolean overdue;
 
     /** Null while the outbox or the session has the message. */
     @Nullable
@@ -73,14 +79,16 @@ final class Loan {
 
     void write(QueueEncoder snapshot) {
         snapshot.out().varLong(sequence).varInt(slot).varLong(bytes).bool(setAside);
-        snapshot.out().u8(state.ordinal()).varLong(transfer);
+        snapshot.out().u8(state.ordinal() | (overdue ? OVERDUE : 0)).varLong(transfer);
         snapshot.entry(entry);
     }
 
     static Loan read(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
         Loan loan = new Loan(in.varLong(), in.varInt(), in.varLong(), in.bool());
-        loan.state = State.values()[in.u8()];
+        int state = in.u8();
+        loan.state = State.values()[state & ~OVERDUE];
+        loan.overdue = (state & OVERDUE) != 0;
         loan.transfer = in.varLong();
         loan.entry = snapshot.entry();
         return loan;

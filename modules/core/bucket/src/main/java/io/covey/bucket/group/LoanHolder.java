@@ -2,6 +2,8 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanReport;
+import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.protocol.ByteReader;
@@ -32,7 +34,14 @@ final class LoanHolder {
     final ArrayDeque<Loan> loans = new ArrayDeque<>(1);
 
     long lentBytes;
+
+    /** The number of loans that {@link #lentBytes} includes. */
+    int accounted;
+
     long nextSequence = 1;
+
+    /** See {@code DeliveryAccount}. */
+    long progressAtMillis;
 
     // The values of the last LoanReport.
     int window;
@@ -67,6 +76,10 @@ final class LoanHolder {
     long notifyFrom = Long.MAX_VALUE;
     int notifyFlags;
     boolean recallRequested;
+    boolean throttleReported;
+
+    @Nullable
+    DeliveryWait notifyWait;
 
     LoanHolder(GroupCommand.Attachment connection, int window) {
         this.connection = connection;
@@ -84,6 +97,11 @@ final class LoanHolder {
     /** Returns whether the connection is open and subscribed. */
     boolean isActive() {
         return !has(LoanReport.LEAVING | LoanReport.CLOSED);
+    }
+
+    /** Returns whether later messages with the key of this loan must wait for it. */
+    boolean locks(Loan loan) {
+        return !loan.overdue && !has(LoanReport.OVERDUE);
     }
 
     boolean hasCapacity() {
@@ -183,6 +201,9 @@ final class LoanHolder {
                 .varLong(received);
         out.varLong(completed).varLong(closedAtMillis).varLong(packetBytesMax).varLong(rejectedBelow);
         ListCodec.write(List.copyOf(denied), ByteWriter::string, out);
+        if (snapshot.format() >= FormatVersion.STALLED_CONSUMERS) {
+            out.varLong(progressAtMillis);
+        }
         out.varInt(loans.size());
         loans.forEach(loan -> loan.write(snapshot));
     }
@@ -201,6 +222,7 @@ final class LoanHolder {
         holder.rejectedBelow = in.varLong();
         List<String> topics = ListCodec.read(in, ByteReader::string);
         holder.denied = topics.isEmpty() ? Set.of() : new LinkedHashSet<>(topics);
+        holder.progressAtMillis = snapshot.format() >= FormatVersion.STALLED_CONSUMERS ? in.varLong() : 0;
         for (int i = ListCodec.count(in); i > 0; i--) {
             holder.loans.add(Loan.read(snapshot));
             holder.returning |= holder.loans.getLast().state == Loan.State.RETURNED;

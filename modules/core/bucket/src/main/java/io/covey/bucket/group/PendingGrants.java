@@ -61,7 +61,9 @@ final class PendingGrants {
                     holder.nextSequence,
                     holder.notifyFlags,
                     messages,
-                    slots.length == messages.size() ? slots : Arrays.copyOf(slots, messages.size())));
+                    slots.length == messages.size() ? slots : Arrays.copyOf(slots, messages.size()),
+                    messages.isEmpty() ? holder.notifyWait : null));
+            holder.notifyWait = null;
             holder.notifyFrom = Long.MAX_VALUE;
             holder.notifyFlags = 0;
         }

@@ -9,6 +9,7 @@ import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.DeliveryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.queue.QueueDecoder;
@@ -51,12 +52,14 @@ final class QueueLoans {
         return count;
     }
 
-    /** Returns the slots of the loans, except those of overdue members. */
+    /** Returns the slots of the loans, except the overdue ones. */
     BitSet lentSlots() {
         BitSet slots = new BitSet();
         for (LoanHolder holder : holders.all()) {
-            if (!holder.has(LoanReport.OVERDUE)) {
-                holder.loans.forEach(loan -> slots.set(loan.slot));
+            for (Loan loan : holder.loans) {
+                if (holder.locks(loan)) {
+                    slots.set(loan.slot);
+                }
             }
         }
         return slots;
@@ -78,10 +81,30 @@ final class QueueLoans {
     /** Returns whether the delivery budget allows another loan. No member of a group is left without any message. */
     boolean isWithinBudget(LoanHolder holder, QueuedMessage entry) {
         DeliveryAccount budget = context.memory().delivery();
-        if (holder.loans.isEmpty()) {
-            return queue.isHome() || budget.admits(entry.queueBytes()) || !isProgressing();
+        if (!holder.loans.isEmpty()) {
+            return budget.admits(budgetedWith(holder, entry), holder.progressAtMillis);
         }
-        return budget.admits((holder.lentBytes + entry.queueBytes()) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR));
+        if (queue.isHome()
+                || holder.has(LoanReport.STARVED)
+                || budget.admits(entry.queueBytes(), budget.nowMillis())
+                || !isProgressing()) {
+            return true;
+        }
+        // Only the member's shard knows whether it has a message of another part.
+        if (!holder.throttleReported && context.memory().hasFormat(FormatVersion.OVERDUE_LOANS)) {
+            holder.throttleReported = true;
+            context.grants().remind(holder, LoanGrant.THROTTLED);
+        }
+        return false;
+    }
+
+    private long budgetedWith(LoanHolder holder, QueuedMessage entry) {
+        return (holder.lentBytes + entry.queueBytes()) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR);
+    }
+
+    /** Returns whether another loan is within the holder's share of the budget, without the exceptions. */
+    boolean fitsBudget(LoanHolder holder, QueuedMessage entry) {
+        return budgetedWith(holder, entry) <= context.memory().delivery().sessionBytesMax(holder.progressAtMillis);
     }
 
     /** Returns whether a loan will end soon, and thereby allow the next. */
@@ -98,8 +121,13 @@ final class QueueLoans {
     /** Lends an entry, which the caller removes from its backlog. */
     void loan(LoanHolder holder, QueuedMessage entry, boolean setAside, boolean moreWaiting) {
         Loan loan = new Loan(holder.nextSequence++, entry, setAside);
+        if (holder.loans.isEmpty()) {
+            progressed(holder);
+        }
         holder.loans.add(loan);
         account(holder, loan, 1);
+        holder.flags &= ~LoanReport.STARVED;
+        holder.throttleReported = false;
         if (queue.policy().strategy().isOrdered()) {
             holders.relist(holder);
         } else {
@@ -111,9 +139,21 @@ final class QueueLoans {
     }
 
     private void account(LoanHolder holder, Loan loan, int by) {
+        long recentBefore = recentBytes(holder);
         count += by;
+        holder.accounted += by;
         holder.lentBytes += by * loan.bytes;
         context.memory().delivery().add(by * loan.bytes, by * loan.bytes);
+        context.memory().delivery().addRecent(holder.progressAtMillis, recentBytes(holder) - recentBefore);
+    }
+
+    /** No budget can deny the only loan of a home queue, so it counts like a stalled one from the start. */
+    private long recentBytes(LoanHolder holder) {
+        return queue.isHome() && holder.accounted == 1 ? 0 : holder.lentBytes;
+    }
+
+    private void progressed(LoanHolder holder) {
+        holder.progressAtMillis = context.memory().delivery().progressed(recentBytes(holder), holder.progressAtMillis);
     }
 
     /** Applies a report. Returns the response, or null if the shard needs none. */
@@ -133,6 +173,12 @@ final class QueueLoans {
             Loan loan = holder.find(sequence);
             if (loan != null && loan.state == State.LENT) {
                 loan.state = State.BEGUN;
+            }
+        }
+        for (long sequence : report.overdue()) {
+            Loan loan = holder.find(sequence);
+            if (loan != null) {
+                loan.overdue = true;
             }
         }
         holder.window = report.window();
@@ -164,6 +210,7 @@ final class QueueLoans {
         }
         complete(holder, loan);
         holder.completed++;
+        progressed(holder);
         if (holder.isRestricted() && sequence >= holder.rejectedBelow) {
             queue.setSelective(true);
         }
@@ -171,6 +218,9 @@ final class QueueLoans {
 
     private void setFlags(LoanHolder holder, int flags, long nowMillis) {
         int raised = flags & ~holder.flags;
+        if (((flags ^ holder.flags) & LoanReport.OVERDUE) != 0 && queue.setsAsideForOverdue()) {
+            queue.reviewSetAside();
+        }
         if (flags != holder.flags) {
             holder.flags = flags;
             holders.changed();
@@ -344,6 +394,7 @@ final class QueueLoans {
     void remind() {
         for (LoanHolder holder : holders.all()) {
             holder.recallRequested = false;
+            holder.throttleReported = false;
             if (holder.isActive() && holder.received < holder.nextSequence) {
                 context.grants().remind(holder, 0);
             }

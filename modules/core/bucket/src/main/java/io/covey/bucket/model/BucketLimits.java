@@ -17,6 +17,7 @@ import io.covey.protocol.ByteWriter;
  * @param retainedBytesMax maximum bytes of retained messages in the bucket
  * @param prefetchMin the minimum number of messages that a connection prefetches beyond its Receive Maximum, so that
  *     it can send the next message as soon as the client acknowledges one
+ * @param exhaustedShares the bits of each {@link MemoryShare} that must not grow
  */
 public record BucketLimits(
         int queueMessagesMax,
@@ -26,7 +27,8 @@ public record BucketLimits(
         int sessionsMax,
         int retainedMessagesMax,
         long retainedBytesMax,
-        int prefetchMin) {
+        int prefetchMin,
+        int exhaustedShares) {
     /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, and a prefetch of 128 messages. */
     public static final BucketLimits DEFAULT = builder().build();
 
@@ -38,6 +40,9 @@ public record BucketLimits(
 
     /** One less than the number of Packet Identifiers, so that one is always free for the next message. */
     private static final int WINDOW_MAX = 65_534;
+
+    /** The position of {@link #exhaustedShares} in the byte of the overflow policy. */
+    private static final int SHARES_SHIFT = 4;
 
     /**
      * Creates limits that drop the newest message of a full queue, and allow unlimited sessions and retained messages.
@@ -51,7 +56,8 @@ public record BucketLimits(
                 Integer.MAX_VALUE,
                 Integer.MAX_VALUE,
                 Long.MAX_VALUE,
-                prefetchMin);
+                prefetchMin,
+                0);
     }
 
     /** Returns a copy with the given overflow policy. */
@@ -85,7 +91,8 @@ public record BucketLimits(
                 sessionsMax,
                 retainedMessagesMax,
                 retainedBytesMax,
-                prefetchMin);
+                prefetchMin,
+                exhaustedShares);
     }
 
     /** Returns a copy with the given limits for sessions and retained messages. */
@@ -98,7 +105,28 @@ public record BucketLimits(
                 sessions,
                 retainedMessages,
                 retainedBytes,
-                prefetchMin);
+                prefetchMin,
+                exhaustedShares);
+    }
+
+    /** Returns these limits with the given {@link #exhaustedShares}. */
+    public BucketLimits withExhaustedShares(int bits) {
+        return bits == exhaustedShares
+                ? this
+                : new BucketLimits(
+                        queueMessagesMax,
+                        queueBytesMax,
+                        queueOverflow,
+                        bucketBytesMax,
+                        sessionsMax,
+                        retainedMessagesMax,
+                        retainedBytesMax,
+                        prefetchMin,
+                        bits);
+    }
+
+    public boolean isExhausted(MemoryShare share) {
+        return (exhaustedShares & share.bit()) != 0;
     }
 
     /** Returns these limits with a larger {@link #bucketBytesMax}. */
@@ -111,7 +139,8 @@ public record BucketLimits(
                 sessionsMax,
                 retainedMessagesMax,
                 retainedBytesMax,
-                prefetchMin);
+                prefetchMin,
+                exhaustedShares);
     }
 
     /** Returns these limits raised by what the administrative records use, so that clients keep their full quotas. */
@@ -137,21 +166,27 @@ public record BucketLimits(
     }
 
     public void write(ByteWriter out) {
-        out.varInt(queueMessagesMax).varLong(queueBytesMax).u8(queueOverflow.ordinal());
+        out.varInt(queueMessagesMax)
+                .varLong(queueBytesMax)
+                .u8(queueOverflow.ordinal() | exhaustedShares << SHARES_SHIFT);
         out.varLong(bucketBytesMax).varInt(sessionsMax).varInt(retainedMessagesMax);
         out.varLong(retainedBytesMax).varInt(prefetchMin);
     }
 
     public static BucketLimits read(ByteReader in) {
+        int messagesMax = in.varInt();
+        long bytesMax = in.varLong();
+        int bits = in.u8();
         return new BucketLimits(
+                messagesMax,
+                bytesMax,
+                QueueOverflow.of(bits & (1 << SHARES_SHIFT) - 1),
+                in.varLong(),
+                in.varInt(),
                 in.varInt(),
                 in.varLong(),
-                QueueOverflow.of(in.u8()),
-                in.varLong(),
                 in.varInt(),
-                in.varInt(),
-                in.varLong(),
-                in.varInt());
+                bits >>> SHARES_SHIFT);
     }
 
     /** Returns a builder with the values of {@link #DEFAULT}. */
@@ -221,7 +256,8 @@ public record BucketLimits(
                     sessionsMax,
                     retainedMessagesMax,
                     retainedBytesMax,
-                    prefetchMin);
+                    prefetchMin,
+                    0);
         }
     }
 }

@@ -108,7 +108,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
 
     /** Returns the report for a message whose Message Expiry Interval has passed. */
     public static DropReport expired(String receiver, Message message) {
-        long lifetimeMillis = message.expiresAtMillis() - message.publishedAtMillis();
+        // A sink may republish a message after it has expired.
+        long lifetimeMillis = Math.max(0, message.expiresAtMillis() - message.publishedAtMillis());
         return of(receiver, Cause.MESSAGE_EXPIRED, lifetimeMillis / MILLIS_PER_SECOND, message);
     }
 }

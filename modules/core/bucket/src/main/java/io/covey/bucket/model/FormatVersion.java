@@ -45,8 +45,29 @@ public final class FormatVersion {
     /** Buckets run an operator's scans in slices. */
     public static final int SLICED_QUERIES = 10;
 
+    /** The unacknowledged messages of an offline session return to its backlog, so that they can spill. */
+    public static final int PARKED_MESSAGES = 11;
+
+    /** A queue skips a Packet Identifier that an old message still uses, instead of waiting for it. */
+    public static final int SKIPPED_PACKET_IDS = 11;
+
+    /** Buckets record when each consumer last made progress, and stalled ones use only a part of the delivery budget. */
+    public static final int STALLED_CONSUMERS = 11;
+
+    /** Members report single messages as overdue, and messages that only an overdue member could take are set aside. */
+    public static final int OVERDUE_LOANS = 11;
+
+    /** Batches state which kinds of stored data have used up their share of the memory. */
+    public static final int MEMORY_SHARES = 11;
+
+    /** Buckets report what a consumer with a free window waits for. */
+    public static final int NAMED_WAITS = 11;
+
+    /** The rows of a sink carry the expiry time of their source. */
+    public static final int EXPIRING_ROWS = 11;
+
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     private FormatVersion() {}
 }

@@ -282,7 +282,7 @@ public final class MessageQueues {
         for (long sequence : acknowledge.released()) {
             queue.release(sequence);
         }
-        if (queue.waiting() == 0) {
+        if (queue.waiting() == 0 && queue.parkedBelow() == 0) {
             return new Result.Dispatched(List.of(), queue.nextSequence(), 0, durable.takeProgress());
         }
         return dispatchWaiting(durable, new ArrayList<>(), nowMillis);

@@ -61,8 +61,8 @@ public final class ChunkWriter {
 
     private void encode(QueuedMessage entry, long position) {
         SharedChunks.Location location = shared.find(entry.held());
-        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), entry.unlessOutdated());
-        entries.u8(flags | (location == null ? 0 : ChunkFormat.SHARED));
+        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), entry.unlessOutdated(), entry.parkedPacketId());
+        ChunkFormat.writeFlags(flags | (location == null ? 0 : ChunkFormat.SHARED), entries);
         ListCodec.writeInts(entry.subscriptionIds(), entries);
         if (location == null) {
             entry.held().message().write(entries);

@@ -4,13 +4,14 @@ import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * missed message. An entry is released (removed) when the client has fully acknowledged it
  * [replicated in-flight window].
  *
+ * <p>While the session is offline, its unacknowledged entries are {@linkplain #park parked} among the waiting ones.
+ *
  * <p>Both parts together are bounded by {@link BucketLimits#queueMessagesMax} and {@link BucketLimits#queueBytesMax},
  * or by the session's own {@link QueueLimits}. Dispatched entries are also bounded by the session's window,
  * {@link DeliveryBudget#SESSION_BYTES_MAX}, the {@link DeliveryBudget} and the number of Packet Identifiers.
@@ -37,29 +41,16 @@ public final class DeliveryQueue implements SpillableQueue {
     /** Dispatched rows cannot spill, and a sink whose target is down keeps this much in each of its queues. */
     private static final long SINK_DISPATCHED_BYTES_MAX = 1L << 20;
 
-    /** The number of Packet Identifiers: this many consecutive sequences map to distinct identifiers. */
-    static final int PACKET_IDS = 65_535;
-
     private final MemoryAccount memoryAccount;
     private final String clientId;
-    /**
-     * Dispatched entries, indexed by sequence from {@link #lowestSequence}. A slot is null if its entry was released
-     * out of order.
-     */
-    private final EntryRing dispatched = new EntryRing();
 
+    private final DispatchedMessages dispatched;
     private final Backlog waiting;
 
     /** Per-session overrides of the bucket's queue limits. */
     private QueueLimits sessionLimits = QueueLimits.BUCKET_DEFAULTS;
 
-    private long lowestSequence = 1;
-    private int inFlight;
-    private long inFlightBytes;
     private long bytes;
-
-    /** Entries below this sequence may have been sent by an earlier connection, so they are resent with DUP. */
-    private long dupBelow = 1;
 
     /**
      * A lower bound on the expiry time of the waiting entries. It can be stale after removals; {@link #expire}
@@ -74,6 +65,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public DeliveryQueue(MemoryAccount memoryAccount, SpillIndex spillIndex, String clientId) {
         this.memoryAccount = memoryAccount;
         this.clientId = clientId;
+        this.dispatched = new DispatchedMessages(memoryAccount.delivery());
         this.waiting = new Backlog(memoryAccount, spillIndex);
     }
 
@@ -100,21 +92,21 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Returns the sequence that the next dispatched entry will get. */
     public long nextSequence() {
-        return lowestSequence + dispatched.size();
+        return dispatched.nextSequence();
     }
 
-    /** Returns the number of entries that are dispatched but not yet released. */
+    /** Returns the number of entries that are dispatched but not yet released, including placeholders. */
     public int inFlight() {
-        return inFlight;
+        return dispatched.count();
     }
 
     public long inFlightBytes() {
-        return inFlightBytes;
+        return dispatched.bytes();
     }
 
     /** Returns whether the current connection has completed a message that was first dispatched to it. */
     public boolean hasAcknowledged() {
-        return lowestSequence > dupBelow;
+        return dispatched.hasAcknowledged();
     }
 
     public int waiting() {
@@ -123,7 +115,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     @Override
     public int messages() {
-        return inFlight + waiting.size();
+        return dispatched.messages() + waiting.size();
     }
 
     @Override
@@ -185,9 +177,9 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Returns the publish time of the oldest message, or -1 if the queue is empty. */
     public long oldestPublishedAtMillis() {
-        return dispatched.isEmpty()
+        return inFlight() == 0
                 ? waiting.oldestPublishedAtMillis()
-                : Objects.requireNonNull(dispatched.at(0)).held().message().publishedAtMillis();
+                : dispatched.oldest().held().message().publishedAtMillis();
     }
 
     /** Returns whether the limits allow one more entry of this size. */
@@ -215,7 +207,7 @@ public final class DeliveryQueue implements SpillableQueue {
             return true;
         }
         if (limits.queueOverflow() != QueueOverflow.DROP_OLDEST
-                || !admits(inFlight, inFlightBytes, entryBytes, limits)) {
+                || !admits(dispatched.messages(), inFlightBytes(), entryBytes, limits)) {
             return false; // dispatched entries must stay: the client may have received them
         }
         while (!admits(entryBytes, limits)) {
@@ -302,8 +294,8 @@ public final class DeliveryQueue implements SpillableQueue {
      */
     public long add(QueuedMessage entry, int window) {
         charge(entry);
-        if (waiting.isEmpty() && windowAdmits(entry.queueBytes(), window)) {
-            return dispatch(entry);
+        if (waiting.isEmpty() && !dispatched.isResuming() && windowAdmits(entry.queueBytes(), window)) {
+            return dispatched.add(entry);
         }
         waiting.addLast(entry);
         trackExpiry(entry);
@@ -312,7 +304,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Returns whether {@link #addDispatched} is possible. */
     public boolean hasPacketIdsFor(SharedSubscriptionState share) {
-        return dispatched.size() + share.entries() < PACKET_IDS;
+        return !dispatched.isResuming() && usedPacketIds() + share.entries() < DispatchedMessages.PACKET_IDS;
     }
 
     /**
@@ -322,20 +314,20 @@ public final class DeliveryQueue implements SpillableQueue {
     public long addDispatched(QueuedMessage entry, SharedSubscriptionState share) {
         dispatchAll(share);
         charge(entry);
-        return dispatch(entry);
+        return dispatched.add(entry);
     }
 
     /** Dispatches a group's waiting messages regardless of the window. The member's window in the group bounds them. */
     public void dispatchAll(SharedSubscriptionState share) {
         if (share.hasEntries()) {
-            waiting.removeIf(each -> each.share() == share, this::dispatch);
+            waiting.removeIf(each -> each.share() == share, dispatched::add);
         }
     }
 
     /** Returns whether a waiting entry could be dispatched now. */
     public boolean canDispatch(int window) {
         QueuedMessage next = waiting.first();
-        return next != null && windowAdmits(next.queueBytes(), window);
+        return isNextParkedGone() ? windowAdmits(0, window) : next != null && windowAdmits(next.queueBytes(), window);
     }
 
     /**
@@ -343,39 +335,82 @@ public final class DeliveryQueue implements SpillableQueue {
      * messages.
      */
     public long refillBytes(int window, long nextBytes, long averageBytes) {
-        long bytesMax = Math.min(dispatchedBytesMax(), memoryAccount.delivery().sessionBytesMax());
-        if (inFlight > window / 2 || inFlightBytes > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
+        long bytesMax =
+                Math.min(dispatchedBytesMax(), memoryAccount.delivery().sessionBytesMax(dispatched.progressAtMillis()));
+        if (inFlight() > window / 2 || inFlightBytes() > bytesMax / 2 || !windowAdmits(nextBytes, window)) {
             return 0;
         }
-        return Math.max(1, Math.min(bytesMax - inFlightBytes, averageBytes * (window - inFlight)));
+        return Math.max(1, Math.min(bytesMax - inFlightBytes(), averageBytes * (window - inFlight())));
     }
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
     public void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
         waiting.requestRead();
-        for (QueuedMessage next = waiting.first(); window > 0 && next != null; next = waiting.first()) {
-            if (isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
+        long first = nextSequence();
+        while (window > 0) {
+            QueuedMessage next = waiting.first();
+            if (next != null && isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
                 waiting.removeFirst();
                 reportExpired(next.held().message());
                 discard(next);
-            } else if (windowAdmits(next.queueBytes(), window)) {
-                waiting.removeFirst();
-                out.add(next.entry(dispatch(next), false));
+            } else if (!canDispatch(window)) {
+                break;
+            } else if (isNextParkedGone()) {
+                dispatched.skip();
             } else {
-                return;
+                dispatched.add(waiting.removeFirst());
             }
         }
+        dispatched.list(first, out);
+    }
+
+    /** Returns whether the entry that was parked with the next sequence has been dropped. */
+    private boolean isNextParkedGone() {
+        if (!dispatched.isResuming()) {
+            return false;
+        }
+        QueuedMessage next = waiting.first();
+        return next == null ? waiting.isEmpty() : next.parkedPacketId() != QueueEntry.packetId(nextSequence());
+    }
+
+    /** Returns why a waiting entry is not dispatched, or null if there is none or the window is full. */
+    public DeliveryWait.@Nullable Cause waitCause(int window) {
+        QueuedMessage next = waiting.first();
+        // A load from disk waits until half of the window is free.
+        if (waiting.isEmpty() || inFlight() >= (next == null ? window / 2 + 1 : window)) {
+            return null;
+        }
+        long nextBytes = next == null
+                ? Objects.requireNonNull(waiting.spilled())
+                        .runs()
+                        .get(0)
+                        .front()
+                        .queueBytes()
+                : next.queueBytes();
+        long neededBytes = inFlightBytes() + Math.max(nextBytes, next == null ? inFlightBytes() : 0);
+        if (inFlight() > 0 && neededBytes > dispatchedBytesMax()) {
+            return DeliveryWait.Cause.OWN_BYTES;
+        }
+        // The result is replicated, and only admits() makes the backups get the budget.
+        if (inFlight() > 0 && !memoryAccount.delivery().admits(neededBytes, dispatched.progressAtMillis())) {
+            return DeliveryWait.Cause.DELIVERY_BUDGET;
+        }
+        if (next != null) {
+            return DeliveryWait.Cause.UNKNOWN;
+        }
+        return nextBytes >= Message.LARGE_PAYLOAD_BYTES && !hasAcknowledged()
+                ? DeliveryWait.Cause.LARGE_MESSAGE
+                : DeliveryWait.Cause.DISK;
+    }
+
+    /** Returns the end of the parked entries' sequences, or 0 if all of them have been dispatched again. */
+    public long parkedBelow() {
+        return dispatched.isResuming() ? dispatched.dupBelow() : 0;
     }
 
     /** Appends the dispatched entries from the given sequence onward to {@code out}. */
     public void listDispatched(long fromSequence, List<QueueEntry> out) {
-        long from = Math.max(fromSequence, lowestSequence);
-        for (long sequence = from; sequence < nextSequence(); sequence++) {
-            QueuedMessage entry = dispatched.at((int) (sequence - lowestSequence));
-            if (entry != null) {
-                out.add(entry.entry(sequence, sequence < dupBelow));
-            }
-        }
+        dispatched.list(fromSequence, out);
     }
 
     /**
@@ -383,17 +418,18 @@ public final class DeliveryQueue implements SpillableQueue {
      * entries are listed with the sequences that they would get next, up to the first that is on disk.
      */
     public void list(boolean onlyWaiting, int max, long bytesMax, List<QueueEntry> out) {
-        long bytesLeft = bytesMax;
-        long sequence = onlyWaiting ? nextSequence() : lowestSequence;
-        long end = nextSequence() + waiting.head().size();
-        for (; sequence < end && out.size() < max && bytesLeft > 0; sequence++) {
-            QueuedMessage entry = sequence < nextSequence()
-                    ? dispatched.at((int) (sequence - lowestSequence))
-                    : waiting.head().at((int) (sequence - nextSequence()));
-            if (entry != null && !(onlyWaiting && entry.share() != null)) {
+        long[] bytesLeft = {bytesMax};
+        ObjLongConsumer<QueuedMessage> add = (entry, sequence) -> {
+            if (out.size() < max && bytesLeft[0] > 0 && !(onlyWaiting && entry.share() != null)) {
                 out.add(entry.entry(sequence, false));
-                bytesLeft -= entry.queueBytes();
+                bytesLeft[0] -= entry.queueBytes();
             }
+        };
+        if (!onlyWaiting) {
+            dispatched.forEachMessage(add);
+        }
+        for (int i = 0; i < waiting.head().size() && out.size() < max && bytesLeft[0] > 0; i++) {
+            add.accept(Objects.requireNonNull(waiting.head().at(i)), nextSequence() + i);
         }
     }
 
@@ -409,22 +445,15 @@ public final class DeliveryQueue implements SpillableQueue {
      * Removes a dispatched entry that the client has fully acknowledged. Unknown and duplicate sequences are ignored.
      */
     public void release(long sequence) {
-        QueuedMessage entry = dispatchedAt(sequence);
-        if (entry == null) {
-            return;
-        }
-        dispatched.replace((int) (sequence - lowestSequence), null);
-        countInFlight(-1, -entry.queueBytes());
-        discard(entry);
-        while (!dispatched.isEmpty() && dispatched.at(0) == null) {
-            dispatched.removeFirst();
-            lowestSequence++;
+        QueuedMessage entry = dispatched.release(sequence);
+        if (entry != null && !entry.isPlaceholder()) {
+            discard(entry);
         }
     }
 
     /** Records the PUBREC for a dispatched entry. Unknown sequences, duplicates and QoS 1 entries are ignored. */
     public void markReceived(long sequence) {
-        QueuedMessage entry = dispatchedAt(sequence);
+        QueuedMessage entry = dispatched.find(sequence);
         if (entry != null) {
             entry.markReceived();
         }
@@ -432,7 +461,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Prepares the queue for a new connection by marking all dispatched entries as possible duplicates. */
     public void reopen() {
-        dupBelow = nextSequence();
+        dispatched.markSent();
     }
 
     /**
@@ -442,17 +471,22 @@ public final class DeliveryQueue implements SpillableQueue {
      * @param lastSentSequence the last sequence that the current connection has sent
      */
     public void requeueUnsent(long lastSentSequence) {
-        long keepBelow = Math.max(lastSentSequence + 1, dupBelow);
-        while (!dispatched.isEmpty() && nextSequence() > keepBelow) {
-            QueuedMessage last = dispatched.at(dispatched.size() - 1);
-            if (last == null || last.received()) {
-                return; // the client has acknowledged the entry, so it was sent
-            }
-            dispatched.removeLast();
-            countInFlight(-1, -last.queueBytes());
-            waiting.addFirst(last);
-            trackExpiry(last);
-        }
+        dispatched.rewind(Math.max(lastSentSequence + 1, dispatched.dupBelow()), this::requeue);
+    }
+
+    /**
+     * Moves the dispatched entries of an offline session back to the waiting part, where they can spill and use no
+     * delivery budget. Those before one that the client has acknowledged stay. The queue must have no Shared Subscription
+     * messages, which are dispatched out of order.
+     */
+    public void park() {
+        dispatched.markSent();
+        dispatched.rewind(0, this::requeue);
+    }
+
+    private void requeue(QueuedMessage entry) {
+        waiting.addFirst(entry);
+        trackExpiry(entry);
     }
 
     /**
@@ -491,7 +525,7 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     private void forEachInMemory(Consumer<QueuedMessage> action) {
-        dispatched.forEach(action);
+        dispatched.forEachMessage((entry, sequence) -> action.accept(entry));
         waiting.forEachInMemory(action);
     }
 
@@ -515,46 +549,26 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Removes all entries when the session is deleted. */
     public void clear() {
-        countInFlight(-inFlight, -inFlightBytes);
-        while (!dispatched.isEmpty()) {
-            QueuedMessage entry = dispatched.removeLast();
-            if (entry != null) {
-                discard(entry);
-            }
-        }
+        dispatched.clear(this::discard);
         clearSpilled();
         waiting.removeIf(entry -> true, this::discard);
     }
 
     public void write(QueueEncoder snapshot) {
-        snapshot.out()
-                .varLong(lowestSequence)
-                .varLong(dupBelow)
-                .i64(earliestExpiryMillis)
-                .varLong(droppedByLimit)
-                .varLong(droppedByExpiry)
-                .varInt(dispatched.size());
-        for (int i = 0; i < dispatched.size(); i++) {
-            snapshot.entry(dispatched.at(i));
-        }
+        dispatched.writeSequences(snapshot);
+        snapshot.out().i64(earliestExpiryMillis).varLong(droppedByLimit).varLong(droppedByExpiry);
+        dispatched.writeEntries(snapshot);
         waiting.write(snapshot);
     }
 
     /** Fills this empty queue with what {@link #write} wrote. */
     public void read(QueueDecoder snapshot) {
-        lowestSequence = snapshot.in().varLong();
-        dupBelow = snapshot.in().varLong();
+        dispatched.readSequences(snapshot);
         earliestExpiryMillis = snapshot.in().i64();
         droppedByLimit = snapshot.in().varLong();
         droppedByExpiry = snapshot.in().varLong();
-        for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
-            QueuedMessage entry = snapshot.entry();
-            dispatched.addLast(entry);
-            if (entry != null) {
-                charge(entry);
-                countInFlight(1, entry.queueBytes());
-            }
-        }
+        dispatched.readEntries(snapshot);
+        dispatched.forEachMessage((entry, sequence) -> charge(entry));
         long bytesOnDisk = waiting.read(new QueueName(clientId, false), snapshot, this::charge);
         bytes += bytesOnDisk;
     }
@@ -583,24 +597,25 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Like {@link #listDispatchedQos1}, but also removes the entries. */
     public void takeDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
-        long end = nextSequence();
-        for (long sequence = lowestSequence; sequence < end; sequence++) {
-            QueuedMessage entry = dispatchedAt(sequence);
-            if (entry != null && entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
-                out.add(entry.held().message());
-                release(sequence);
-            }
-        }
+        List<Long> taken = new ArrayList<>();
+        forEachDispatchedQos1(share, (entry, sequence) -> {
+            out.add(entry.held().message());
+            taken.add(sequence);
+        });
+        taken.forEach(this::release);
     }
 
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
     public void listDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
-        for (int i = 0; i < dispatched.size(); i++) {
-            QueuedMessage entry = dispatched.at(i);
-            if (entry != null && entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
-                out.add(entry.held().message());
+        forEachDispatchedQos1(share, (entry, sequence) -> out.add(entry.held().message()));
+    }
+
+    private void forEachDispatchedQos1(SharedSubscriptionState share, ObjLongConsumer<QueuedMessage> action) {
+        dispatched.forEachMessage((entry, sequence) -> {
+            if (entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
+                action.accept(entry, sequence);
             }
-        }
+        });
     }
 
     private void charge(QueuedMessage entry) {
@@ -613,36 +628,24 @@ public final class DeliveryQueue implements SpillableQueue {
         bytes += entry.queueBytes();
     }
 
-    private @Nullable QueuedMessage dispatchedAt(long sequence) {
-        return sequence < lowestSequence || sequence >= nextSequence()
-                ? null
-                : dispatched.at((int) (sequence - lowestSequence));
-    }
-
     private boolean windowAdmits(long entryBytes, int window) {
-        return inFlight < window
-                && dispatched.size() < PACKET_IDS
-                && (inFlight == 0
-                        || inFlightBytes + entryBytes <= dispatchedBytesMax()
-                                && memoryAccount.delivery().admits(inFlightBytes + entryBytes));
+        long total = inFlightBytes() + entryBytes;
+        return inFlight() < window
+                && usedPacketIds() < DispatchedMessages.PACKET_IDS
+                && (inFlight() == 0
+                        || total <= dispatchedBytesMax()
+                                && memoryAccount.delivery().admits(total, dispatched.progressAtMillis()));
     }
 
-    private void countInFlight(int entries, long entriesBytes) {
-        long before = inFlight > 1 ? inFlightBytes : 0;
-        inFlight += entries;
-        inFlightBytes += entriesBytes;
-        memoryAccount.delivery().add(entriesBytes, (inFlight > 1 ? inFlightBytes : 0) - before);
+    /** A sink's positions are its sequences, so its queue skips none. */
+    private int usedPacketIds() {
+        return memoryAccount.hasFormat(FormatVersion.SKIPPED_PACKET_IDS) && !sessionLimits.equals(QueueLimits.SINK)
+                ? inFlight()
+                : dispatched.span();
     }
 
     private long dispatchedBytesMax() {
         return sessionLimits.equals(QueueLimits.SINK) ? SINK_DISPATCHED_BYTES_MAX : DeliveryBudget.SESSION_BYTES_MAX;
-    }
-
-    private long dispatch(QueuedMessage entry) {
-        long sequence = nextSequence();
-        dispatched.addLast(entry);
-        countInFlight(1, entry.queueBytes());
-        return sequence;
     }
 
     private void report(DropReport drop, Message message, QueueObserver.DropKind loss) {
@@ -673,12 +676,17 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     private boolean isExpired(QueuedMessage entry, long nowMillis) {
-        return nowMillis >= sessionLimits.expiresAtMillis(entry.held().message());
+        return nowMillis >= expiresAtMillis(entry);
+    }
+
+    private long expiresAtMillis(QueuedMessage entry) {
+        return entry.parkedPacketId() != 0
+                ? Message.NEVER // [MQTT-4.3.3-7]
+                : sessionLimits.expiresAtMillis(entry.held().message());
     }
 
     @Override
     public void trackExpiry(QueuedMessage entry) {
-        earliestExpiryMillis = Math.min(
-                earliestExpiryMillis, sessionLimits.expiresAtMillis(entry.held().message()));
+        earliestExpiryMillis = Math.min(earliestExpiryMillis, expiresAtMillis(entry));
     }
 }

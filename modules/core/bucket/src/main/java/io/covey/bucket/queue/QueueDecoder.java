@@ -50,6 +50,7 @@ public final class QueueDecoder {
         if (flags == 0) {
             return null;
         }
+        int packetId = (flags & 128) != 0 ? in.varInt() : 0;
         SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
         int[] ids = ListCodec.readInts(in);
         int index = in.varInt();
@@ -62,6 +63,10 @@ public final class QueueDecoder {
             entry.markReceived();
         }
         entry.setUnlessOutdated((flags & 64) != 0);
+        entry.setParkedPacketId(packetId);
+        if ((flags & 128) != 0 && packetId == 0) {
+            entry.markPlaceholder();
+        }
         return entry;
     }
 }

@@ -13,10 +13,12 @@ public final class QueueEncoder {
     private final ByteWriter out;
     private final long pass;
     private final long timeMillis;
+    private final int format;
     private int messages;
 
     /** @param pass a new number, by which a {@link RefCountedMessage} detects that this snapshot already contains it */
-    public QueueEncoder(ByteWriter out, long pass, long timeMillis) {
+    public QueueEncoder(ByteWriter out, long pass, long timeMillis, int format) {
+        this.format = format;
         this.timeMillis = timeMillis;
         this.out = out;
         this.pass = pass;
@@ -24,6 +26,11 @@ public final class QueueEncoder {
 
     public ByteWriter out() {
         return out;
+    }
+
+    /** Returns the {@code FormatVersion} of the snapshot. */
+    public int format() {
+        return format;
     }
 
     /** Returns the time of the bucket's last batch. */
@@ -38,12 +45,17 @@ public final class QueueEncoder {
             return;
         }
         SharedSubscriptionState share = entry.share();
+        boolean withPacketId = entry.parkedPacketId() != 0 || entry.isPlaceholder();
         out.u8(1
                 | entry.qos().value() << 1
                 | (entry.retain() ? 8 : 0)
                 | (entry.received() ? 16 : 0)
                 | (share != null ? 32 : 0)
-                | (entry.unlessOutdated() ? 64 : 0));
+                | (entry.unlessOutdated() ? 64 : 0)
+                | (withPacketId ? 128 : 0));
+        if (withPacketId) {
+            out.varInt(entry.parkedPacketId()); // 0 for a placeholder
+        }
         if (share != null) {
             out.varInt(share.snapshotIndex());
         }

@@ -5,6 +5,8 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +14,20 @@ import org.jspecify.annotations.Nullable;
 public final class QueuedMessage {
 
     private static final int[] NO_IDS = {};
+    private static final int RECEIVED = 1;
+    private static final int UNLESS_OUTDATED = 2;
+    private static final int PLACEHOLDER = 4;
 
     private final RefCountedMessage held;
     private final QoS qos;
     private final boolean retain;
     private final int[] subscriptionIds;
     private final @Nullable SharedSubscriptionState share;
-    private boolean received;
-    private boolean unlessOutdated;
+
+    /** Bits instead of booleans, so that an entry takes 32 bytes. */
+    private byte marks;
+
+    private char parkedPacketId;
 
     public QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds) {
         this(held, qos, retain, subscriptionIds, null);
@@ -47,8 +55,44 @@ public final class QueuedMessage {
     public static QueuedMessage of(SpilledEntry loaded) {
         QueuedMessage entry = new QueuedMessage(
                 new RefCountedMessage(loaded.message()), loaded.qos(), loaded.retain(), loaded.subscriptionIds());
-        entry.unlessOutdated = loaded.unlessOutdated();
+        entry.setUnlessOutdated(loaded.unlessOutdated());
+        entry.setParkedPacketId(loaded.parkedPacketId());
         return entry;
+    }
+
+    /**
+     * Returns an entry that only uses up a sequence. The connection completes it without sending a PUBLISH.
+     *
+     * @param releases whether to send PUBREL, because the client may still reserve the Packet Identifier for QoS 2
+     */
+    static QueuedMessage placeholder(boolean releases, long nowMillis) {
+        QoS qos = releases ? QoS.EXACTLY_ONCE : QoS.AT_MOST_ONCE;
+        Message empty = new Message("", new byte[0], qos, false, Properties.EMPTY, nowMillis, Message.NEVER);
+        QueuedMessage entry = new QueuedMessage(new RefCountedMessage(empty), qos, false, NO_IDS);
+        entry.markPlaceholder();
+        entry.markReceived();
+        return entry;
+    }
+
+    boolean isPlaceholder() {
+        return (marks & PLACEHOLDER) != 0;
+    }
+
+    void markPlaceholder() {
+        mark(PLACEHOLDER, true);
+    }
+
+    /** Returns the Packet Identifier with which a waiting entry may already have been sent, or 0. */
+    int parkedPacketId() {
+        return parkedPacketId;
+    }
+
+    void setParkedPacketId(int packetId) {
+        parkedPacketId = (char) packetId;
+    }
+
+    private void mark(int bit, boolean on) {
+        marks = (byte) (on ? marks | bit : marks & ~bit);
     }
 
     public RefCountedMessage held() {
@@ -73,21 +117,21 @@ public final class QueuedMessage {
     }
 
     boolean received() {
-        return received;
+        return (marks & RECEIVED) != 0;
     }
 
     /** Records the PUBREC for a QoS 2 entry. Has no effect on other entries. */
     void markReceived() {
-        received = qos == QoS.EXACTLY_ONCE;
+        mark(RECEIVED, qos == QoS.EXACTLY_ONCE);
     }
 
     /** Returns whether the entry still has to pass the {@link OutdatedRetainedFilter}. */
     boolean unlessOutdated() {
-        return unlessOutdated;
+        return (marks & UNLESS_OUTDATED) != 0;
     }
 
     void setUnlessOutdated(boolean unchecked) {
-        unlessOutdated = unchecked;
+        mark(UNLESS_OUTDATED, unchecked);
     }
 
     /** Charges the entry's memory, including its message unless another entry already holds that. */
@@ -124,7 +168,7 @@ public final class QueuedMessage {
         return new QueueEntry(
                 sequence,
                 new Delivery(held.message(), qos, retain, subscriptionIds),
-                received ? QueueEntry.State.RECEIVED : QueueEntry.State.HANDED,
-                dup);
+                received() ? QueueEntry.State.RECEIVED : QueueEntry.State.HANDED,
+                dup || isPlaceholder()); // a connection skips a duplicate at QoS 0
     }
 }

@@ -76,9 +76,11 @@ public final class SpilledRun {
         Message message = entry.held().message();
         long expiry = message.expiresAtMillis();
         if (first == end) {
-            front = RunFront.of(message, entry.queueBytes());
+            front = RunFront.of(message, entry.queueBytes(), entry.parkedPacketId() != 0);
         }
-        if (expiry != Message.NEVER) {
+        if (expiry != Message.NEVER && entry.parkedPacketId() != 0) {
+            expiresInOrder = false; // it stays, so later messages cannot expire from the front
+        } else if (expiry != Message.NEVER) {
             boolean allExpire = size.expiringBytes() == size.queueBytes();
             expiresInOrder &= allExpire && expiry >= latestExpiryMillis - DISORDER_MILLIS_MAX;
             earliestExpiryMillis = Math.min(earliestExpiryMillis, expiry);
@@ -105,6 +107,7 @@ public final class SpilledRun {
      */
     public long rewriteDueMillis() {
         if (expiresInOrder
+                || earliestExpiryMillis == Message.NEVER
                 || size.expiringBytes() < size.queueBytes() / EXPIRING_DIVISOR
                 || size.diskBytes() < size.queueBytes() / EXPIRING_DIVISOR) {
             return Message.NEVER;

@@ -10,6 +10,7 @@ import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
@@ -53,6 +54,9 @@ public final class RetainedStore {
     private static final long WITH_SHAPES = 1L << 62;
 
     private static final Result.RetainedPage EMPTY_PAGE = new Result.RetainedPage(List.of(), false, "");
+
+    /** An update may grow by this much beyond the share, so that a flood does not stop the devices' status updates. */
+    private static final int UPDATE_GROWTH_BYTES_MAX = 1 << 10;
 
     private final MemoryAccount memoryAccount;
     private final DeduplicationTable origins;
@@ -124,7 +128,8 @@ public final class RetainedStore {
         if (newTopic && values.size() >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
-        return bytes + added > limits.retainedBytesMax()
+        boolean overShare = limits.isExhausted(MemoryShare.RETAINED) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
+        return overShare || bytes + added > limits.retainedBytesMax()
                 ? QuotaReason.RETAINED_BYTES
                 : memoryAccount.checkMessageQuota(added);
     }

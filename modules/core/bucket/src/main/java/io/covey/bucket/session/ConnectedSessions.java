@@ -5,6 +5,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.SessionKind;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -76,7 +77,8 @@ public final class ConnectedSessions {
 
     private static boolean hasPendingWork(SessionState session) {
         DurableState durable = session.durable();
-        return durable != null && (durable.queue().messages() > 0 || durable.hasProgressDue());
+        return durable != null
+                && (durable.queue().inFlight() > 0 || durable.queue().waiting() > 0 || durable.hasProgressDue());
     }
 
     /** Applies {@link MaintenanceCommand.ListPendingSessions}. */
@@ -97,6 +99,20 @@ public final class ConnectedSessions {
             }
         }
         return new Result.PendingSessions(clientIds, shard.clients);
+    }
+
+    /** Returns the client id of the session with the most bytes in flight, or the empty string if none has any. */
+    String largestInFlight() {
+        return shards.values().stream()
+                .flatMap(shard -> shard.listed.stream())
+                .filter(session -> inFlightBytes(session) > 0)
+                .max(Comparator.comparingLong(ConnectedSessions::inFlightBytes).thenComparing(SessionState::clientId))
+                .map(SessionState::clientId)
+                .orElse("");
+    }
+
+    private static long inFlightBytes(SessionState listed) {
+        return Objects.requireNonNull(listed.durable()).queue().inFlightBytes();
     }
 
     /** Returns the node of each shard that has a connected session, in no particular order. */

@@ -2,6 +2,9 @@ package io.covey.bucket.session;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.MemoryShare;
+import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SharedSubscriptionState;
 import io.covey.bucket.queue.SpillIndex;
@@ -84,7 +87,7 @@ public final class DurableState {
         }
         Subscriber subscriber = new Subscriber(this, subscription);
         subscribers.add(subscriber);
-        subscriptionBytes += Subscriber.bytesOf(subscription.filter());
+        addSubscriptionBytes(Subscriber.bytesOf(subscription.filter()), index);
         if (isShared(subscription.filter())) {
             shares = with(shares, new SharedSubscriptionState(subscription.filter()));
             index.countShared(1);
@@ -92,6 +95,16 @@ public final class DurableState {
             index.add(subscriber);
         }
         return false;
+    }
+
+    private void addSubscriptionBytes(long added, SubscriptionIndex index) {
+        index.addExcessBytes(excessBytesWith(added) - excessBytesWith(0));
+        subscriptionBytes += added;
+    }
+
+    /** Returns what the session would use of {@link MemoryShare#SUBSCRIPTIONS} with this much more. */
+    long excessBytesWith(long added) {
+        return Math.max(0, subscriptionBytes + added - MemoryShare.SESSION_SUBSCRIPTION_BYTES);
     }
 
     private static boolean isShared(String filter) {
@@ -115,7 +128,7 @@ public final class DurableState {
         if (present == null) {
             return false;
         }
-        subscriptionBytes -= Subscriber.bytesOf(filter);
+        addSubscriptionBytes(-Subscriber.bytesOf(filter), index);
         SharedSubscriptionState share = share(filter);
         if (share == null) {
             index.remove(present);
@@ -154,6 +167,14 @@ public final class DurableState {
     /** Returns whether the session has, or had, Shared Subscriptions. */
     boolean hasShares() {
         return !shares.isEmpty() || !unsubscribed.isEmpty();
+    }
+
+    /** Returns whether the queue may {@linkplain DeliveryQueue#park park}. Those of bridges and sinks are few. */
+    boolean mayPark() {
+        return session.kind() == SessionKind.CLIENT
+                && queue.ownLimits().equals(QueueLimits.BUCKET_DEFAULTS)
+                && shares.isEmpty()
+                && withEntries(unsubscribed).isEmpty();
     }
 
     /**
@@ -262,7 +283,7 @@ public final class DurableState {
             }
         });
         subscribers = new FilterList<>();
-        subscriptionBytes = 0;
+        addSubscriptionBytes(-subscriptionBytes, index);
         queue.clear();
     }
 

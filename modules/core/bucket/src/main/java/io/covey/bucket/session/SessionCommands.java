@@ -7,6 +7,9 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.protocol.topic.EventKind;
@@ -14,6 +17,7 @@ import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -37,7 +41,11 @@ public final class SessionCommands {
         if (durable == null || durable.session().isSinkQueue()) {
             return EmptyResults.FENCED;
         }
-        QuotaReason quotaReason = memoryAccount.checkSessionQuota(bytesAdded(durable, subscribe.subscriptions()));
+        long added = bytesAdded(durable, subscribe.subscriptions());
+        boolean overShare = added > 0
+                && durable.excessBytesWith(added) > 0
+                && memoryAccount.limits().isExhausted(MemoryShare.SUBSCRIPTIONS);
+        QuotaReason quotaReason = overShare ? QuotaReason.NODE : memoryAccount.checkSessionQuota(added);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.QuotaExceeded(quotaReason);
@@ -129,6 +137,7 @@ public final class SessionCommands {
     public Result reconcile(Command.Reconcile reconcile) {
         List<String> behind = new ArrayList<>();
         List<String> fenced = new ArrayList<>();
+        List<SessionState> others = new ArrayList<>();
         for (Command.Reconcile.ConnectionProgress progress : reconcile.sessions()) {
             SessionState session = sessions.find(progress.clientId(), progress.epoch());
             if (session == null || session.owner() == null) {
@@ -141,9 +150,29 @@ public final class SessionCommands {
                             || durable.queue().canDispatch(session.window())
                             || durable.hasProgressDue())) {
                 behind.add(progress.clientId());
+            } else if (durable != null && durable.queue().waiting() > 0) {
+                others.add(session);
             }
         }
-        return new Result.Reconciled(behind, fenced);
+        return new Result.Reconciled(
+                behind, fenced, memoryAccount.hasFormat(FormatVersion.NAMED_WAITS) ? waits(others) : List.of());
+    }
+
+    private List<Result.Reconciled.Waiting> waits(List<SessionState> candidates) {
+        List<Result.Reconciled.Waiting> waits = new ArrayList<>();
+        String largest = null;
+        for (SessionState session : candidates) {
+            DeliveryWait.Cause cause =
+                    Objects.requireNonNull(session.durable()).queue().waitCause(session.window());
+            if (cause == null) {
+                continue;
+            }
+            boolean held = cause == DeliveryWait.Cause.DELIVERY_BUDGET || cause == DeliveryWait.Cause.LARGE_MESSAGE;
+            largest = held && largest == null ? sessions.connections().largestInFlight() : largest;
+            String holder = held && largest != null && !largest.equals(session.clientId()) ? largest : "";
+            waits.add(new Result.Reconciled.Waiting(session.clientId(), new DeliveryWait(cause, holder)));
+        }
+        return waits;
     }
 
     public Result describe(Command.DescribeSession describe) {
@@ -175,7 +204,7 @@ public final class SessionCommands {
                         queue.messages(),
                         queue.bytes(),
                         queue.oldestPublishedAtMillis(),
-                        queue.inFlight(),
+                        queue.messages() - queue.waiting(),
                         queue.droppedByLimit(),
                         queue.droppedByExpiry()),
                 durable.receipts().size()));

@@ -8,6 +8,7 @@ import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QuotaReason;
@@ -158,7 +159,8 @@ public final class SessionTable {
                 durable == null ? 1 : durable.queue().nextSequence(),
                 durable == null ? List.of() : durable.receipts().list(),
                 durable == null ? List.of() : durable.subscriptions(),
-                durable == null ? List.of() : durable.progress());
+                durable == null ? List.of() : durable.progress(),
+                durable == null ? 0 : durable.queue().parkedBelow());
     }
 
     /**
@@ -283,6 +285,9 @@ public final class SessionTable {
         DurableState durable = session.durable();
         if (durable != null && sessions.get(session.clientId()) == session) {
             SharedMessageReturn.returnUnsent(durable, outbox, memoryAccount.lendsGroupMessages());
+            if (memoryAccount.hasFormat(FormatVersion.PARKED_MESSAGES) && durable.mayPark()) {
+                durable.queue().park();
+            }
         }
     }
 

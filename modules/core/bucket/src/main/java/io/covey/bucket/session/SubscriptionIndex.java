@@ -28,6 +28,7 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
     private long matchNumber;
     private int size;
     private int sharedSize;
+    private long excessBytes;
 
     /** Returns the number of non-shared subscriptions. */
     public int size() {
@@ -45,6 +46,15 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
     /** Adjusts the count of Shared Subscriptions by a positive or negative number. */
     void countShared(int added) {
         sharedSize += added;
+    }
+
+    void addExcessBytes(long added) {
+        excessBytes += added;
+    }
+
+    /** Returns what the sessions use of {@code MemoryShare.SUBSCRIPTIONS}. */
+    public long excessBytes() {
+        return excessBytes;
     }
 
     public RouteCounts routes() {

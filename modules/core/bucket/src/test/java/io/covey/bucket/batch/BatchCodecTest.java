@@ -25,6 +25,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.MemoryPressure;
@@ -252,7 +253,13 @@ class BatchCodecTest {
                         List.of(),
                         1,
                         List.of(),
-                        List.of()));
+                        List.of()),
+                new Result.SessionOpened(2, 1, true, List.of(), List.of(), 5, List.of(), List.of(), List.of(), 9),
+                new Result.Reconciled(
+                        List.of("a"),
+                        List.of(),
+                        List.of(new Result.Reconciled.Waiting(
+                                "b", new DeliveryWait(DeliveryWait.Cause.DELIVERY_BUDGET, "c")))));
         assertThat(BatchCodec.readResult(new ByteReader(bytes(result))))
                 .usingRecursiveComparison()
                 .isEqualTo(result);
@@ -289,11 +296,11 @@ class BatchCodecTest {
                     2,
                     new BucketVersion(3, 4),
                     new BucketVersion(3, 5),
-                    BucketLimits.DEFAULT,
+                    BucketLimits.DEFAULT.withExhaustedShares(pressure.ordinal()),
                     6,
                     pressure,
                     new Spill(1L << 40, Integer.MAX_VALUE),
-                    new DeliveryBudget(1L << 40, 7),
+                    new DeliveryBudget(1L << 40, 7, 3),
                     FormatVersion.NEWEST);
             ByteWriter out = new ByteWriter(16);
             step.write(out);

@@ -11,6 +11,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryPressure;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
@@ -96,6 +97,7 @@ class SessionUpkeepTest {
 
     @Test
     void whatMayHaveBeenSentIsNotDroppedToMakeRoom() {
+        bucket.format = FormatVersion.PARKED_MESSAGES - 1; // ParkedMessagesTest covers later versions
         long epoch = bucket.open("c", false, NEVER_EXPIRES, 1, null).epoch(); // with a window of three
         bucket.subscribe("c", epoch, "a", QoS.EXACTLY_ONCE);
         for (String text : List.of("one", "two", "three", "four")) {

@@ -157,7 +157,7 @@ class DeliveryTest {
         long epoch = connectAndSubscribe(2, QoS.AT_LEAST_ONCE);
         publish(1, 4);
         bucket.close("c", epoch, false, 2);
-        assertThat(bucket.describe("c").queue().inFlight()).isEqualTo(2);
+        assertThat(bucket.describe("c").queue().messages()).isEqualTo(4);
 
         Result.SessionOpened reopened = bucket.connect("c");
 
@@ -342,10 +342,17 @@ class DeliveryTest {
         assertThat(wide.publishQuietly("a", "last").recipients())
                 .extracting(Result.Recipient::sequence)
                 .containsExactly(65_535L);
-        assertThat(wide.publishQuietly("a", "waits").recipients()).isEmpty();
         assertThat(QueueEntry.packetId(65_536)).isEqualTo(QueueEntry.packetId(1));
-        Result.Dispatched handed = wide.runQuietly(new Command.Acknowledge("c", epoch, new long[] {1}, new long[0]));
-        assertThat(sequences(handed.entries())).containsExactly(65_536L);
+        assertThat(wide.publish("a", "skips one").recipients())
+                .extracting(Result.Recipient::sequence)
+                .containsExactly(65_537L);
+
+        wide.restart();
+        List<QueueEntry> entries = wide.fetch("c", epoch, 1).entries();
+        assertThat(sequences(entries)).containsExactly(1L, 65_535L, 65_536L, 65_537L);
+        assertThat(texts(entries)).containsExactly("never acknowledged", "last", "", "skips one");
+        wide.acknowledge("c", epoch, 65_536, 65_537, 1);
+        assertThat(texts(wide.connect("c").entries())).containsExactly("last");
     }
 
     @Test

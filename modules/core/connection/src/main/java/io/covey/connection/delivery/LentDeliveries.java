@@ -12,13 +12,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the messages that Shared Subscription groups have lent to a connection. They wait outside the connection, and
  * share its Receive Maximum and Packet Identifiers with the session's own messages.
  */
 public final class LentDeliveries {
-    private static final int PACKET_IDS = 65_535;
+    private static final int PACKET_IDS = OutboundWindow.PACKET_IDS;
 
     /** A session's next identifiers are left to it, because it cannot skip one that is in use. */
     private static final int SESSION_IDS_AHEAD = 1_024;
@@ -51,7 +52,7 @@ public final class LentDeliveries {
 
     /** Returns how many more messages may be sent now [MQTT-3.3.4-9]. */
     public int quota() {
-        boolean exhausted = parameters.persistent() ? window.span() + sent.size() >= PACKET_IDS : window.isExhausted();
+        boolean exhausted = window.size() + sent.size() + session.parked() >= PACKET_IDS;
         return session.isWritable() && !exhausted ? parameters.receiveMaximum() - session.inFlight() : 0;
     }
 
@@ -66,7 +67,7 @@ public final class LentDeliveries {
 
     /** Returns whether the client has no unacknowledged or unsent message. */
     public boolean isIdle() {
-        return window.span() == 0 && session.waiting() == 0;
+        return window.size() == 0 && session.waiting() == 0;
     }
 
     /**
@@ -134,7 +135,9 @@ public final class LentDeliveries {
         lastPacketId += Math.max(0, SESSION_IDS_AHEAD - ahead);
         do {
             lastPacketId = lastPacketId % PACKET_IDS + 1;
-        } while (sent.containsKey(lastPacketId) || window.sequenceOf(lastPacketId) != OutboundWindow.NONE);
+        } while (sent.containsKey(lastPacketId)
+                || window.sequenceOf(lastPacketId) != OutboundWindow.NONE
+                || session.isParked(lastPacketId));
         return lastPacketId;
     }
 
@@ -146,6 +149,11 @@ public final class LentDeliveries {
     /** Returns whether the client has completed the session's messages in a range, as far as they have arrived. */
     public boolean hasCompleted(long fromSequence, long toSequence) {
         return window.isFree(fromSequence, toSequence);
+    }
+
+    /** Returns the lent message whose Packet Identifier the session's next message needs, or null. */
+    public @Nullable SharedDeliveryCallback blockingSession() {
+        return sent.isEmpty() ? null : sent.get(session.nextWaitingPacketId());
     }
 
     int inFlight() {

@@ -54,6 +54,10 @@ public final class OutboundDeliveries {
     /** The highest sequence that was sent or skipped. */
     private long lastSent;
 
+    // The sequences that earlier connections may have sent, and whose messages the bucket has yet to dispatch again.
+    private long parkedFrom;
+    private long parkedBelow;
+
     public OutboundDeliveries(
             ConnectionEffects effects,
             SessionSettings settings,
@@ -147,13 +151,14 @@ public final class OutboundDeliveries {
         List<QueueEntry> entries = opened.entries();
         if (persistent) {
             lastSent = sentBefore(entries, opened.nextSequence());
+            parkedFrom = opened.nextSequence();
+            parkedBelow = opened.parkedBelow();
         }
         for (int i = 0; i < entries.size(); i++) {
             QueueEntry entry = entries.get(i);
             window.add(entry.sequence());
             if (entry.state() == QueueEntry.State.RECEIVED) {
-                window.publishedBefore(entry.sequence());
-                sendPubRel(QueueEntry.packetId(entry.sequence()), ReasonCode.SUCCESS); // [MQTT-4.3.3-6]
+                resendPubRel(entry.sequence());
             } else if (checks.isDeniedOfGroup(entry, opened)) {
                 lent().withhold(entry);
             } else {
@@ -161,6 +166,22 @@ public final class OutboundDeliveries {
             }
         }
         sendWaiting(nowMillis);
+    }
+
+    private void resendPubRel(long sequence) {
+        window.publishedBefore(sequence);
+        sendPubRel(QueueEntry.packetId(sequence), ReasonCode.SUCCESS); // [MQTT-4.3.3-6]
+    }
+
+    /** Returns how many messages of earlier connections have yet to arrive from the bucket. */
+    int parked() {
+        return (int) Math.max(0, parkedBelow - parkedFrom);
+    }
+
+    /** Returns whether such a message has this Packet Identifier. */
+    boolean isParked(int packetId) {
+        return parked() > 0
+                && Math.floorMod(packetId - QueueEntry.packetId(parkedFrom), OutboundWindow.PACKET_IDS) < parked();
     }
 
     /** Sends entries that are in the window ahead of those that wait. */
@@ -184,8 +205,13 @@ public final class OutboundDeliveries {
     /** Sends the next entry that the bucket has dispatched, or queues it until the window has space. */
     void next(QueueEntry entry, long nowMillis) {
         window.add(entry.sequence());
-        waitingMessages().add(entry);
-        sendWaiting(nowMillis);
+        parkedFrom = entry.sequence() + 1;
+        if (entry.state() == QueueEntry.State.RECEIVED) {
+            resendPubRel(entry.sequence());
+        } else {
+            waitingMessages().add(entry);
+            sendWaiting(nowMillis);
+        }
     }
 
     /** Delivers a message to a transient session, or a QoS 0 message to any session. */
@@ -208,7 +234,7 @@ public final class OutboundDeliveries {
             deliverAtMostOnce(delivery, nowMillis);
             receipt.completed();
         } else {
-            shared.sends(receipt, delivery.qos(), lastSent + 1);
+            shared.sends(receipt, delivery.qos(), window.firstFree(lastSent + 1));
             sendNumbered(delivery, nowMillis);
         }
     }
@@ -269,13 +295,18 @@ public final class OutboundDeliveries {
 
     private boolean hasWindowSpace() {
         // [MQTT-4.9.0-2]
-        // [MQTT-3.3.4-9]; a transient session numbers its messages itself and may have no Packet Identifier left.
+        // [MQTT-3.3.4-9]
         int used = lent == null ? window.inFlight() : inFlight() + lent.reservedPlaces();
-        return writable && used < parameters.receiveMaximum() && (persistent || !window.isExhausted());
+        return writable && used < parameters.receiveMaximum();
     }
 
     private boolean hasPacketId(long sequence) { // [MQTT-2.2.1-4]
         return lent == null || !lent.uses(QueueEntry.packetId(sequence));
+    }
+
+    /** Returns the Packet Identifier of a persistent session's first unsent message, or 0. */
+    int nextWaitingPacketId() {
+        return persistent && waiting() > 0 ? QueueEntry.packetId(firstWaitingSequence()) : 0;
     }
 
     void sendWaiting(long nowMillis) {
@@ -297,7 +328,8 @@ public final class OutboundDeliveries {
     }
 
     private void sendNumbered(Delivery delivery, long nowMillis) {
-        long sequence = lastSent + 1; // [MQTT-2.2.1-4] [MQTT-4.3.2-1] [MQTT-4.3.3-1] [MQTT311-2.3.1-4]
+        long sequence =
+                window.firstFree(lastSent + 1); // [MQTT-2.2.1-4] [MQTT-4.3.2-1] [MQTT-4.3.3-1] [MQTT311-2.3.1-4]
         window.add(sequence);
         send(sequence, delivery, false, nowMillis);
     }
@@ -369,7 +401,8 @@ public final class OutboundDeliveries {
         long sequence = window.sequenceOf(packetId);
         switch (window.state(sequence)) {
             case OutboundWindow.FREE -> {
-                if (!refused) { // reply anyway, so that the client can release the Packet Identifier
+                // The reply lets the client release the Packet Identifier. It would then take a resent message for new.
+                if (!refused && !isParked(packetId)) {
                     sendPubRel(
                             packetId, parameters.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND : ReasonCode.SUCCESS);
                 }

@@ -3,10 +3,13 @@ package io.covey.connection.delivery;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.QoS;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The delivery state of a connection's outgoing messages, in an allocation-free ring buffer indexed by sequence. Packet
- * Identifiers are derived from the sequence, so the ring spans at most 65,535 entries.
+ * Identifiers are derived from the sequence, so the ring spans at most 65,535 entries. An older message that is still
+ * unacknowledged becomes a straggler outside the ring, and no new message may get its identifier.
  *
  * <pre>
  * UNSENT --PUBLISH--> AWAITING_PUBACK --PUBACK--> FREE
@@ -32,7 +35,7 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
     /** Returned by {@link #sequenceOf} for a Packet Identifier that is not in use. */
     static final long NONE = -1;
 
-    private static final int PACKET_IDS = 65_535;
+    static final int PACKET_IDS = 65_535;
     private static final int CAPACITY_MIN = 16;
     private static final byte[] EMPTY = {};
 
@@ -40,6 +43,14 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
     private long base;
     private long end;
     private int inFlight;
+
+    /** The number of sequences that are not FREE. */
+    private int size;
+
+    /** By Packet Identifier. */
+    private Map<Integer, Straggler> stragglers = Map.of();
+
+    private record Straggler(long sequence, byte state) {}
 
     /** Returns the number of messages that were sent but not fully acknowledged. */
     int inFlight() {
@@ -51,23 +62,45 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         int count = 0;
         for (long sequence = base; sequence < end; sequence++) {
             byte state = state(sequence);
-            count += state == AWAITING_PUBACK || state == AWAITING_PUBREC ? 1 : 0;
+            count += isUnacknowledged(state) ? 1 : 0;
+        }
+        for (Straggler each : stragglers.values()) {
+            count += isUnacknowledged(each.state) ? 1 : 0;
         }
         return count;
     }
 
-    /** Returns whether another sequence would get a Packet Identifier that is in use. */
-    boolean isExhausted() {
-        return end - base >= PACKET_IDS;
+    private static boolean isUnacknowledged(byte state) {
+        return state == AWAITING_PUBACK || state == AWAITING_PUBREC;
     }
 
-    /** Returns how many consecutive Packet Identifiers include all that are in use. */
+    /** Returns the number of Packet Identifiers in use. */
+    int size() {
+        return size;
+    }
+
+    /** Returns the first sequence from this one on whose Packet Identifier is free. There must be one. */
+    long firstFree(long fromSequence) {
+        long sequence = fromSequence;
+        while ((!stragglers.isEmpty() || base < end && sequence - base >= PACKET_IDS)
+                && sequenceOf(QueueEntry.packetId(sequence)) != NONE) {
+            sequence++;
+        }
+        return sequence;
+    }
+
+    /** Returns how many consecutive Packet Identifiers include all that are in use, except the stragglers'. */
     int span() {
         return (int) (end - base);
     }
 
     /** Returns whether all sequences from the first up to, but excluding, the second are FREE. */
     boolean isFree(long from, long to) {
+        if (from < base
+                && !stragglers.isEmpty()
+                && stragglers.values().stream().anyMatch(each -> each.sequence >= from && each.sequence < to)) {
+            return false;
+        }
         for (long sequence = Math.max(from, base); sequence < Math.min(to, end); sequence++) {
             if (state(sequence) != FREE) {
                 return false;
@@ -78,11 +111,16 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
 
     /** Adds a sequence in state UNSENT. It must be higher than all earlier ones. */
     void add(long sequence) {
+        while (base < end && sequence - base >= PACKET_IDS) {
+            stragglers = stragglers.isEmpty() ? new HashMap<>() : stragglers;
+            stragglers.put(QueueEntry.packetId(base), new Straggler(base, states[index(base)]));
+            clear(base);
+        }
         if (base == end) {
             base = sequence;
             end = sequence;
         }
-        if (sequence < end || sequence - base >= PACKET_IDS) {
+        if (sequence < end) {
             throw new IllegalArgumentException("sequence " + sequence + " is outside the window " + base + ".." + end);
         }
         while (sequence - base >= states.length) {
@@ -90,32 +128,45 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
         }
         end = sequence + 1;
         states[index(sequence)] = UNSENT;
+        size++;
     }
 
     /** Records that the PUBLISH was sent. */
     void published(long sequence, QoS qos) {
-        states[index(sequence)] = qos == QoS.EXACTLY_ONCE ? AWAITING_PUBREC : AWAITING_PUBACK;
+        moveTo(sequence, qos == QoS.EXACTLY_ONCE ? AWAITING_PUBREC : AWAITING_PUBACK);
         inFlight++;
     }
 
     /** Records that an earlier connection received the PUBREC, so that only PUBREL is resent. */
     void publishedBefore(long sequence) {
-        states[index(sequence)] = AWAITING_PUBCOMP;
+        moveTo(sequence, AWAITING_PUBCOMP);
         inFlight++;
     }
 
     /** Sets the state of a sequence after its PUBREC has arrived or its PUBREL was sent. */
     void moveTo(long sequence, byte state) {
-        states[index(sequence)] = state;
+        if (sequence < base) {
+            stragglers.put(QueueEntry.packetId(sequence), new Straggler(sequence, state));
+        } else {
+            states[index(sequence)] = state;
+        }
     }
 
     /** Frees a sequence and its Packet Identifier. */
     void release(long sequence) {
-        int index = index(sequence);
-        if (states[index] != UNSENT) {
+        if (state(sequence) != UNSENT) {
             inFlight--;
         }
-        states[index] = FREE;
+        size--;
+        if (sequence < base) {
+            stragglers.remove(QueueEntry.packetId(sequence));
+        } else {
+            clear(sequence);
+        }
+    }
+
+    private void clear(long sequence) {
+        states[index(sequence)] = FREE;
         while (base < end && states[index(base)] == FREE) {
             base++;
         }
@@ -123,11 +174,19 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
 
     /** Returns the state of a sequence. */
     byte state(long sequence) {
-        return sequence < base || sequence >= end ? FREE : states[index(sequence)];
+        if (sequence >= base) {
+            return sequence < end ? states[index(sequence)] : FREE;
+        }
+        Straggler straggler = stragglers.get(QueueEntry.packetId(sequence));
+        return straggler != null && straggler.sequence == sequence ? straggler.state : FREE;
     }
 
     /** Returns the sequence that uses this Packet Identifier, or {@link #NONE}. */
     long sequenceOf(int packetId) {
+        Straggler straggler = stragglers.isEmpty() ? null : stragglers.get(packetId);
+        if (straggler != null) {
+            return straggler.sequence;
+        }
         int ahead = packetId - QueueEntry.packetId(base);
         long sequence = base + (ahead < 0 ? ahead + PACKET_IDS : ahead);
         return state(sequence) == FREE ? NONE : sequence;

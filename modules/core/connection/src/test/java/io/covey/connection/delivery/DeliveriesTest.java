@@ -265,10 +265,8 @@ class DeliveriesTest {
         client.wire();
 
         client.deliver(1, "next");
-        assertThat(client.wire()).isEmpty();
-        client.send(pubAck(1));
 
-        assertThat(client.onlyPublish().packetId()).isEqualTo(1);
+        assertThat(client.onlyPublish().packetId()).isEqualTo(2);
     }
 
     @Test

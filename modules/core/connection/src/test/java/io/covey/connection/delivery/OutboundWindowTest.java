@@ -61,12 +61,18 @@ class OutboundWindowTest {
     }
 
     @Test
-    void sequencesMustGrowAndStayWithinThePacketIds() {
+    void sequencesMustGrowAndAStragglerKeepsItsPacketId() {
         publish(5);
 
         assertThatThrownBy(() -> window.add(5)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> window.add(5 + 65_535)).isInstanceOf(IllegalArgumentException.class);
         publish(5 + 65_534);
-        assertThat(window.isExhausted()).isTrue();
+        assertThat(window.firstFree(5 + 65_535)).isEqualTo(5 + 65_536);
+        publish(5 + 65_536);
+
+        assertThat(window.sequenceOf(QueueEntry.packetId(5))).isEqualTo(5);
+        assertThat(window.isFree(0, 100)).isFalse();
+        window.release(5);
+        assertThat(window.isFree(0, 100)).isTrue();
+        assertThat(window.inFlight()).isEqualTo(2);
     }
 }

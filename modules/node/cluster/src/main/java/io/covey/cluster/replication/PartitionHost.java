@@ -266,7 +266,7 @@ public final class PartitionHost {
                 load.pressure(partition, batch),
                 load.observer(),
                 spill.decide(partition, bucket),
-                load.limits(),
+                load.limits(partition),
                 load.delivery().budget(partition),
                 format.version());
     }

@@ -315,10 +315,10 @@ class DamageTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("has format 2, this release reads up to 1; this data requires a newer release");
 
-        disk.put(NodeIdentity.FILE, "covey-storage 11\nnode=node-1\n\ncrc32c=0\n".getBytes(StandardCharsets.UTF_8));
+        disk.put(NodeIdentity.FILE, "covey-storage 12\nnode=node-1\n\ncrc32c=0\n".getBytes(StandardCharsets.UTF_8));
         assertThatThrownBy(this::directory)
                 .hasMessage(
-                        "storage.directory: memory has format 11, this release reads up to 10; this data requires a newer release");
+                        "storage.directory: memory has format 12, this release reads up to 11; this data requires a newer release");
     }
 
     @Test

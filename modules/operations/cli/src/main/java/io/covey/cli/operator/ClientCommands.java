@@ -285,13 +285,16 @@ public final class ClientCommands {
         @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
         int limit = 20;
 
-        @Option(names = "--purge", description = "delete all messages that have not been sent")
+        @Option(
+                names = "--purge",
+                description = "delete the unsent messages, and an offline client's unacknowledged ones")
         boolean purge;
 
         @Option(
                 names = "--move",
                 paramLabel = "CLIENT-ID",
-                description = "move all unsent messages to this client, whose session must exist")
+                description =
+                        "move the unsent messages, and an offline client's unacknowledged ones, to this client, whose session must exist")
         @Nullable
         String move;
 

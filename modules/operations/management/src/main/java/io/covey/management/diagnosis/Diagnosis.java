@@ -8,6 +8,7 @@ import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.GroupQueuesQuery;
+import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.observability.ClientMessage;
@@ -281,7 +282,7 @@ final class Diagnosis {
         LiveConnection live = session.live();
         String inFlight = live == null ? "0" : Integer.toString(live.view().inFlight());
         switch (session.state()) {
-            case STUCK -> add(Finding.STUCK, "waiting", waiting);
+            case STUCK, WAITING -> addWait(session.waitsFor(), waiting);
             case NOT_WRITABLE -> addNotReading(live, waiting);
             case WINDOW_FULL -> add(Finding.WINDOW_FULL, "waiting", waiting, "inFlight", inFlight);
             case SENDING -> add(Finding.SENDING, "waiting", waiting);
@@ -302,6 +303,14 @@ final class Diagnosis {
         if (facts.topic == null && live != null && session.subscriptions().isEmpty()) {
             addRefusedSubscription();
             add(Finding.NOT_SUBSCRIBED);
+        }
+    }
+
+    private void addWait(@Nullable DeliveryWait wait, String waiting) {
+        if (wait == null) {
+            add(Finding.STUCK, "waiting", waiting);
+        } else {
+            add(Finding.WAITING, "cause", wait.description());
         }
     }
 

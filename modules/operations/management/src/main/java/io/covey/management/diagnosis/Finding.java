@@ -98,6 +98,10 @@ public enum Finding {
             "{client} has been offline since {at} ({why}). Its subscription to {filter} has QoS 0, so"
                     + " messages are not queued.",
             "Subscribe and publish at QoS 1."),
+    WAITING(
+            Result.PROBLEM,
+            "The in-flight window of {client} has capacity, but its next message is waiting for {cause}.",
+            "If another client holds up the message, check that it acknowledges, or disconnect it."),
     STUCK(
             Result.PROBLEM,
             "{waiting} messages are queued for {client} and its in-flight window has capacity, but none is"
@@ -152,6 +156,10 @@ public enum Finding {
             "The ACL denies {client} some topics of {filter}. Their QoS 1 and 2 messages go to other"
                     + " members, or wait. Set aside in the group: {setAside}.",
             "Specify a topic to see the rule that denies it."),
+    GROUP_SKIPPED(
+            Result.PROBLEM,
+            "{client} has left messages of {filter} unacknowledged for longer than the stall timeout.",
+            "Make the client acknowledge a message even if its handler fails. Disconnect it to redeliver them."),
     GROUP_TOO_LARGE(
             Result.PROBLEM,
             "Some messages of {filter} exceeded the Maximum Packet Size of {client}. At QoS 1 and 2, they"

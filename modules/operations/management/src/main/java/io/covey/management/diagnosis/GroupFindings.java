@@ -20,6 +20,9 @@ final class GroupFindings {
         } else if (member.has(Condition.BUSY)) {
             found.add(Finding.GROUP_BUSY);
         }
+        if (member.has(Condition.SKIPPED) && !member.has(Condition.OVERDUE)) {
+            found.add(Finding.GROUP_SKIPPED);
+        }
         if (member.has(Condition.DENIED_TOPICS) && !hasTopic) {
             found.add(Finding.GROUP_DENIED);
         }

@@ -39,7 +39,9 @@ record GroupMeasurement(GroupReport before, GroupReport after, long millis) {
         Home home = Objects.requireNonNull(after.home());
         Set<String> lagging = lagging(home.strategy());
         List<GroupMemberStatus> members = after.members().values().stream()
-                .sorted(Comparator.comparing((Member each) -> !lagging.contains(each.clientId()))
+                .sorted(Comparator.comparing((Member each) -> !each.has(Condition.CONNECTED))
+                        .thenComparing(each -> !lagging.contains(each.clientId()))
+                        .thenComparing(each -> !each.has(Condition.SKIPPED))
                         .thenComparingLong(each -> -(long) secondsOfWork(each))
                         .thenComparing(Member::clientId))
                 .limit(key.limit())

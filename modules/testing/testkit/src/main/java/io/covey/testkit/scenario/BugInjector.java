@@ -254,11 +254,12 @@ public final class BugInjector {
         if (tampering == Tampering.WILL_PUBLISHED_AGAIN || tampering == Tampering.RETAINED_LATE) {
             return outboxOrRetained(command);
         }
-        if (tampering == Tampering.GIVEN_BACK_NEVER && command instanceof GroupCommand.Settle settle) {
+        if ((tampering == Tampering.GIVEN_BACK_NEVER || tampering == Tampering.SKIPPED_LOAN_LOCKS)
+                && command instanceof GroupCommand.Settle settle) {
             return new GroupCommand.Settle(
                     settle.queue(),
                     settle.shard(),
-                    settle.reports().stream().map(BugInjector::completeIfClosed).toList());
+                    settle.reports().stream().map(this::report).toList());
         }
         if (command instanceof SharedCommand shared) {
             return shared(shared);
@@ -270,9 +271,14 @@ public final class BugInjector {
         return staleEpoch(command);
     }
 
-    /** Reports all messages of a closed connection as completed. */
-    private static LoanReport completeIfClosed(LoanReport report) {
-        long[] completed = report.has(LoanReport.CLOSED)
+    /** Returns how much of the delivery budget the owner takes as held by stalled consumers. */
+    public long stalledBytes(long actual) {
+        return tampering == Tampering.STALLED_CONSUMERS_COUNTED ? 0 : actual;
+    }
+
+    /** Reports all messages of a closed connection as completed, or none as overdue. */
+    private LoanReport report(LoanReport report) {
+        long[] completed = tampering == Tampering.GIVEN_BACK_NEVER && report.has(LoanReport.CLOSED)
                 ? LongStream.range(1, report.received()).toArray()
                 : report.completed();
         return new LoanReport(
@@ -283,6 +289,7 @@ public final class BugInjector {
                 completed,
                 report.begun(),
                 report.transferred(),
+                tampering == Tampering.SKIPPED_LOAN_LOCKS ? new long[0] : report.overdue(),
                 report.recall());
     }
 
@@ -403,7 +410,8 @@ public final class BugInjector {
                 opened.nextSequence(),
                 opened.received(),
                 opened.subscriptions(),
-                opened.shares());
+                opened.shares(),
+                opened.parkedBelow());
     }
 
     public void applied(Batch batch, BatchResult result) {

@@ -87,6 +87,10 @@ public enum Tampering {
     STALE_LOAD_APPLIED,
     /** Chunks are deleted before every replica has confirmed the batch that released them. */
     GARBAGE_DELETED_EARLY,
+    /** Stalled consumers keep their whole part of the delivery budget. */
+    STALLED_CONSUMERS_COUNTED,
+    /** A message that a member has skipped keeps its key locked. */
+    SKIPPED_LOAN_LOCKS,
     /** The format version is raised while a node with the previous release is down or isolated. */
     ABSENT_RELEASE_IGNORED,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
@@ -109,6 +113,8 @@ public enum Tampering {
             case HINT_BEFORE_CONFIRMATION -> scenario.has(Feature.SLOW_BACKUPS);
             case REFUSAL_IGNORED -> scenario.overflow() == QueueOverflow.REFUSE;
             case STALE_SIDE_RESUMES -> scenario.hasTwoSplits();
+            case STALLED_CONSUMERS_COUNTED ->
+                scenario.spill() != null && scenario.spill().deliveryBytes() > 0;
             case TERM_CONSTANT -> scenario.has(Feature.OWNERS_CUT_OFF);
             default -> !concernsDisks() || scenario.spill() != null;
         };
@@ -119,10 +125,19 @@ public enum Tampering {
         return this == EVENT_PUBLISHED_AGAIN || this == DEPARTURE_WITHOUT_EVENTS;
     }
 
+    /** Returns whether the bug shows only beside misbehaving clients. The other bugs are injected without them. */
+    public boolean concernsNeighbours() {
+        return this == STALLED_CONSUMERS_COUNTED || this == SKIPPED_LOAN_LOCKS;
+    }
+
     /** Returns whether the bug is in the handling of queues on disk. The other bugs are injected without spilling. */
     public boolean concernsDisks() {
         return switch (this) {
-            case REPLICA_WITHOUT_CHUNKS, LOAD_SKIPS_MESSAGE, STALE_LOAD_APPLIED, GARBAGE_DELETED_EARLY -> true;
+            case REPLICA_WITHOUT_CHUNKS,
+                    LOAD_SKIPS_MESSAGE,
+                    STALE_LOAD_APPLIED,
+                    GARBAGE_DELETED_EARLY,
+                    STALLED_CONSUMERS_COUNTED -> true;
             default -> false;
         };
     }

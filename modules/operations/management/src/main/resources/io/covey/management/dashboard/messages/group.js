@@ -24,6 +24,7 @@ const CONDITIONS = {
   'overdue': t('group.overdue'),
   'denied-topics': t('group.deniedTopics'),
   'size-limit': t('group.sizeLimit'),
+  skipped: t('group.skipped'),
 };
 
 /** @type {Record<string, unknown>} */

@@ -1,0 +1,80 @@
+package io.covey.bucket.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.TestBucket;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.MemoryShare;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MemoryShareTest {
+    private final TestBucket bucket = new TestBucket();
+
+    private void exhaust(MemoryShare share) {
+        bucket.active = BucketLimits.DEFAULT.withExhaustedShares(share.bit());
+    }
+
+    private QuotaReason retain(String topic, String payload) {
+        Message message = bucket.message(topic, payload, QoS.AT_LEAST_ONCE, true, Message.NEVER);
+        return bucket.<Result.RetainedStored>run(new Command.StoreRetained(message, null))
+                .refused();
+    }
+
+    @Test
+    void retainedTopicsCanStillBeUpdatedAndDeleted() {
+        retain("status", "on");
+        exhaust(MemoryShare.RETAINED);
+
+        assertThat(retain("new", "x")).isEqualTo(QuotaReason.RETAINED_BYTES);
+        assertThat(retain("status", "x".repeat(2_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
+        assertThat(retain("status", "offline")).isNull();
+        assertThat(retain("status", "")).isNull();
+        assertThat(bucket.owner.bytesOf(MemoryShare.RETAINED)).isZero();
+    }
+
+    @Test
+    void onlySessionsWithManySubscriptionsAreRejected() {
+        long leaking = bucket.connect("leaking").epoch();
+        IntStream.range(0, 100).forEach(i -> bucket.subscribe("leaking", leaking, "t/" + i, QoS.AT_LEAST_ONCE));
+        long used = bucket.owner.bytesOf(MemoryShare.SUBSCRIPTIONS);
+        bucket.restart();
+        exhaust(MemoryShare.SUBSCRIPTIONS);
+
+        assertThat(bucket.subscribe("leaking", leaking, "more", QoS.AT_LEAST_ONCE))
+                .isInstanceOf(Result.QuotaExceeded.class);
+        assertThat(bucket.subscribe("leaking", leaking, "t/1", QoS.EXACTLY_ONCE))
+                .isInstanceOf(Result.SubscriptionsChanged.class);
+        assertThat(bucket.subscribe("device", bucket.connect("device").epoch(), "own", QoS.AT_LEAST_ONCE))
+                .isInstanceOf(Result.SubscriptionsChanged.class);
+        assertThat(bucket.owner.bytesOf(MemoryShare.SUBSCRIPTIONS)).isPositive().isEqualTo(used);
+        bucket.open("leaking", true, 0);
+        assertThat(bucket.owner.bytesOf(MemoryShare.SUBSCRIPTIONS)).isZero();
+    }
+
+    @Test
+    void aBucketAcceptsItsFirstGroupsWhateverTheShare() {
+        exhaust(MemoryShare.SUBSCRIPTIONS);
+
+        assertThat(IntStream.rangeClosed(0, MemoryShare.BUCKET_GROUPS)
+                        .filter(i -> bucket.<Result>runQuietly(new SharedCommand.Join(
+                                        "$share/g/" + i, "m", 1, 1, bucket.sender, false, QoS.AT_LEAST_ONCE, 1, -1))
+                                instanceof Result.QuotaExceeded))
+                .containsExactly(MemoryShare.BUCKET_GROUPS);
+    }
+
+    @Test
+    void aHeldFormatVersionHasNoShares() {
+        bucket.format = FormatVersion.MEMORY_SHARES - 1;
+        exhaust(MemoryShare.RETAINED);
+
+        assertThat(retain("new", "x")).isNull();
+    }
+}

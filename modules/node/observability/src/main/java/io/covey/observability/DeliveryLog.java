@@ -1,0 +1,38 @@
+package io.covey.observability;
+
+import io.covey.protocol.pacing.LogThrottle;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the consumers that wait, and those that make others wait, a few lines a minute. Thread-safe. */
+final class DeliveryLog {
+    private static final int LINES_MAX = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryLog.class);
+
+    private final LogThrottle stuck = new LogThrottle(TimeUnit.MINUTES.toNanos(1), LINES_MAX);
+    private final LogThrottle skipped = new LogThrottle(TimeUnit.MINUTES.toNanos(1), LINES_MAX);
+
+    synchronized void stuck(String clientId, String waitsFor) {
+        if (stuck.tryAcquire(System.nanoTime())) {
+            LOG.warn(
+                    "a consumer has a free window but gets no messages; client={} waitingFor={} suppressed={}. Run"
+                            + " `covey explain` for the client",
+                    ClientLog.quoted(clientId),
+                    waitsFor.replaceAll("\\p{Cntrl}", "?"), // it may include another client id
+                    stuck.takeSuppressed());
+        }
+    }
+
+    synchronized void skipped(String clientId, String filter, String topic) {
+        if (skipped.tryAcquire(System.nanoTime())) {
+            LOG.warn(
+                    "a group member has not acknowledged a message, but later ones; client={} group={} topic={}"
+                            + " suppressed={}. The message is redelivered when the client disconnects",
+                    ClientLog.quoted(clientId),
+                    ClientLog.quoted(filter),
+                    ClientLog.quoted(topic),
+                    skipped.takeSuppressed());
+        }
+    }
+}
