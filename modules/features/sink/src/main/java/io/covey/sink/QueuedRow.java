@@ -15,9 +15,14 @@ import java.util.List;
  * described in docs/storage-format.md.
  *
  * @param republishedBy the sinks through which the source has been republished
+ * @param expiresAtMillis when the source expires, or {@link Message#NEVER}
  */
-record QueuedRow(SinkRecord record, List<String> republishedBy) {
+record QueuedRow(SinkRecord record, List<String> republishedBy, long expiresAtMillis) {
     private static final int VERSION = 1;
+
+    /** The version of a row whose source expires. */
+    private static final int EXPIRING_VERSION = 2;
+
     private static final int TIME_SHIFT = 16;
 
     /**
@@ -29,12 +34,16 @@ record QueuedRow(SinkRecord record, List<String> republishedBy) {
         return (millis << TIME_SHIFT) + sequence;
     }
 
-    static Message encode(RuleInput source, List<String> republishedBy, Row row) {
+    static Message encode(RuleInput source, List<String> republishedBy, long expiresAtMillis, Row row) {
         Message message = source.message();
         String clientId = source.clientId();
         byte[] encoded = row.encode();
         ByteWriter out = new ByteWriter(encoded.length + clientId.length() + 16);
-        out.u8(VERSION).string(clientId).varLong(message.publishedAtMillis());
+        boolean expires = expiresAtMillis != Message.NEVER;
+        out.u8(expires ? EXPIRING_VERSION : VERSION).string(clientId).varLong(message.publishedAtMillis());
+        if (expires) {
+            out.varLong(expiresAtMillis);
+        }
         ListCodec.write(republishedBy, ByteWriter::string, out);
         return withPayload(message, out.raw(encoded).toByteArray());
     }
@@ -49,16 +58,18 @@ record QueuedRow(SinkRecord record, List<String> republishedBy) {
         try {
             ByteReader in = new ByteReader(stored.payload());
             int version = in.u8();
-            if (version != VERSION) {
+            if (version != VERSION && version != EXPIRING_VERSION) {
                 throw new IllegalArgumentException("the queued row has the unknown format version " + version);
             }
             String clientId = in.string();
             long timestamp = in.varLong();
+            long expiresAtMillis = version == EXPIRING_VERSION ? in.varLong() : Message.NEVER;
             List<String> republishedBy = ListCodec.read(in, ByteReader::string);
             Row row = Row.decode(in.raw(in.remaining()));
             return new QueuedRow(
                     new SinkRecord(position, row, stored.topic(), clientId, timestamp, stored.properties()),
-                    republishedBy);
+                    republishedBy,
+                    expiresAtMillis);
         } catch (IndexOutOfBoundsException truncated) {
             throw new IllegalArgumentException("the queued row is truncated", truncated);
         }

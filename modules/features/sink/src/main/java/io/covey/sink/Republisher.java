@@ -133,7 +133,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
                 retain,
                 unchanged ? record.properties() : withoutFormat(record.properties()),
                 nowMillis,
-                Message.NEVER);
+                row.expiresAtMillis());
         List<String> republishedBy = new ArrayList<>(row.republishedBy());
         republishedBy.add(sink);
         return new SinkPort.Republished(

@@ -5,6 +5,7 @@ import io.covey.broker.sink.SinkRouter;
 import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.SinkTracer.Outcome;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.SessionKind;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ final class RuleRouter implements SinkRouter {
     private final String node;
     private final LongSupplier random;
     private final int eventInterest;
+    private final IntPredicate hasFormat;
     private long messageId;
 
     /** Counts the calls of {@link #matches}, so that a sink with overlapping filters is collected once. */
@@ -68,7 +71,8 @@ final class RuleRouter implements SinkRouter {
         }
     }
 
-    RuleRouter(Collection<Sink> sinks, String node, SplittableRandom random) {
+    RuleRouter(Collection<Sink> sinks, String node, SplittableRandom random, IntPredicate hasFormat) {
+        this.hasFormat = hasFormat;
         this.node = node;
         this.random = random::nextLong;
         this.messageId = random.nextLong();
@@ -143,6 +147,10 @@ final class RuleRouter implements SinkRouter {
         return full ? QuotaReason.QUEUE : null;
     }
 
+    private long expiryOf(SinkInput source) {
+        return hasFormat.test(FormatVersion.EXPIRING_ROWS) ? source.message().expiresAtMillis() : Message.NEVER;
+    }
+
     private static Admission admit(Sink sink, SinkInput source, Outcome outcome) {
         if (sink.monitor().isFull()) {
             return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP
@@ -183,7 +191,7 @@ final class RuleRouter implements SinkRouter {
     }
 
     /** Adds the output of one rule, or a dead letter if the rule fails. */
-    private static Outcome addRows(
+    private Outcome addRows(
             Sink sink,
             SinkInput source,
             RuleInput input,
@@ -199,7 +207,7 @@ final class RuleRouter implements SinkRouter {
                     failure instanceof RuleException known ? known.reason().label() : INTERNAL_ERROR;
             monitor.ruleFailed(input.clientId(), source.message(), label, failure);
             trace(tracer, source, sink, Outcome.RULE_FAILED, label);
-            Message entry = QueuedRow.encode(input, source.republishedBy(), Row.ofMessage(input));
+            Message entry = QueuedRow.encode(input, source.republishedBy(), expiryOf(source), Row.ofMessage(input));
             rows.add(new Command.AppendToSinks.Row(
                     QueueId.deadLettersOf(sink.settings().name), SinkLetters.ofRuleFailure(entry, failure)));
             return Outcome.RULE_FAILED;
@@ -212,7 +220,7 @@ final class RuleRouter implements SinkRouter {
         String queue = sink.settings().queueOf(input.clientId());
         for (int i = 0; i < output.size(); i++) {
             rows.add(new Command.AppendToSinks.Row(
-                    queue, QueuedRow.encode(input, source.republishedBy(), output.get(i))));
+                    queue, QueuedRow.encode(input, source.republishedBy(), expiryOf(source), output.get(i))));
         }
         monitor.rows.add(output.size());
         return Outcome.MATCHED;

@@ -150,7 +150,7 @@ final class SinkReplay extends DeadLetterReplay implements SinkQueueReader.Liste
             return new QueueEntries.Append(
                     queue,
                     rule.evaluate(input).stream()
-                            .map(output -> QueuedRow.encode(input, row.republishedBy(), output))
+                            .map(output -> QueuedRow.encode(input, row.republishedBy(), row.expiresAtMillis(), output))
                             .toList());
         } catch (RuleException failure) {
             return keep(SinkLetters.ofRuleFailure(entry, failure));

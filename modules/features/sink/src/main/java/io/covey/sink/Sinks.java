@@ -134,7 +134,10 @@ public final class Sinks {
                 .toList();
         for (SinkPort port : current == null ? List.<SinkPort>of() : current.sinkPorts()) {
             SplittableRandom random = new SplittableRandom(environment.random().getAsLong());
-            port.setRouter(enabled.isEmpty() ? null : new RuleRouter(enabled, environment.nodeName(), random));
+            port.setRouter(
+                    enabled.isEmpty()
+                            ? null
+                            : new RuleRouter(enabled, environment.nodeName(), random, port::hasFormat));
         }
     }
 

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 class RuleRouterTest {
     private final Sink all = sink("all", "topics=a/#,a/b");
     private final Sink hot = sink("hot", "sql=SELECT payload.t AS t, username FROM \"a/+\" WHERE t > 80");
-    private final RuleRouter router = new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1));
+    private boolean expiringRows = true;
+    private final RuleRouter router =
+            new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1), format -> expiringRows);
     private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
 
     private final List<String> traced = new ArrayList<>();
@@ -54,6 +56,17 @@ class RuleRouterTest {
         publish("c", "{\"t\":81}");
         assertThat(bodies()).containsExactlyInAnyOrder("{\"t\":81}", "{\"t\":81,\"username\":\"anna\"}");
         assertThat(router.matches("b")).isFalse();
+    }
+
+    @Test
+    void aRowKeepsTheExpiryOfItsSourceOnceAllNodesCanReadIt() {
+        publish("c", "{}");
+        expiringRows = false;
+        publish("c", "{}");
+
+        assertThat(rows)
+                .extracting(row -> QueuedRow.decode(0, row.message()).expiresAtMillis())
+                .containsExactly(8L, Message.NEVER);
     }
 
     @Test
@@ -128,8 +141,8 @@ class RuleRouterTest {
                         row.record().timestamp(),
                         row.record().row().toString()))
                 .isEqualTo(List.of("c", 7L, "{}"));
-        assertThatThrownBy(() -> QueuedRow.decode(5, QueuedRow.withPayload(stored, new byte[] {2})))
-                .hasMessageContaining("unknown format version 2");
+        assertThatThrownBy(() -> QueuedRow.decode(5, QueuedRow.withPayload(stored, new byte[] {3})))
+                .hasMessageContaining("unknown format version 3");
     }
 
     @Test
