@@ -2,6 +2,7 @@ package io.covey.testkit;
 
 import io.covey.testkit.check.History;
 import io.covey.testkit.check.Missing;
+import io.covey.testkit.client.BadNeighbours;
 import io.covey.testkit.client.ClientPopulation;
 import io.covey.testkit.client.SimulatedClient;
 import io.covey.testkit.client.SimulatedEventReader;
@@ -69,6 +70,7 @@ public final class ClusterSimulation {
     private SimulationAddOn addOn = SimulationAddOn.NONE;
     private Consumer<String> trace = line -> {};
     private boolean chunksSettled;
+    private @Nullable BadNeighbours neighbours;
 
     /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
@@ -162,6 +164,11 @@ public final class ClusterSimulation {
                 population.probeGroups();
             }
             settle();
+            if (neighbours != null) {
+                trace.accept(events.nowMillis() + " ms: the bad neighbours are probed");
+                neighbours.probe();
+                settle();
+            }
             hosts.grid().verifyReplicas();
             addOn.verify();
         } catch (RuntimeException | AssertionError e) {
@@ -195,6 +202,9 @@ public final class ClusterSimulation {
             disturbances.addRestores();
         }
         population.start();
+        if (addOn == SimulationAddOn.NONE && BadNeighbours.arePartOf(seed, tampering, scenario)) {
+            neighbours = new BadNeighbours(new SimulatedClient.Environment(events, history, hosts));
+        }
         disturbances.start();
     }
 
@@ -242,7 +252,7 @@ public final class ClusterSimulation {
     }
 
     private boolean isSettled() {
-        if (!population.isSettled() || !hosts.allServe()) {
+        if (!population.isSettled() || !hosts.allServe() || (neighbours != null && !neighbours.isSettled())) {
             return false;
         }
         if (!addOn.unsettled().isEmpty()) {

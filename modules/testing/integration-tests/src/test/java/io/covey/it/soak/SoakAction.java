@@ -33,6 +33,7 @@ enum SoakAction {
     REPLACE(SoakNodeActions::replace),
     STORM(SoakFleetActions::storm),
     REBALANCE(SoakFleetActions::rebalance),
+    BAD_NEIGHBOURS(SoakNeighbours::misbehave),
     FILL_DISK(SoakAdminActions::fillDisk),
     SETTINGS(SoakAdminActions::changeSettings),
     ACL(SoakAdminActions::changeAcl),

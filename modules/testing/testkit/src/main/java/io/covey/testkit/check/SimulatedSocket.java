@@ -51,6 +51,7 @@ public final class SimulatedSocket implements ClientConnection {
     private boolean serverClosed;
     private boolean clientClosed;
     private boolean lostReported;
+    private boolean full;
     private long toServerMicros;
     private long toClientMicros;
 
@@ -109,6 +110,16 @@ public final class SimulatedSocket implements ClientConnection {
         while (attached != null && reading && !serverClosed && !unread.isEmpty()) {
             attached.packet(unread.remove());
         }
+    }
+
+    /** Makes the socket unwritable for good, as a client does that stops reading. */
+    public void fill() {
+        events.after(1, process, () -> {
+            if (input != null && !serverClosed && !lostReported && !full) {
+                full = true;
+                input.writable(false);
+            }
+        });
     }
 
     /** Closes the client side without DISCONNECT. */
@@ -182,7 +193,7 @@ public final class SimulatedSocket implements ClientConnection {
 
     @Override
     public boolean isWritable() {
-        return true;
+        return !full;
     }
 
     @Override

@@ -305,6 +305,13 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         }
     }
 
+    /** Makes the node's side of the socket unwritable until the connection closes. */
+    protected void stopReading() {
+        if (socket != null) {
+            socket.fill();
+        }
+    }
+
     /** Sends a packet after a delay, unless the connection has closed by then. */
     protected void sendAfter(long micros, ControlPacket packet) {
         SimulatedSocket on = socket;

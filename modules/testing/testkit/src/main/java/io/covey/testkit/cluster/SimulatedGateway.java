@@ -199,7 +199,7 @@ final class SimulatedGateway implements BucketGateway {
                 batch,
                 applyContext(owner, partition, bucket)
                         .with(spill.decide(owner, bucket))
-                        .withDelivery(spill.deliveryBudget())
+                        .withDelivery(spill.deliveryBudget(bucket))
                         .withFormat(owner.format()));
         if (outcome instanceof BatchOutcome.Rejected refused) {
             reply(owner, () -> call.refuse(refused.rejection()));

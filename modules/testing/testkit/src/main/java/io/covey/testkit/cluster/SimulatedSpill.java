@@ -93,9 +93,14 @@ final class SimulatedSpill implements SpillModel {
 
     /** Alternates between an exhausted budget and one that a few messages use up, as other replicas would cause. */
     @Override
-    public @Nullable DeliveryBudget deliveryBudget() {
+    public @Nullable DeliveryBudget deliveryBudget(Bucket bucket) {
         long bytes = settings.deliveryBytes();
-        return bytes == 0 ? null : new DeliveryBudget(bytes, events.nowMillis() / 100 % 4 * bytes / 3);
+        long other = events.nowMicros() < SpillScenario.BUDGET_CONTENDED_MICROS
+                ? events.nowMillis() / 100 % 4 * bytes / 3
+                : 0;
+        return bytes == 0
+                ? null
+                : new DeliveryBudget(bytes, other, bugInjector.stalledBytes(bucket.stalledDeliveryBytes()));
     }
 
     @Override

@@ -13,7 +13,7 @@ public interface SpillModel {
     default void start(GridMember member) {}
 
     /** Returns the delivery budget for an owner's next batch, or null. */
-    default @Nullable DeliveryBudget deliveryBudget() {
+    default @Nullable DeliveryBudget deliveryBudget(Bucket bucket) {
         return null;
     }
 

@@ -25,6 +25,9 @@ public record SpillScenario(
         double diskFailures,
         long copyMicrosMax,
         long deliveryBytes) {
+    /** Until this time, other replicas use the delivery budget too. It is well after the faults. */
+    public static final long BUDGET_CONTENDED_MICROS = 60_000_000;
+
     private static final double SPILLING_SEEDS = 0.8;
 
     /** Returns the settings of a seed, or null if its queues stay in memory. They do not affect its {@link Scenario}. */
