@@ -31,11 +31,13 @@ public final class BucketQueries {
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
+    private final SliceThrottle throttle;
 
     public BucketQueries(EventLoop loop, ShardStatus status, Lanes lanes) {
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
+        this.throttle = new SliceThrottle(loop);
     }
 
     /** Returns all partitions. Thread-safe. */
@@ -57,7 +59,7 @@ public final class BucketQueries {
     /** Returns a query for the first {@code max} items of the cluster, and the number of all matches. Thread-safe. */
     public <T> PagedQuery<T> ranking(RankedQuery<T> query, int max) {
         if (query.scans() && hasSlices()) {
-            SlicedRanking<T> slices = new SlicedRanking<>(lanes, query, max, false);
+            SlicedRanking<T> slices = new SlicedRanking<>(lanes, throttle, query, max, false);
             return new CountingQuery<>(unlessFull(slices), slices::select);
         }
         PagedQuery.Reader<T> reader = reader(new MaintenanceCommand.Rank(query, max), result -> {
@@ -70,7 +72,7 @@ public final class BucketQueries {
 
     /** Returns a reader of all matches in the order of the scan, {@code max} at a time. Requires {@link #hasSlices}. */
     public <T> PagedQuery.Reader<T> pages(RankedQuery<T> query, int max) {
-        return new SlicedRanking<>(lanes, query, max, true);
+        return new SlicedRanking<>(lanes, throttle, query, max, true);
     }
 
     /** Changes one item in its bucket. */

@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class SlicedRanking<T> implements PagedQuery.Reader<T> {
 
     private final Lanes lanes;
+    private final SliceThrottle throttle;
     private final RankedQuery<T> query;
     private final int max;
     private final boolean paged;
     private @Nullable T bound;
 
     /** @param paged see {@link MaintenanceCommand.RankSlice} */
-    SlicedRanking(Lanes lanes, RankedQuery<T> query, int max, boolean paged) {
+    SlicedRanking(Lanes lanes, SliceThrottle throttle, RankedQuery<T> query, int max, boolean paged) {
         this.lanes = lanes;
+        this.throttle = throttle;
         this.query = query;
         this.max = max;
         this.paged = paged;
@@ -31,11 +33,14 @@ final class SlicedRanking<T> implements PagedQuery.Reader<T> {
     @Override
     public void read(int partition, String after, Consumer<PagedQuery.Slice<T>> found) {
         MaintenanceCommand.Rank rank = new MaintenanceCommand.Rank(query, max);
-        lanes.ask(partition, new MaintenanceCommand.RankSlice(rank, paged, after, bound), result -> {
-            Result.RankedSlice slice = (Result.RankedSlice) result;
-            List<T> items = slice.first().stream().map(query.itemType()::cast).toList();
-            found.accept(new PagedQuery.Slice<>(items, slice.total(), slice.more(), slice.after()));
-        });
+        throttle.submit(responded ->
+                lanes.ask(partition, new MaintenanceCommand.RankSlice(rank, paged, after, bound), result -> {
+                    responded.run();
+                    Result.RankedSlice slice = (Result.RankedSlice) result;
+                    List<T> items =
+                            slice.first().stream().map(query.itemType()::cast).toList();
+                    found.accept(new PagedQuery.Slice<>(items, slice.total(), slice.more(), slice.after()));
+                }));
     }
 
     /** Returns the first of these items, and makes the last of a full page the bound of later reads. */
