@@ -27,6 +27,28 @@ jobs:
           cache: maven
       - run: mvn -B -ntp verify
 
+  macos:
+    name: README commands on macOS
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: brew install mosquitto
+      # /bin/bash is version 3.2, which users have unless they install another.
+      - run: |
+          /bin/bash scripts/covey build
+          /bin/bash scripts/cluster up 3
+          mosquitto_sub -p 1883 -i reader -c -q 1 -t 'orders/#' -E
+          /bin/bash scripts/cluster kill 1
+          mosquitto_pub -p 1884 -q 1 -t orders/2 -m two
+          test "$(mosquitto_sub -p 1885 -i reader -c -q 1 -t 'orders/#' -C 1 -W 60)" = two
+          /bin/bash scripts/cluster down
+
   full:
     name: All tests
     runs-on: ubuntu-24.04

@@ -35,6 +35,7 @@ class ScriptsTest {
         checkout = directory.resolve("check out");
         copy("scripts/covey", "scripts/covey");
         copy("scripts/cluster", "scripts/cluster");
+        copy("scripts/lib/lock.sh", "scripts/lib/lock.sh");
         Files.createDirectories(checkout.resolve("modules/operations/cli/src/main"));
         for (String file : List.of("pom.xml", "modules/operations/cli/pom.xml")) {
             Files.writeString(checkout.resolve(file), "");
