@@ -20,7 +20,7 @@ sinkSecrets: {}
 image:
   # The image repository. global.imageRegistry, if set, replaces its registry.
   repository: covey
-  # The image tag. Defaults to the chart's appVersion.
+  # The image tag. Defaults to the chart's appVersion. Quote a tag such as "1.10", which YAML reads as the number 1.1.
   tag: ""
   # The image digest (sha256:...). Overrides the tag.
   digest: ""
@@ -307,6 +307,12 @@ prometheusRule:
   namespace: ""
   # Labels by which the Prometheus Operator selects the object.
   labels: {}
+  # Labels added to every alert, such as {team: iot}.
+  alertLabels: {}
+  # Other names for the severities page and warning, such as {page: critical}.
+  severities: {}
+  # The alerts to leave out, such as [CoveySlowReaders].
+  disabled: []
 
 grafanaDashboard:
   # Whether to create a ConfigMap with the Grafana dashboard, scoped to this release.
@@ -356,7 +362,8 @@ sidecars: []
 # Additional objects to deploy, as maps or strings. They are rendered as templates.
 extraDeploy: []
 
-# The pod security context. With the container security context, it meets the "restricted" Pod Security Standard.
+# The pod security context. With the container security context, it meets the "restricted" Pod Security Standard. On
+# OpenShift, the ids that have this default are left out, so that the namespace assigns them.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -373,20 +380,11 @@ securityContext:
     drop: [ALL]
 
 # The startup probe checks that the event loops respond. It allows time for JVM startup and recovery from disk.
-startupProbe:
-  periodSeconds: 2
-  timeoutSeconds: 2
-  failureThreshold: 150
+startupProbe: {periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
 # The liveness probe restarts a node whose event loops stall. A node that waits for other nodes is live but not ready.
-livenessProbe:
-  periodSeconds: 10
-  timeoutSeconds: 3
-  failureThreshold: 6
+livenessProbe: {periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 6}
 # The readiness probe passes when the node has joined, holds its lease, has its partitions and all routes, and listens.
-readinessProbe:
-  periodSeconds: 3
-  timeoutSeconds: 2
-  failureThreshold: 2
+readinessProbe: {periodSeconds: 3, timeoutSeconds: 2, failureThreshold: 2}
 # How long a node must be ready before a rolling update continues with the next one. Needs Kubernetes 1.23.
 minReadySeconds: 10
 drain:

@@ -14,7 +14,7 @@ step_install() {
 
 step_archive() { # the other steps use the unpacked archive
   local chart expected actual
-  expected=$(cat "$root"/deploy/prometheus/rules/*.yml | grep -c 'alert: ')
+  expected=$(cat "$root"/deploy/prometheus/rules/*.yml "$root/helm/covey/templates/_alerts.tpl" | grep -c 'alert: ')
   for chart in "$archive" helm/covey; do
     helm template mqtt "$chart" --set prometheusRule.enabled=true,grafanaDashboard.enabled=true >rendered.yaml
     actual=$(grep -c 'alert: ' rendered.yaml || true)

@@ -1,15 +1,35 @@
 # Alert rules for a Covey cluster. They select job="covey". docs/metrics.md describes every metric.
 # Severity "page": clients are affected, act now. Severity "warning": investigate the same day.
+# Aggregations keep namespace and job, so that one Prometheus can watch several clusters and route their alerts.
 groups:
   - name: covey-nodes
     rules:
-      - alert: CoveyNodeDown
-        expr: up{job="covey"} == 0
-        for: 1m
+      - alert: CoveyUnavailable
+        expr: max by (namespace, job) (covey_ready{job="covey"} or 0 * up{job="covey"}) == 0 or absent(up{job="covey"})
+        for: 2m
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} is down"
+          summary: "No node of {{ $labels.job }} is ready"
+          description: "All nodes are down, not ready or unreachable for Prometheus. Check that their processes or pods exist, and then /health/ready."
+
+      # The delay exceeds a rolling restart, in which a cluster of three has no spare node.
+      - alert: CoveyCannotLoseNode
+        expr: sum by (namespace, job) (covey_ready{job="covey"}) > 0 <= (max by (namespace, job) (covey_cluster_members_needed{job="covey"}) > 1)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} ready nodes, and would have no quorum after one more failure"
+          description: "covey status lists the nodes that count toward the quorum. Start those that are down, or remove them with covey remove-node."
+
+      - alert: CoveyNodeDown
+        expr: up{job="covey"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} is down"
           description: "The process or host is down, or the management port is unreachable. Clients reconnect to other nodes. The node's partitions have one replica fewer until it returns."
 
       - alert: CoveyNodeNotReady
@@ -18,29 +38,30 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is running but not ready"
+          summary: "{{ or $labels.pod $labels.instance }} is running but not ready"
           description: "Check /health/ready on the node's management port, or covey_condition, for the unmet condition."
 
+      # A node that is still joining sees no quorum either. A lease on any node proves that the cluster has one.
       - alert: CoveyNoQuorum
-        expr: covey_cluster_members{job="covey"} < covey_cluster_members_needed{job="covey"}
+        expr: covey_cluster_members{job="covey"} < covey_cluster_members_needed{job="covey"} unless on (namespace, job) covey_lease_held{job="covey"} == 1 unless process_uptime_seconds{job="covey"} < 120
         for: 30s
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} has lost quorum and refuses clients"
+          summary: "{{ or $labels.pod $labels.instance }} has lost quorum and refuses clients"
           description: "The node sees {{ $value }} members. Restart the missing nodes or repair the network. Lower the expected cluster size only if nodes are permanently gone."
 
       - alert: CoveyLeaseLost
-        expr: covey_lease_held{job="covey"} == 0 and covey_cluster_members{job="covey"} >= covey_cluster_members_needed{job="covey"}
+        expr: covey_lease_held{job="covey"} == 0 and covey_cluster_members{job="covey"} >= covey_cluster_members_needed{job="covey"} unless process_uptime_seconds{job="covey"} < 300 unless ignoring (condition) covey_condition{job="covey", condition="running"} == 0
         for: 1m
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} has no lease although it sees a quorum"
+          summary: "{{ or $labels.pod $labels.instance }} has no lease although it sees a quorum"
           description: "A majority of the members is not renewing the lease. Check for packet loss between nodes and for overloaded nodes."
 
       - alert: CoveyClocksDiffer
-        expr: max(covey_clock_offset_seconds{job="covey"}) - min(covey_clock_offset_seconds{job="covey"}) > 10
+        expr: max by (namespace, job) (covey_clock_offset_seconds{job="covey"}) - min by (namespace, job) (covey_clock_offset_seconds{job="covey"}) > 10
         for: 10m
         labels:
           severity: warning
@@ -48,8 +69,9 @@ groups:
           summary: "Node clocks differ by {{ $value | humanizeDuration }}"
           description: "Clients are not affected. Synchronize the clocks with NTP. The node whose covey_clock_offset_seconds differs from the others has the wrong clock."
 
+      # Nodes that are joining or have been drained are not members.
       - alert: CoveyClusterSplit
-        expr: max(covey_cluster_members{job="covey"}) != min(covey_cluster_members{job="covey"})
+        expr: stddev by (namespace, job) (covey_cluster_members{job="covey"} unless process_uptime_seconds{job="covey"} < 300 unless ignoring (condition) covey_condition{job="covey", condition="running"} == 0) > 0
         for: 2m
         labels:
           severity: page
@@ -62,7 +84,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} lost its lease and rejoined {{ $value | humanize }} times in 30 minutes"
+          summary: "{{ or $labels.pod $labels.instance }} lost its lease and rejoined {{ $value | humanize }} times in 30 minutes"
           description: "Each rejoin disconnects all clients of the node. The usual causes are long process pauses and an unstable network. Check the log."
 
   - name: covey-data
@@ -70,7 +92,7 @@ groups:
       - alert: CoveyPartitionsWithoutOwner
         # No alert while a live member cannot be scraped, since its partitions cannot be counted. Members that are down
         # own no partitions.
-        expr: sum(covey_partitions_owned{job="covey"}) < max(covey_partitions{job="covey"}) and count(covey_partitions_owned{job="covey"}) >= max(covey_cluster_members{job="covey"})
+        expr: sum by (namespace, job) (covey_partitions_owned{job="covey"}) < max by (namespace, job) (covey_partitions{job="covey"}) and count by (namespace, job) (covey_partitions_owned{job="covey"}) >= max by (namespace, job) (covey_cluster_members{job="covey"})
         for: 2m
         labels:
           severity: page
@@ -79,7 +101,7 @@ groups:
           description: "Sessions in the other partitions cannot be opened, and publishes to them are not acknowledged. More nodes are down than there are backups. Restart them."
 
       - alert: CoveyPartitionsLost
-        expr: max(covey_recovery_lost_partitions{job="covey"}) > 0
+        expr: max by (namespace, job) (covey_recovery_lost_partitions{job="covey"}) > 0
         for: 1m
         labels:
           severity: page
@@ -93,11 +115,11 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} under-replicated partitions"
+          summary: "{{ or $labels.pod $labels.instance }} has {{ $value }} under-replicated partitions"
           description: "QoS 1 and 2 publishes to these partitions are not acknowledged, and another node failure may lose messages. Restart the missing nodes."
 
       - alert: CoveyZoneLossRisk
-        expr: max by (risk) (covey_zone_loss_risk{job="covey"}) > 0
+        expr: max by (namespace, job, risk) (covey_zone_loss_risk{job="covey"}) > 0
         for: 15m
         labels:
           severity: warning
@@ -111,7 +133,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} is waiting for other nodes to complete recovery"
+          summary: "{{ or $labels.pod $labels.instance }} is waiting for other nodes to complete recovery"
           description: "/health/ready names the missing nodes. Start them, or lower cluster.recovery-members. Lowering it loses data if more than cluster.backup-count nodes are missing."
 
       - alert: CoveyDamagedPartitions
@@ -119,7 +141,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} found {{ $value }} corrupt partitions on its disk"
+          summary: "{{ or $labels.pod $labels.instance }} found {{ $value }} corrupt partitions on its disk"
           description: "Replicas from other nodes are used if available. The log names the files. The disk may be failing."
 
       - alert: CoveyStorageFails
@@ -127,7 +149,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Storage operation {{ $labels.operation }} is failing on {{ $labels.instance }}"
+          summary: "Storage operation {{ $labels.operation }} is failing on {{ or $labels.pod $labels.instance }}"
           description: "The operation is retried, and publishes that depend on it are not acknowledged meanwhile. Check the log for the cause."
 
       - alert: CoveyDiskFull
@@ -135,7 +157,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full or at storage.max-size; QoS 1 and 2 publishes are rejected"
+          summary: "The disk of {{ or $labels.pod $labels.instance }} is full or at storage.max-size; QoS 1 and 2 publishes are rejected"
           description: "Delivery continues. Free disk space or shorten the queues, and the node accepts publishes again automatically."
 
       - alert: CoveyDiskFillsUp
@@ -144,7 +166,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.instance }} will be full within four hours"
+          summary: "The disk of {{ or $labels.pod $labels.instance }} will be full within four hours"
           description: "QoS 1 and 2 publishes are rejected when free space falls to storage.reserve. Queue files (covey_spill_file_bytes) stop growing at about 1.5 times storage.max-size."
 
       - alert: CoveyQueuesNearDiskLimit
@@ -153,7 +175,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Queues use {{ $value | humanizePercentage }} of storage.max-size on {{ $labels.instance }}"
+          summary: "Queues use {{ $value | humanizePercentage }} of storage.max-size on {{ or $labels.pod $labels.instance }}"
           description: "{{ with printf `covey_spill_until_full_seconds{instance=%q} >= 0` $labels.instance | query }}Estimated time until full: {{ . | first | value | humanizeDuration }}. {{ end }}Little or no capacity is left for the loss of a node. At the limit, messages are evicted or rejected; raise it with covey configuration. The dashboard and covey sessions --order queue list the largest queues."
 
       - alert: CoveyQueueCopyStalled
@@ -162,7 +184,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} cannot copy the queued messages of {{ $value }} partitions"
+          summary: "{{ or $labels.pod $labels.instance }} cannot copy the queued messages of {{ $value }} partitions"
           description: "These messages are under-replicated. Start the nodes that are down, and check this node's disk."
 
       - alert: CoveyQueueReadsFail
@@ -171,7 +193,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "No reachable node has the next messages of a queue on {{ $labels.instance }}"
+          summary: "No reachable node has the next messages of a queue on {{ or $labels.pod $labels.instance }}"
           description: "Delivery from that queue waits; the log names it. Start the nodes that are down. storage.recovery=salvage drops the messages."
 
       # The second term covers damage that was found at startup, before the first scrape.
@@ -180,7 +202,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has found damaged queue files"
+          summary: "{{ or $labels.pod $labels.instance }} has found damaged queue files"
           description: "The node copies the messages from another replica, if there is one. Check the log and the disk."
 
       - alert: CoveyMemoryNearlyUsed
@@ -189,13 +211,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Sessions and queues use {{ $value | humanizePercentage }} of the memory limit on {{ $labels.instance }}"
+          summary: "Sessions and queues use {{ $value | humanizePercentage }} of the memory limit on {{ or $labels.pod $labels.instance }}"
           description: "At the limit, publishes are rejected with reason node_full. The usual cause is offline subscribers. Otherwise add nodes or memory."
 
   - name: covey-messages
     rules:
       - alert: CoveyQueuesGrow
-        expr: sum(deriv(mqtt_queue_messages{job="covey"}[15m])) > 10 and sum(mqtt_queue_messages{job="covey"}) > 100000
+        expr: sum by (namespace, job) (deriv(mqtt_queue_messages{job="covey"}[15m])) > 10 and sum by (namespace, job) (mqtt_queue_messages{job="covey"}) > 100000
         for: 30m
         labels:
           severity: warning
@@ -204,7 +226,7 @@ groups:
           description: "Subscribers are offline or too slow. mqtt_sessions - mqtt_sessions_connected is the number of offline sessions. covey explain diagnoses a single client."
 
       - alert: CoveyMessagesDropped
-        expr: sum by (reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader"}[5m])) > 0
+        expr: sum by (namespace, job, reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader"}[5m])) > 0
         for: 5m
         labels:
           severity: warning
@@ -213,7 +235,7 @@ groups:
           description: "The reason label names the limit. See docs/limits.md for its configuration key."
 
       - alert: CoveySlowReaders
-        expr: sum(rate(mqtt_messages_dropped_total{job="covey", reason="slow_reader"}[5m])) > 0.01 * sum(rate(mqtt_messages_sent_total{job="covey", qos="0"}[5m]))
+        expr: sum by (namespace, job) (rate(mqtt_messages_dropped_total{job="covey", reason="slow_reader"}[5m])) > 0.01 * sum by (namespace, job) (rate(mqtt_messages_sent_total{job="covey", qos="0"}[5m]))
         for: 15m
         labels:
           severity: warning
@@ -222,7 +244,7 @@ groups:
           description: "The subscribers or their networks cannot keep up with the message rate. With QoS 1, messages would be queued up to the queue limit."
 
       - alert: CoveyPublishesRefused
-        expr: sum by (reason) (rate(mqtt_publishes_refused_total{job="covey", reason=~".*_full|quota_exceeded"}[5m])) > 0
+        expr: sum by (namespace, job, reason) (rate(mqtt_publishes_refused_total{job="covey", reason=~".*_full|quota_exceeded"}[5m])) > 0
         for: 1m
         labels:
           severity: page
@@ -236,7 +258,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} sessions on {{ $labels.instance }} are stuck with undelivered messages"
+          summary: "{{ $value }} sessions on {{ or $labels.pod $labels.instance }} are stuck with undelivered messages"
           description: "The node's log names the clients and what they wait for. Run `covey explain` for one of them, and see docs/troubleshooting.md."
 
       - alert: CoveyHintsLost
@@ -245,13 +267,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize }} messages per second are delayed on {{ $labels.instance }} by lost delivery hints"
+          summary: "{{ $value | humanize }} messages per second are delayed on {{ or $labels.pod $labels.instance }} by lost delivery hints"
           description: "No message is lost. The cluster network drops packets or a node is overloaded. Check covey_link_messages_dropped_total."
 
   - name: covey-latency
     rules:
       - alert: CoveySlowAcknowledgements
-        expr: histogram_quantile(0.99, sum by (le) (rate(mqtt_publish_acknowledge_seconds_bucket{job="covey"}[5m]))) > 1
+        expr: histogram_quantile(0.99, sum by (namespace, job, le) (rate(mqtt_publish_acknowledge_seconds_bucket{job="covey"}[5m]))) > 1
         for: 10m
         labels:
           severity: warning
@@ -260,30 +282,30 @@ groups:
           description: "Compare covey_batch_seconds, covey_storage_sync_seconds and covey_event_loop_lag_seconds."
 
       - alert: CoveyEventLoopLag
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(covey_event_loop_lag_seconds_bucket{job="covey"}[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (namespace, job, instance, pod, le) (rate(covey_event_loop_lag_seconds_bucket{job="covey"}[5m]))) > 0.25
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
+          summary: "Event loop lag on {{ or $labels.pod $labels.instance }} is {{ $value | humanizeDuration }}"
           description: "Check for CPU saturation, long GC pauses (jvm_gc_pause_seconds) and other workloads on the host."
 
       - alert: CoveyOverloaded
-        expr: max by (instance) (rate(covey_event_loop_overload_seconds_total{job="covey"}[2m])) > 0.5
+        expr: max by (namespace, job, instance, pod) (rate(covey_event_loop_overload_seconds_total{job="covey"}[2m])) > 0.5
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is overloaded, and throttles new connections and publishers"
+          summary: "{{ or $labels.pod $labels.instance }} is overloaded, and throttles new connections and publishers"
           description: "Compare covey_event_loop_lag_seconds (CPU) and covey_batch_seconds (replication). Add capacity, and rebalance."
 
       - alert: CoveyDiskSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(covey_storage_sync_seconds_bucket{job="covey"}[10m]))) > 1
+        expr: histogram_quantile(0.99, sum by (namespace, job, instance, pod, le) (rate(covey_storage_sync_seconds_bucket{job="covey"}[10m]))) > 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "fsync of the write-ahead log on {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
+          summary: "fsync of the write-ahead log on {{ or $labels.pod $labels.instance }} takes {{ $value | humanizeDuration }}"
           description: "With storage.durability=fsync, every acknowledgement waits for it. With os, a power failure can lose more data."
 
       - alert: CoveyFewFileDescriptors
@@ -292,11 +314,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its file descriptors"
+          summary: "{{ or $labels.pod $labels.instance }} has used {{ $value | humanizePercentage }} of its file descriptors"
           description: "New connections will be refused at the limit. Raise it (ulimit -n, LimitNOFILE) and restart the node."
 
       - alert: CoveyBridgeDown
-        expr: max by (bridge) (covey_bridge_connected{job="covey"}) == 0
+        expr: max by (namespace, job, bridge) (covey_bridge_connected{job="covey"}) == 0
         for: 5m
         labels:
           severity: warning
@@ -305,7 +327,7 @@ groups:
           description: "The bridge's queue grows until it drops messages. The dashboard and the log of the node that runs the bridge show the cause."
 
       - alert: CoveyBridgeDeadLetters
-        expr: max by (bridge) (covey_bridge_dead_letters{job="covey"}) > 0
+        expr: max by (namespace, job, bridge) (covey_bridge_dead_letters{job="covey"}) > 0
         for: 5m
         labels:
           severity: warning
@@ -314,25 +336,25 @@ groups:
           description: "The remote broker did not accept them. The log names each cause; fix it, then replay or purge the queue."
 
       - alert: CoveySinkFull
-        expr: max by (sink) (covey_sink_full{job="covey"}) == 1
+        expr: max by (namespace, job, sink) (covey_sink_full{job="covey"}) == 1
         for: 1m
         labels:
-          severity: critical
+          severity: page
         annotations:
           summary: "Sink {{ $labels.sink }} is full"
           description: "Its QoS 1 and 2 publishes are rejected, and it misses QoS 0 messages. Repair the target, purge the dead letters or raise the sink's queue-bytes."
 
       - alert: CoveySinkMissing
-        expr: max by (instance, sink) (covey_sink_missing{job="covey"}) == 1
+        expr: max by (namespace, job, instance, pod, sink) (covey_sink_missing{job="covey"}) == 1
         for: 1m
         labels:
-          severity: critical
+          severity: page
         annotations:
-          summary: "{{ $labels.instance }} lacks sink {{ $labels.sink }}"
+          summary: "{{ or $labels.pod $labels.instance }} lacks sink {{ $labels.sink }}"
           description: "Other nodes have this sink, but it misses the messages that are published on this node. Configure it on every node, and keep its queues."
 
       - alert: CoveySinkLagging
-        expr: max by (sink) (covey_sink_lag_seconds{job="covey"}) > 300 unless min by (sink) (covey_sink_paused{job="covey"}) == 1
+        expr: max by (namespace, job, sink) (covey_sink_lag_seconds{job="covey"}) > 300 unless min by (namespace, job, sink) (covey_sink_paused{job="covey"}) == 1
         for: 5m
         labels:
           severity: warning
@@ -341,7 +363,7 @@ groups:
           description: "The target is down or too slow. Rows are kept until the sink is full. covey sinks shows the cause."
 
       - alert: CoveySinkDeadLetters
-        expr: max by (sink) (covey_sink_dead_letters{job="covey"}) > 0
+        expr: max by (namespace, job, sink) (covey_sink_dead_letters{job="covey"}) > 0
         for: 5m
         labels:
           severity: warning
@@ -349,8 +371,9 @@ groups:
           summary: "Sink {{ $labels.sink }} has {{ $value }} rows in its dead-letter queue"
           description: "covey sinks NAME --dead-letters shows each cause. Fix it, then replay or purge them."
 
+      # The series starts with the first failure, which increase() does not count.
       - alert: CoveySinkRuleFails
-        expr: sum by (sink, reason) (increase(covey_sink_rule_failures_total{job="covey"}[10m])) > 0
+        expr: sum by (namespace, job, sink, reason) (increase(covey_sink_rule_failures_total{job="covey"}[10m]) > 0 or (covey_sink_rule_failures_total{job="covey"} unless covey_sink_rule_failures_total{job="covey"} offset 10m)) > 0
         for: 5m
         labels:
           severity: warning
@@ -364,7 +387,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A CRL of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "A CRL of listener {{ $labels.listener }} on {{ or $labels.pod $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "After it expires, the listener refuses all clients of that CA. A node loads a new CRL within ten seconds. Check the job that fetches it."
 
       - alert: CoveyCertificateExpires
@@ -373,5 +396,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "The certificate of listener {{ $labels.listener }} on {{ or $labels.pod $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "Clients and remote brokers reject an expired certificate. A node loads renewed files within ten seconds. Check that renewal runs and writes to the configured files."

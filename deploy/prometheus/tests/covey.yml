@@ -6,22 +6,162 @@ rule_files:
 evaluation_interval: 15s
 
 tests:
-  - name: CoveyNodeDown
+  - name: CoveyUnavailable, one of two clusters
+    interval: 1m
+    input_series:
+      - series: 'up{job="covey",namespace="one",instance="a:8080"}'
+        values: '1x5 0x10'
+      - series: 'covey_ready{job="covey",namespace="one",instance="a:8080"}'
+        values: '1x5 stale'
+      - series: 'up{job="covey",namespace="one",instance="b:8080"}'
+        values: '1x15'
+      - series: 'covey_ready{job="covey",namespace="one",instance="b:8080"}'
+        values: '1x9 0x5'
+      - series: 'up{job="covey",namespace="two",instance="c:8080"}'
+        values: '1x15'
+      - series: 'covey_ready{job="covey",namespace="two",instance="c:8080"}'
+        values: '1x15'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing"}'
+        eval_time: 13m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing", namespace="one", job="covey", severity="page"}'
+            value: 1
+
+  - name: CoveyUnavailable, no target at all
     interval: 1m
     input_series:
       - series: 'up{job="covey",instance="a:8080"}'
-        values: '1x5 0x10'
-      - series: 'up{job="covey",instance="b:8080"}'
-        values: '1x20'
+        values: '1x5 stale'
+      - series: 'covey_ready{job="covey",instance="a:8080"}'
+        values: '1x5 stale'
     promql_expr_test:
-      - expr: 'ALERTS{alertname="CoveyNodeDown", alertstate="firing"}'
+      - expr: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing"}'
         eval_time: 5m
         exp_samples: []
-      - expr: 'ALERTS{alertname="CoveyNodeDown", alertstate="firing"}'
-        eval_time: 8m
+      - expr: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing"}'
+        eval_time: 9m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyNodeDown", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyUnavailable", alertstate="firing", job="covey", severity="page"}'
             value: 1
+
+  - name: CoveyCannotLoseNode, and a standalone node
+    interval: 1m
+    input_series:
+      - series: 'covey_ready{job="covey",namespace="one",instance="a:8080"}'
+        values: '1x30'
+      - series: 'covey_ready{job="covey",namespace="one",instance="b:8080"}'
+        values: '1x30'
+      - series: 'covey_ready{job="covey",namespace="one",instance="c:8080"}'
+        values: '1x30'
+      - series: 'covey_cluster_members_needed{job="covey",namespace="one",instance="a:8080"}'
+        values: '2x9 3x20'
+      - series: 'covey_ready{job="covey",namespace="two",instance="d:8080"}'
+        values: '1x30'
+      - series: 'covey_cluster_members_needed{job="covey",namespace="two",instance="d:8080"}'
+        values: '1x30'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyCannotLoseNode", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyCannotLoseNode", alertstate="firing"}'
+        eval_time: 27m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyCannotLoseNode", alertstate="firing", namespace="one", job="covey", severity="warning"}'
+            value: 1
+
+  - name: nobody is paged for a node that restarts and joins slowly, or that has been drained
+    interval: 1m
+    input_series:
+      - series: 'up{job="covey",instance="a:8080"}'
+        values: '1x15'
+      - series: 'covey_ready{job="covey",instance="a:8080"}'
+        values: '1x15'
+      - series: 'covey_lease_held{job="covey",instance="a:8080"}'
+        values: '1x15'
+      - series: 'covey_cluster_members{job="covey",instance="a:8080"}'
+        values: '3x1 2x7 3x5'
+      - series: 'covey_cluster_members_needed{job="covey",instance="a:8080"}'
+        values: '2x15'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '9000+60x15'
+      - series: 'up{job="covey",instance="b:8080"}'
+        values: '1x15'
+      - series: 'covey_ready{job="covey",instance="b:8080"}'
+        values: '1x15'
+      - series: 'covey_lease_held{job="covey",instance="b:8080"}'
+        values: '1x15'
+      - series: 'covey_cluster_members{job="covey",instance="b:8080"}'
+        values: '3x1 2x7 3x5'
+      - series: 'covey_cluster_members_needed{job="covey",instance="b:8080"}'
+        values: '2x15'
+      - series: 'process_uptime_seconds{job="covey",instance="b:8080"}'
+        values: '9000+60x15'
+      - series: 'up{job="covey",instance="c:8080"}'
+        values: '1x1 0x3 1x9'
+      - series: 'covey_ready{job="covey",instance="c:8080"}'
+        values: '1x1 stale _x3 0x3 1x5'
+      - series: 'covey_lease_held{job="covey",instance="c:8080"}'
+        values: '1x1 stale _x3 0x3 1x5'
+      - series: 'covey_cluster_members{job="covey",instance="c:8080"}'
+        values: '3x1 stale _x3 1x3 3x5'
+      - series: 'covey_cluster_members_needed{job="covey",instance="c:8080"}'
+        values: '2x1 stale _x3 2x9'
+      - series: 'process_uptime_seconds{job="covey",instance="c:8080"}'
+        values: '9000 9060 stale _x3 10+60x9'
+      - series: 'up{job="covey",instance="d:8080"}'
+        values: '1x15'
+      - series: 'covey_lease_held{job="covey",instance="d:8080"}'
+        values: '0x15'
+      - series: 'covey_cluster_members{job="covey",instance="d:8080"}'
+        values: '1x15'
+      - series: 'covey_cluster_members_needed{job="covey",instance="d:8080"}'
+        values: '2x15'
+      - series: 'process_uptime_seconds{job="covey",instance="d:8080"}'
+        values: '9000+60x15'
+      - series: 'covey_condition{job="covey",instance="d:8080",condition="running"}'
+        values: '0x15'
+    promql_expr_test:
+      - expr: 'count_over_time(ALERTS{severity="page", alertstate="firing"}[15m])'
+        eval_time: 15m
+        exp_samples: []
+
+  - name: CoveySinkRuleFails, a single burst
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_rule_failures_total{job="covey",instance="a:8080",sink="db",reason="not_json"}'
+        values: '_x5 40x25'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing"}'
+        eval_time: 12m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing", job="covey", sink="db", reason="not_json", severity="warning"}'
+            value: 1
+      - expr: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples: []
+
+  - name: CoveyNodeDown
+    interval: 1m
+    input_series:
+      - series: 'up{job="covey",namespace="one",instance="a:8080",pod="mqtt-0"}'
+        values: '1x5 0x10'
+      - series: 'up{job="covey",namespace="one",instance="b:8080"}'
+        values: '1x20'
+    alert_rule_test:
+      - alertname: CoveyNodeDown
+        eval_time: 10m
+        exp_alerts: []
+      - alertname: CoveyNodeDown
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {namespace: one, job: covey, instance: "a:8080", pod: mqtt-0, severity: warning}
+            exp_annotations:
+              summary: "mqtt-0 is down"
+              description: "The process or host is down, or the management port is unreachable. Clients reconnect to other nodes. The node's partitions have one replica fewer until it returns."
 
   - name: CoveyNodeNotReady
     interval: 1m
@@ -88,7 +228,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyClocksDiffer", alertstate="firing"}'
         eval_time: 25m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyClocksDiffer", alertstate="firing", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyClocksDiffer", alertstate="firing", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyClusterSplit
@@ -105,7 +245,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyClusterSplit", alertstate="firing"}'
         eval_time: 9m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyClusterSplit", alertstate="firing", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyClusterSplit", alertstate="firing", job="covey", severity="page"}'
             value: 1
 
   - name: CoveyNodeRestartsItself
@@ -153,7 +293,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing"}'
         eval_time: 15m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing", job="covey", severity="page"}'
             value: 1
 
   - name: CoveyPartitionsWithoutOwner, a node is down, and nobody has taken over what it owned
@@ -186,7 +326,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing"}'
         eval_time: 15m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyPartitionsWithoutOwner", alertstate="firing", job="covey", severity="page"}'
             value: 1
 
   - name: CoveyPartitionsWithoutOwner, a node is down, and the others own all
@@ -265,7 +405,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyPartitionsLost", alertstate="firing"}'
         eval_time: 8m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyPartitionsLost", alertstate="firing", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyPartitionsLost", alertstate="firing", job="covey", severity="page"}'
             value: 1
 
   - name: CoveyUnderReplicated
@@ -297,7 +437,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing"}'
         eval_time: 22m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing", risk="quorum", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyZoneLossRisk", alertstate="firing", risk="quorum", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyRecoveryWaits
@@ -519,7 +659,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyQueuesGrow", alertstate="firing"}'
         eval_time: 80m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyQueuesGrow", alertstate="firing", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyQueuesGrow", alertstate="firing", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyMessagesDropped
@@ -536,7 +676,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyMessagesDropped", alertstate="firing"}'
         eval_time: 20m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyMessagesDropped", alertstate="firing", reason="queue_full", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyMessagesDropped", alertstate="firing", reason="queue_full", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveySlowReaders
@@ -553,7 +693,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveySlowReaders", alertstate="firing"}'
         eval_time: 30m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveySlowReaders", alertstate="firing", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveySlowReaders", alertstate="firing", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyPublishesRefused
@@ -570,7 +710,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyPublishesRefused", alertstate="firing"}'
         eval_time: 8m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyPublishesRefused", alertstate="firing", reason="storage_full", severity="page"}'
+          - labels: 'ALERTS{alertname="CoveyPublishesRefused", alertstate="firing", reason="storage_full", job="covey", severity="page"}'
             value: 1
 
   - name: CoveyStuckSessions
@@ -619,7 +759,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveySlowAcknowledgements", alertstate="firing"}'
         eval_time: 28m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveySlowAcknowledgements", alertstate="firing", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveySlowAcknowledgements", alertstate="firing", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyOverloaded
@@ -634,7 +774,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing"}'
         eval_time: 25m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing", instance="a:8080", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyOverloaded", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyEventLoopLag
@@ -653,7 +793,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyEventLoopLag", alertstate="firing"}'
         eval_time: 25m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyEventLoopLag", alertstate="firing", instance="a:8080", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyEventLoopLag", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyDiskSlow
@@ -672,7 +812,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyDiskSlow", alertstate="firing"}'
         eval_time: 40m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyDiskSlow", alertstate="firing", instance="a:8080", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyDiskSlow", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveyFewFileDescriptors
@@ -731,9 +871,9 @@ tests:
       - expr: 'ALERTS{alertname=~"CoveyBridge.*", alertstate="firing"}'
         eval_time: 10m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyBridgeDown", alertstate="firing", bridge="hub", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyBridgeDown", alertstate="firing", bridge="hub", job="covey", severity="warning"}'
             value: 1
-          - labels: 'ALERTS{alertname="CoveyBridgeDeadLetters", alertstate="firing", bridge="hub", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveyBridgeDeadLetters", alertstate="firing", bridge="hub", job="covey", severity="warning"}'
             value: 1
 
   - name: CoveySinkMissing
@@ -745,7 +885,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
         eval_time: 3m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", severity="critical"}'
+          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", job="covey", severity="page"}'
             value: 1
 
   - name: CoveySinkFull, CoveySinkLagging, CoveySinkDeadLetters and CoveySinkRuleFails, not for a paused or healthy sink
@@ -779,11 +919,11 @@ tests:
       - expr: 'ALERTS{alertname=~"CoveySink.*", alertstate="firing"}'
         eval_time: 10m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveySinkFull", alertstate="firing", sink="down", severity="critical"}'
+          - labels: 'ALERTS{alertname="CoveySinkFull", alertstate="firing", sink="down", job="covey", severity="page"}'
             value: 1
-          - labels: 'ALERTS{alertname="CoveySinkLagging", alertstate="firing", sink="down", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveySinkLagging", alertstate="firing", sink="down", job="covey", severity="warning"}'
             value: 1
-          - labels: 'ALERTS{alertname="CoveySinkDeadLetters", alertstate="firing", sink="down", severity="warning"}'
+          - labels: 'ALERTS{alertname="CoveySinkDeadLetters", alertstate="firing", sink="down", job="covey", severity="warning"}'
             value: 1
-          - labels: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing", sink="down", severity="warning", reason="invalid_json"}'
+          - labels: 'ALERTS{alertname="CoveySinkRuleFails", alertstate="firing", sink="down", job="covey", severity="warning", reason="invalid_json"}'
             value: 1

@@ -17,8 +17,10 @@ spec:
     {{- if not $files }}
     {{- fail "prometheusRule.enabled: this copy of the chart has no files/rules; use the chart archive of a release" }}
     {{- end }}
+    {{- $groups := list }}
     {{- range $path, $unused := $files }}
-    {{- $rules := $.Files.Get $path | replace "job=\"covey\"" $mine | fromYaml }}
-    {{- toYaml $rules.groups | nindent 4 }}
+    {{- $groups = concat $groups ($.Files.Get $path | replace "job=\"covey\"" $mine | fromYaml).groups }}
     {{- end }}
+    {{- $groups = append $groups (include "covey.podAlerts" (dict "selector" $mine "pods" (include "covey.founders" .)) | fromYaml) }}
+    {{- include "covey.customizeAlerts" (dict "groups" $groups "values" .Values.prometheusRule) | nindent 4 }}
 {{- end }}

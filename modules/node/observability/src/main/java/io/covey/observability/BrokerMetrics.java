@@ -75,6 +75,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         for (DropReason reason : DropReason.values()) {
             drops[reason.ordinal()] = meters.counter(Metric.MESSAGES_DROPPED, lower(reason.name()));
         }
+        // Prometheus sees no increase in a series that starts with a burst, so the reasons that page start at zero.
+        meters.counter(Metric.PUBLISHES_REFUSED, refusalLabel(ReasonCode.QUOTA_EXCEEDED, null));
+        for (QuotaReason quota : QuotaReason.values()) {
+            meters.counter(Metric.PUBLISHES_REFUSED, refusalLabel(ReasonCode.QUOTA_EXCEEDED, quota));
+        }
         batchRepeats = meters.counter(Metric.BATCH_REPEATS);
         restarts = meters.counter(Metric.RESTARTS);
         sessionsExpired = meters.counter(Metric.SESSIONS_EXPIRED);
@@ -499,8 +504,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     void publishRefused(ReasonCode reason, @Nullable QuotaReason quota) {
-        String why = quota == null ? reason.name() : quota.name() + (quota == QuotaReason.UPGRADE ? "" : "_FULL");
-        meters.counter(Metric.PUBLISHES_REFUSED, lower(why)).increment();
+        meters.counter(Metric.PUBLISHES_REFUSED, refusalLabel(reason, quota)).increment();
+    }
+
+    private static String refusalLabel(ReasonCode reason, @Nullable QuotaReason quota) {
+        return lower(quota == null ? reason.name() : quota.name() + (quota == QuotaReason.UPGRADE ? "" : "_FULL"));
     }
 
     /** Counts dropped messages. */

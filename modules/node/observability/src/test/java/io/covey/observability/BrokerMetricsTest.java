@@ -35,6 +35,7 @@ class BrokerMetricsTest {
                 .contains("mqtt_payload_received_bytes_total{qos=\"1\"} 100.0")
                 .contains("mqtt_messages_dropped_total{reason=\"queue_full\"} 3.0")
                 .contains("mqtt_publishes_refused_total{reason=\"bucket_full\"} 1.0")
+                .contains("mqtt_publishes_refused_total{reason=\"node_full\"} 0.0")
                 .contains("mqtt_publishes_refused_total{reason=\"not_authorized\"} 1.0")
                 .contains("covey_lease_held 1.0")
                 .contains("jvm_memory_used_bytes")

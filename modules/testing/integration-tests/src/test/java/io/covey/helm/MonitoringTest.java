@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -66,11 +67,51 @@ class MonitoringTest {
         Map<String, Object> rules =
                 Manifests.map(new Load(LoadSettings.builder().build()).loadFromString(expected));
         Map<String, Object> rendered = manifests.get("PrometheusRule", Chart.NAME);
-        assertThat(Manifests.at(rendered, "spec.groups")).isEqualTo(rules.get("groups"));
+        assertThat(Manifests.maps(Manifests.at(rendered, "spec.groups")))
+                .filteredOn(group -> !group.get("name").equals("covey-pods"))
+                .isEqualTo(rules.get("groups"));
         assertThat(Manifests.maps(Manifests.at(rendered, "spec.groups"))).allSatisfy(group -> assertThat(
                         Manifests.maps(group.get("rules")))
                 .isNotEmpty()
                 .allSatisfy(rule -> assertThat(String.valueOf(rule.get("expr"))).contains("job=\"demo-covey\"")));
+    }
+
+    @Test
+    void everyAlertKeepsItsClusterLabelsAndHasADocumentedSeverity() {
+        assertThat(alerts("prometheusRule: {enabled: true}")).allSatisfy((name, rule) -> {
+            assertThat(String.valueOf(rule.get("expr")))
+                    .doesNotContainPattern("\\b(sum|min|max|count|avg|stddev) ?\\(")
+                    .doesNotContainPattern("\\b(by|on) \\((?!namespace, job)");
+            assertThat(Manifests.at(rule, "labels.severity")).isIn("page", "warning");
+        });
+    }
+
+    @Test
+    void valuesAddLabelsRenameSeveritiesAndDisableAlerts() {
+        Map<String, Map<String, Object>> alerts = alerts(
+                """
+                replicaCount: 5
+                prometheusRule:
+                  enabled: true
+                  alertLabels: {team: iot}
+                  severities: {page: critical}
+                  disabled: [CoveySlowReaders]
+                """);
+
+        assertThat(alerts).doesNotContainKey("CoveySlowReaders");
+        assertThat(alerts.get("CoveyNoQuorum")).containsEntry("labels", Map.of("severity", "critical", "team", "iot"));
+        assertThat(alerts.get("CoveyPodsMissing"))
+                .containsEntry("labels", Map.of("severity", "warning", "team", "iot"))
+                .containsEntry("expr", "count by (namespace, job) (up{job=\"demo-covey\",namespace=\"mq\"}) < 5");
+        assertThat(Chart.refusal("prometheusRule: {enabled: true, disabled: [SlowReaders]}"))
+                .contains("prometheusRule.disabled: 'SlowReaders' is not an alert", "CoveySlowReaders");
+    }
+
+    private static Map<String, Map<String, Object>> alerts(String values) {
+        return Manifests.maps(Manifests.at(Chart.render(values).get("PrometheusRule", Chart.NAME), "spec.groups"))
+                .stream()
+                .flatMap(group -> Manifests.maps(group.get("rules")).stream())
+                .collect(Collectors.toMap(rule -> String.valueOf(rule.get("alert")), rule -> rule));
     }
 
     @Test

@@ -106,7 +106,6 @@ class PrometheusTest {
                 "covey_plugin_stuck_calls",
                 "covey_plugin_slow_function_calls_total",
                 "covey_plugin_events_total",
-                "mqtt_publishes_refused_total",
                 "covey_storage_failures_total",
                 "covey_certificate_expiry_seconds", // TlsTest
                 "covey_revocation_list_expiry_seconds", // TlsOptionsTest
