@@ -57,7 +57,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if .Values.image.digest -}}
 {{- printf "%s@%s" $repository .Values.image.digest -}}
 {{- else -}}
-{{- printf "%s:%s" $repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- /* A number in a values file is a float, which only JSON prints without an exponent. */ -}}
+{{- printf "%s:%s" $repository (default .Chart.AppVersion (default "" .Values.image.tag | toJson | trimAll "\"")) -}}
 {{- end -}}
 {{- end -}}
 
@@ -143,6 +144,37 @@ map, even in a namespace that does not exist yet.
 {{- end -}}
 {{- end -}}
 
+{{/*
+A node reads `cluster.lease: 8s` like `cluster: {lease: 8s}`. This rewrites `config` to the second form in the sections
+that the chart reads, so that both get the same checks, ports and defaults.
+*/}}
+{{- define "covey.nestConfig" -}}
+{{- $config := .Values.config -}}
+{{- range $section := list "cluster" "listeners" "management" -}}
+{{- include "covey.nestKeys" (dict "map" $config "name" $section "path" "config") -}}
+{{- end -}}
+{{- if kindIs "map" $config.listeners -}}
+{{- range $key := keys $config.listeners -}}
+{{- include "covey.nestKeys" (dict "map" $config.listeners "name" (splitList "." $key | first) "path" "config.listeners") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Moves each key NAME.REST of a map to the key REST of its map NAME. Takes (dict "map" MAP "name" NAME "path" TEXT). */}}
+{{- define "covey.nestKeys" -}}
+{{- range $key := keys .map | sortAlpha -}}
+{{- $rest := trimPrefix (printf "%s." $.name) $key -}}
+{{- if ne $rest $key -}}
+{{- $nested := default dict (get $.map $.name) -}}
+{{- if or (not (kindIs "map" $nested)) (hasKey $nested $rest) -}}
+{{- fail (printf "%s: the key %s is also set under %s; set it once" $.path $key $.name) -}}
+{{- end -}}
+{{- $_ := set $.map $.name (set $nested $rest (index $.map $key)) -}}
+{{- $_ := unset $.map $key -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The configuration keys that the chart manages, each with the chart value that controls it. */}}
 {{- define "covey.ownedKeys" -}}
 node.name: the pod's name
@@ -219,6 +251,7 @@ The node's configuration file: the `config` value merged with the chart's settin
 the headless Service.
 */}}
 {{- define "covey.config" -}}
+{{- include "covey.nestConfig" . -}}
 {{- $listeners := include "covey.listeners" . | fromYaml -}}
 {{- $management := dict "host" "0.0.0.0" "port" 8080 -}}
 {{- if .Values.management.usersSecret -}}

@@ -200,7 +200,14 @@ volumes:
 imagePullSecrets:
   {{- . | nindent 2 }}
 {{- end }}
-{{- with .Values.podSecurityContext }}
+{{- $context := deepCopy (default dict .Values.podSecurityContext) }}
+{{- /* OpenShift rejects a pod whose ids are outside the range of its namespace. */}}
+{{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+{{- range $id := list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if eq (int (get $context $id)) 10001 }}{{- $_ := unset $context $id }}{{- end }}
+{{- end }}
+{{- end }}
+{{- with $context }}
 securityContext:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -274,6 +281,7 @@ Listeners added in `config` have no such key and use the same port everywhere. L
 {{- $ports = append $ports (dict "value" "wss" "scheme" "wss" "name" "https-websocket" "target" "wss" "container" 8084) -}}
 {{- end -}}
 {{- end -}}
+{{- include "covey.nestConfig" . -}}
 {{- $listeners := .Values.config.listeners -}}
 {{- range $name := ternary $listeners dict (kindIs "map" $listeners) | keys | sortAlpha -}}
 {{- $listener := index $listeners $name -}}

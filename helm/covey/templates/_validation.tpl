@@ -1,5 +1,6 @@
 {{/* Validation that the schema cannot express. Each message names the value and what is allowed. */}}
 {{- define "covey.validate" -}}
+{{- include "covey.nestConfig" . -}}
 {{- $flat := include "covey.flatKeys" (dict "map" .Values.config "prefix" "") | trim | splitList "\n" -}}
 {{- $owned := include "covey.ownedKeys" . | fromYaml -}}
 {{- range $key := $flat -}}

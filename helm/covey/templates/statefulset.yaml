@@ -54,7 +54,10 @@ spec:
       {{- include "covey.podSpec" . | nindent 6 }}
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:
-    - metadata:
+    {{- /* The API server adds apiVersion and kind. Without them here, Argo CD's server-side apply is never in sync. */}}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         labels:
           {{- include "covey.selectorLabels" . | nindent 10 }}

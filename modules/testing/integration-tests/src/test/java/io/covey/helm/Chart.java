@@ -35,6 +35,14 @@ final class Chart {
         return SOURCE.resolve(name);
     }
 
+    static String text(String name) {
+        try {
+            return Files.readString(file(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     static LintResult lint() {
         return new Helm(SOURCE).lint().strict().call();
     }

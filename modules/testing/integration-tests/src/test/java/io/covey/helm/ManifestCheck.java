@@ -16,6 +16,8 @@ import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicy;
+import io.kubernetes.client.openapi.models.V1ValidatingAdmissionPolicyBinding;
 import io.kubernetes.client.openapi.models.V2HorizontalPodAutoscaler;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,6 +59,14 @@ final class ManifestCheck {
             Map.entry(
                     "v1 PersistentVolumeClaim",
                     new Kind(V1PersistentVolumeClaim.class, V1PersistentVolumeClaim::validateJsonElement)),
+            Map.entry(
+                    "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy",
+                    new Kind(V1ValidatingAdmissionPolicy.class, V1ValidatingAdmissionPolicy::validateJsonElement)),
+            Map.entry(
+                    "admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding",
+                    new Kind(
+                            V1ValidatingAdmissionPolicyBinding.class,
+                            V1ValidatingAdmissionPolicyBinding::validateJsonElement)),
             Map.entry("batch/v1 Job", new Kind(V1Job.class, V1Job::validateJsonElement)),
             Map.entry("batch/v1 CronJob", CRON_JOB),
             Map.entry("batch/v1beta1 CronJob", CRON_JOB),
@@ -137,7 +147,9 @@ final class ManifestCheck {
 
     private static void checkMetadata(Map<String, Object> object, List<String> faults) {
         String name = String.valueOf(Manifests.at(object, "metadata.name"));
-        if (!NAME.matcher(name).matches()) {
+        // The name of an admission policy is a DNS subdomain, so it may have dots.
+        boolean isPolicy = String.valueOf(object.get("kind")).startsWith("ValidatingAdmissionPolicy");
+        if (!NAME.matcher(isPolicy ? name.replace('.', '-') : name).matches()) {
             faults.add("not a name: " + name);
         }
         checkLabels(Manifests.at(object, "metadata.labels"), faults);

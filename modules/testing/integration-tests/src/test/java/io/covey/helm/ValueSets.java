@@ -30,6 +30,7 @@ final class ValueSets {
                 networkPolicy:
                   managementFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
                 """);
+        ALL.put("production", Chart.text("values-production.yaml"));
         ALL.put(
                 "sinks",
                 """

@@ -1,0 +1,35 @@
+# A starting point for production. docs/kubernetes.md lists the Secrets and the volume claim that it needs.
+replicaCount: 3
+podAntiAffinityPreset: hard
+rebalance: auto
+
+config:
+  log: {format: json}
+
+auth: {existingSecret: mqtt-users}
+tls: {existingSecret: mqtt-tls, only: true}
+clusterSecret: {existingSecret: mqtt-cluster}
+clusterEncryption: required
+management: {tokensSecret: mqtt-management}
+
+# docs/sizing.md relates these to the number of devices and the backlog.
+resources:
+  requests: {cpu: "2", memory: 4Gi}
+  limits: {memory: 4Gi}
+persistence: {size: 32Gi}
+# Enough to drain the 16 GiB of queued messages that such a volume can hold.
+drain: {deadlineSeconds: 300}
+terminationGracePeriodSeconds: 360
+scaleDownGuard: {enabled: true}
+
+backup:
+  enabled: true
+  volume: {persistentVolumeClaim: {claimName: mqtt-backups}}
+  credentialsSecret: mqtt-management
+
+serviceMonitor: {enabled: true}
+prometheusRule: {enabled: true}
+grafanaDashboard: {enabled: true}
+networkPolicy:
+  managementFrom:
+    - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
