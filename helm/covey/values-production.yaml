@@ -5,6 +5,7 @@ rebalance: auto
 
 config:
   log: {format: json}
+  management: {allow-overrides: false}
 
 auth: {existingSecret: mqtt-users}
 tls: {existingSecret: mqtt-tls, only: true}

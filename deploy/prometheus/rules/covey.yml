@@ -60,6 +60,15 @@ groups:
           summary: "{{ or $labels.pod $labels.instance }} has no lease although it sees a quorum"
           description: "A majority of the members is not renewing the lease. Check for packet loss between nodes and for overloaded nodes."
 
+      - alert: CoveyWouldNotRestart
+        expr: covey_configuration_valid{job="covey"} == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} would not start again"
+          description: "Its configuration, or a certificate, secret or file that it names, has become invalid. The log and covey status show the error. Correct it before you stop any node."
+
       - alert: CoveyClocksDiffer
         expr: max by (namespace, job) (covey_clock_offset_seconds{job="covey"}) - min by (namespace, job) (covey_clock_offset_seconds{job="covey"}) > 10
         for: 10m

@@ -214,6 +214,21 @@ tests:
           - labels: 'ALERTS{alertname="CoveyLeaseLost", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyWouldNotRestart
+    interval: 1m
+    input_series:
+      - series: 'covey_configuration_valid{job="covey",instance="a:8080"}'
+        values: '1x5 0x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyWouldNotRestart", alertstate="firing"}'
+        eval_time: 6m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyWouldNotRestart", alertstate="firing"}'
+        eval_time: 9m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyWouldNotRestart", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+
   - name: CoveyClocksDiffer
     interval: 1m
     input_series:

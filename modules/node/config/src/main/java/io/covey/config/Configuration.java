@@ -185,7 +185,12 @@ public final class Configuration {
 
     /** Returns whether a key was set explicitly, rather than by a default. */
     public boolean isSet(Key<?> key) {
-        Value value = values.get(key.name());
+        return isSet(key.name());
+    }
+
+    /** Returns whether the key with this name was set explicitly, rather than by a default. */
+    public boolean isSet(String key) {
+        Value value = values.get(key);
         return value != null && !value.isDefault();
     }
 

@@ -58,6 +58,11 @@ public final class ManagementKeys {
                     + " reverse proxy or sidecar; covey commands then use a token file in storage.directory")
             .bool(true);
 
+    public static final Key<Boolean> ALLOW_OVERRIDES = KEYS.define("management.allow-overrides")
+            .describe("whether the REST API may override settings; false keeps the files authoritative, except for"
+                    + " log.level and pausing a sink")
+            .bool(true);
+
     public static final Key<Boolean> METRICS_OPEN = KEYS.define("management.metrics-open")
             .describe("whether the metrics can be read without credentials; false: read access is required")
             .knownAs("prometheus.enable_basic_auth", "", "")

@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
@@ -322,6 +323,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     /** Registers the offset of the system clock from cluster time. */
     public void addClockOffset(DoubleSupplier offsetSeconds) {
         meters.register(Metric.CLOCK_OFFSET_SECONDS, offsetSeconds);
+    }
+
+    /** Registers whether the node could start again with its current files. */
+    public void addConfigurationValid(BooleanSupplier isValid) {
+        meters.register(Metric.CONFIGURATION_VALID, () -> isValid.getAsBoolean() ? 1 : 0);
     }
 
     private static boolean isMet(List<Health.Condition> conditions, String name) {

@@ -468,6 +468,11 @@ public enum Metric {
                     + " clock is behind",
             "Differing by seconds between nodes: a clock is wrong. Clients are not affected. Synchronize the"
                     + " clocks with NTP."),
+    CONFIGURATION_VALID(
+            Kind.GAUGE,
+            "covey_configuration_valid",
+            "1 while the node could start again with its configuration and files as they are now; checked every 30 s",
+            "0: the log and `covey status` name the error. Correct it before you stop any node."),
     LEASE_HELD(
             Kind.GAUGE,
             "covey_lease_held",

@@ -14,6 +14,7 @@ import io.covey.server.health.ReadinessProbe;
 import io.covey.server.integration.ManagedBridges;
 import io.covey.server.integration.NodeBridges;
 import io.covey.server.reload.CertificateWatch;
+import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
 import io.covey.server.reload.RevocationWatch;
 import io.covey.server.settings.ListenerCertificates;
@@ -217,6 +218,11 @@ final class CoveyServer {
     void useRunningSettings(Reload changed) {
         node.administration.use(changed);
         node.management.useRunningSettings(changed);
+    }
+
+    /** Makes the management port report files with which the node would not start. Call it before {@link #run}. */
+    void useNextStartCheck(NextStartCheck check) {
+        node.management.useNextStartCheck(check);
     }
 
     Reload.Reloadable reloadable() {

@@ -16,6 +16,7 @@ import io.covey.pluginhost.Plugins;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClusterBackend;
 import io.covey.server.backend.LocalBackend;
+import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
 import io.covey.server.settings.MemoryLayout;
 import io.covey.server.settings.ServerSettings;
@@ -91,6 +92,8 @@ public final class ServerProcess {
     public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
         Reload reload = new Reload(source, server.reloadable(), settings.configuration());
         server.useRunningSettings(reload);
+        server.useNextStartCheck(new NextStartCheck(
+                () -> source.apply(Map.of()), configuration -> check(configuration, false), settings.configuration()));
         return () -> {
             logOutput.reopen();
             reload.run();

@@ -131,7 +131,12 @@ public final class ClusterApi {
             @JsonUnwrapped NodeMemory memory,
             @Doc("the queued messages on the disk of this node; omitted if it has no disk") @OmitIfNull @Nullable
                     QueuesOnDisk queuesOnDisk,
-            @Doc("the plugins of the node; omitted if it has none") @OmitIfNull @Nullable List<PluginStatus> plugins) {
+            @Doc("the plugins of the node; omitted if it has none") @OmitIfNull @Nullable List<PluginStatus> plugins,
+            @Doc(
+                            "keys whose configured value does not apply, because a runtime override has another; omitted if there are none")
+                    @OmitIfNull
+                    @Nullable
+                    List<String> hiddenKeys) {
         /** Describes a node that has not reported anything. */
         public static NodeStatus unreachable(String name, String state, String reason) {
             return new NodeStatus(
@@ -143,6 +148,7 @@ public final class ClusterApi {
                     new NodeCounts(null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null),
+                    null,
                     null,
                     null);
         }

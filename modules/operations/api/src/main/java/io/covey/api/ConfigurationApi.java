@@ -25,7 +25,7 @@ public final class ConfigurationApi {
             .summary("Override settings for the whole cluster")
             .description("Only settings marked as changeable can be overridden. The override is stored until it is"
                     + " reset.")
-            .error(409, "A node cannot apply the change, so it was reverted")
+            .error(409, "A node cannot apply the change, so it was reverted; or management.allow-overrides is false")
             .error(412, "If-Match does not have the current version")
             .build(SettingsPatch.class, SettingsChanged.class);
 
@@ -89,7 +89,13 @@ public final class ConfigurationApi {
 
     /** An element of {@link ReloadResult#reloaded}. */
     public record ReloadedNode(
-            String node, @Doc("changed keys that take effect only after a restart") List<String> restartRequired) {}
+            String node,
+            @Doc("changed keys that take effect only after a restart") List<String> restartRequired,
+            @Doc(
+                            "keys whose configured value does not apply, because a runtime override has another; omitted if there are none")
+                    @OmitIfNull
+                    @Nullable
+                    List<String> hiddenKeys) {}
 
     /** The request of {@link #AUDIT}. */
     public record AuditQuery(

@@ -26,6 +26,7 @@ import io.covey.management.clients.RefusalRoutes;
 import io.covey.management.cluster.BackupRoutes;
 import io.covey.management.cluster.ClusterRoutes;
 import io.covey.management.cluster.ConfigurationDigests;
+import io.covey.management.cluster.ConfigurationState;
 import io.covey.management.cluster.Drain;
 import io.covey.management.cluster.ListenerRoutes;
 import io.covey.management.cluster.NodeRemovalRoutes;
@@ -55,6 +56,7 @@ import io.covey.rpc.ExpectedNodes;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.NodeStorage;
 import io.covey.server.backend.RunningNode;
+import io.covey.server.reload.NextStartCheck;
 import io.covey.server.settings.ClusterReader;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ListenAddresses;
@@ -71,6 +73,7 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,6 +96,7 @@ public final class ManagementPort {
     private final ConfigurationDigests digests = new ConfigurationDigests(this::effectiveConfiguration);
     private volatile @Nullable ManagementUsers users;
     private volatile @Nullable RunningSettings changeable;
+    private volatile @Nullable NextStartCheck nextStart;
     private volatile @Nullable HistoryRoutes history;
     private volatile int port;
 
@@ -126,6 +130,28 @@ public final class ManagementPort {
         changeable = changed;
     }
 
+    /** Enables the check of the files that the next start needs. Call it before {@link #open}. */
+    public void useNextStartCheck(NextStartCheck check) {
+        nextStart = check;
+    }
+
+    private void watchNextStart() {
+        NextStartCheck check = nextStart;
+        if (check != null) {
+            metrics.addConfigurationValid(() -> check.error().isEmpty());
+            vertx.setPeriodic(
+                    NextStartCheck.POLL_MILLIS, timer -> vertx.executeBlocking(Executors.callable(check::poll), false)
+                            .onFailure(bug -> LOG.error("failed to check the files for the next start", bug)));
+        }
+    }
+
+    private ConfigurationState configurationState() {
+        RunningSettings changed = changeable;
+        NextStartCheck check = nextStart;
+        return new ConfigurationState(
+                changed == null ? List.of() : changed.hiddenKeys(), check == null ? "" : check.error());
+    }
+
     private Configuration effectiveConfiguration() {
         RunningSettings changed = changeable;
         return changed == null ? settings.configuration() : changed.effective();
@@ -155,6 +181,7 @@ public final class ManagementPort {
                     digests.refresh();
                     return null;
                 }));
+        watchNextStart();
         ClusterRpc rpc = rpc(node);
         if (settings.cluster() != null) {
             watchSinks(rpc);
@@ -243,7 +270,18 @@ public final class ManagementPort {
                 new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, validations),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(
-                        cluster, node, rpc, metrics, load, digests, health, drain, spill, this::nodeFormat, plugins()),
+                        cluster,
+                        node,
+                        rpc,
+                        metrics,
+                        load,
+                        digests,
+                        this::configurationState,
+                        health,
+                        drain,
+                        spill,
+                        this::nodeFormat,
+                        plugins()),
                 new RebalanceRoutes(vertx, node, rpc, health, metrics.meters(), settings.configuration()),
                 new NodeRemovalRoutes(vertx, node, backend::removeNode),
                 new BridgeRoutes(rpc, metrics, bridges, changeable),

@@ -7,6 +7,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.NodeKeys;
 import io.covey.management.admin.RunningSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ public final class Reload implements Runnable, RunningSettings {
     private Map<String, String> changes = Map.of();
 
     private volatile Configuration effective;
+    private volatile List<String> hiddenKeys = List.of();
 
     /** The node to which changed settings are applied. */
     public interface Reloadable {
@@ -104,6 +107,7 @@ public final class Reload implements Runnable, RunningSettings {
             target.checkSinkChange(now);
             // The watcher of access.file waits until the file is stable, and reports errors only to the log.
             apply(now, !now.get(AccessKeys.FILE).isEmpty());
+            findHiddenKeys(key -> true);
             List<String> later = restartRequired(now);
             if (!later.isEmpty()) {
                 LOG.warn("changed settings require a restart; keys={}", String.join(", ", later));
@@ -189,6 +193,7 @@ public final class Reload implements Runnable, RunningSettings {
         target.checkSinkChange(now);
         apply(now, false);
         changes = all;
+        findHiddenKeys(values::containsKey);
         LOG.info("runtime override, lost on restart: {}", String.join(", ", values.keySet()));
     }
 
@@ -212,6 +217,42 @@ public final class Reload implements Runnable, RunningSettings {
         stored = Map.copyOf(values);
         changes = remaining;
         LOG.info("applied the cluster's runtime overrides; changed={}", String.join(",", changed));
+        findHiddenKeys(changed::contains);
+    }
+
+    @Override
+    public List<String> hiddenKeys() {
+        return hiddenKeys;
+    }
+
+    /** Compares the overrides with the values that are configured explicitly, and logs those that match the filter. */
+    private void findHiddenKeys(Predicate<String> isLogged) {
+        Configuration now = effective;
+        List<String> hidden = new ArrayList<>(now.keys());
+        hidden.removeIf(key -> !Configuration.RUNTIME_OVERRIDE.equals(now.source(key)));
+        if (!hidden.isEmpty()) {
+            try {
+                Configuration configured = source.apply(Map.of());
+                hidden.removeIf(
+                        key -> !configured.isSet(key) || configured.text(key).equals(now.text(key)));
+                hidden.stream().filter(isLogged).forEach(key -> logHidden(key, configured, now));
+            } catch (ConfigurationException invalid) {
+                LOG.warn("the configuration is invalid without its runtime overrides: {}", invalid.getMessage());
+            }
+        }
+        hiddenKeys = List.copyOf(hidden);
+    }
+
+    private static void logHidden(String key, Configuration configured, Configuration now) {
+        LOG.warn(
+                "a runtime override hides a configured value; key={} source={}{}; remove it with `covey configuration"
+                        + " --reset {}`",
+                key,
+                configured.source(key),
+                key.equals(AccessKeys.RULES.name()) // may be thousands of lines
+                        ? ""
+                        : " configured=" + configured.shown(key) + " effective=" + now.shown(key),
+                key);
     }
 
     private Configuration load(Map<String, String> ofCluster, Map<String, String> ofNode, Set<String> requested) {

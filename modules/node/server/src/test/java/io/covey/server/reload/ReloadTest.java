@@ -155,6 +155,23 @@ class ReloadTest {
     }
 
     @Test
+    void keysAreHiddenWhileAnOverrideDiffersFromTheirConfiguredValue() {
+        List<String> file = new ArrayList<>(List.of("access.rules=allow publish #"));
+        Reload reload = new Reload(
+                overrides -> ConfigurationLoader.load(null, Map.of(), file, overrides), node, configuration());
+
+        reload.applyStored(Map.of("access.rules", "allow publish #", "mqtt.connections", "9"), Set.of());
+        assertThat(reload.hiddenKeys()).isEmpty();
+
+        file.set(0, "access.rules=deny publish secret/#");
+        reload.reload();
+        assertThat(reload.hiddenKeys()).containsExactly("access.rules");
+
+        reload.applyStored(Map.of("mqtt.connections", "9"), Set.of());
+        assertThat(reload.hiddenKeys()).isEmpty();
+    }
+
+    @Test
     void aMistakeChangesNothing() {
         Reload reload = changing(node);
 

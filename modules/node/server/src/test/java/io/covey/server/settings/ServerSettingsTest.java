@@ -9,6 +9,7 @@ import io.covey.bucket.model.SharedStrategy;
 import io.covey.cluster.ClusterSettings;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.config.ManagementKeys;
 import io.covey.config.MqttKeys;
 import io.covey.connection.settings.ClientIdPatterns;
 import io.covey.connection.settings.SessionSettings;
@@ -81,6 +82,11 @@ class ServerSettingsTest {
                 to("management.users-file", "/some/file", s -> s.management().usersFile(), Path.of("/some/file")),
                 to("management.tokens-file", "/some/file", s -> s.management().tokensFile(), Path.of("/some/file")),
                 to("management.trust-local", "false", s -> s.management().localTrust(), LocalTrust.UNTRUSTED),
+                to(
+                        "management.allow-overrides",
+                        "false",
+                        s -> s.configuration().get(ManagementKeys.ALLOW_OVERRIDES),
+                        false),
                 to("management.metrics-open", "false", s -> s.management().metricsOpen(), false),
                 to(
                         "management.allowed-hosts",

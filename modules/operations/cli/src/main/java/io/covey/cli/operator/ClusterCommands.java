@@ -296,6 +296,7 @@ public final class ClusterCommands {
             List<String> keys = reloaded.restartRequired();
             System.out.println(reloaded.node() + ": reloaded"
                     + (keys.isEmpty() ? "" : "; restart required for " + String.join(", ", keys)));
+            StatusCommands.printHiddenKeys(reloaded.node(), reloaded.hiddenKeys());
         }
     }
 

@@ -41,6 +41,13 @@ public final class StatusCommands {
 
     private StatusCommands() {}
 
+    static void printHiddenKeys(String node, @Nullable List<String> keys) {
+        if (keys != null) {
+            System.out.println(printable(node + ": runtime overrides hide the configured value of "
+                    + String.join(", ", keys) + "; remove them with `covey configuration --reset KEY`"));
+        }
+    }
+
     /** Implements {@code covey status}. */
     @Command(
             name = "status",
@@ -75,6 +82,7 @@ public final class StatusCommands {
                 printFormat(nodes);
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
+                nodes.forEach(node -> printHiddenKeys(node.name(), node.hiddenKeys()));
                 printDifferences(cluster.differences());
             }
             return ready > 0 && ready == nodes.size() ? status : INCOMPLETE;

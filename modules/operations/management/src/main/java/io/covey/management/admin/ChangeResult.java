@@ -33,13 +33,17 @@ record ChangeResult(List<ReloadedNode> applied, List<NodeError> failed, List<Str
      *
      * @param origin set only by the node that sent the change, which had applied it before
      * @param restartRequired after a reload, the changed keys that need a restart
+     * @param hiddenKeys after a reload, the keys that an override hides, or null if there are none
      */
     record NodeOutcome(
-            @OmitIfNull @Nullable String error, @OmitIfNull @Nullable String origin, List<String> restartRequired) {
-        static final NodeOutcome APPLIED = new NodeOutcome(null, null, List.of());
+            @OmitIfNull @Nullable String error,
+            @OmitIfNull @Nullable String origin,
+            List<String> restartRequired,
+            @OmitIfNull @Nullable List<String> hiddenKeys) {
+        static final NodeOutcome APPLIED = new NodeOutcome(null, null, List.of(), null);
 
         static NodeOutcome failed(String error) {
-            return new NodeOutcome(error, null, List.of());
+            return new NodeOutcome(error, null, List.of(), null);
         }
     }
 
@@ -51,7 +55,10 @@ record ChangeResult(List<ReloadedNode> applied, List<NodeError> failed, List<Str
             if (error != null) {
                 failed.add(new NodeError(response.node(), error));
             } else {
-                applied.add(new ReloadedNode(response.node(), response.body().restartRequired()));
+                applied.add(new ReloadedNode(
+                        response.node(),
+                        response.body().restartRequired(),
+                        response.body().hiddenKeys()));
             }
         }
         List<String> missing = new ArrayList<>(answers.silent());

@@ -19,6 +19,7 @@ import io.covey.api.binding.ApiJson;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
+import io.covey.config.ManagementKeys;
 import io.covey.config.NodeKeys;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.audit.AuditLog;
@@ -46,6 +47,9 @@ public final class OverrideRoutes implements Routes {
     public static final int IMPORT_BYTES_MAX = 32 << 20;
 
     private static final Pattern NO_FIELDS = Pattern.compile("[\\s{}]*");
+
+    /** The keys that an operator needs during an incident, and may override even if overrides are not allowed. */
+    private static final Pattern OPERATIONAL_KEYS = Pattern.compile("log\\.level|sinks\\.[^.]+\\.paused");
 
     private final AdminRequests requests;
     private final Overrides overrides;
@@ -161,6 +165,9 @@ public final class OverrideRoutes implements Routes {
 
     private Stored store(Overrides.Edit edit, AuditNotes notes) {
         Configuration before = settings.effective();
+        if (!before.get(ManagementKeys.ALLOW_OVERRIDES)) {
+            rejectOverrides(edit.set().keySet());
+        }
         Overrides.Edit undo = overrides.change(edit);
         Configuration after = settings.effective();
         for (String key : edit.keys()) {
@@ -175,6 +182,17 @@ public final class OverrideRoutes implements Routes {
             notes.warn(scope.ofRules());
         }
         return new Stored(edit, undo);
+    }
+
+    private static void rejectOverrides(Set<String> keys) {
+        for (String key : keys) {
+            if (!OPERATIONAL_KEYS.matcher(key).matches()) {
+                throw new ApiException(
+                        AdminRequests.CONFLICT,
+                        key + ": cannot be overridden, because management.allow-overrides is false; change it in the"
+                                + " configuration file or the Helm values");
+            }
+        }
     }
 
     /** Reverts a change that a node has rejected, since that node could not start with it. */

@@ -20,4 +20,9 @@ public interface RunningSettings {
 
     /** Reads the configuration and its files again. Returns the changed keys that take effect only after a restart. */
     List<String> reload();
+
+    /** Returns the keys whose configured value a runtime override replaces with another. Does not block. */
+    default List<String> hiddenKeys() {
+        return List.of();
+    }
 }

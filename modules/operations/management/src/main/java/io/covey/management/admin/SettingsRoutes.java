@@ -76,7 +76,7 @@ public final class SettingsRoutes implements Routes {
     private void onChange(RpcMethod<Change, NodeOutcome> method, Function<Change, NodeOutcome> change) {
         clusterRpc.on(method, (asked, answer) -> {
             if (origin.equals(asked.origin())) {
-                answer.accept(new NodeOutcome(null, origin, List.of())); // applied before the broadcast
+                answer.accept(new NodeOutcome(null, origin, List.of(), null)); // applied before the broadcast
             } else {
                 apply(() -> change.apply(asked), answer);
             }
@@ -197,7 +197,9 @@ public final class SettingsRoutes implements Routes {
     }
 
     private NodeOutcome reloadHere() {
-        return new NodeOutcome(null, null, settings.reload());
+        List<String> restartRequired = settings.reload();
+        List<String> hidden = settings.hiddenKeys();
+        return new NodeOutcome(null, null, restartRequired, hidden.isEmpty() ? null : hidden);
     }
 
     private void reload(ReloadRequest request, Reply<ReloadResult> reply) {

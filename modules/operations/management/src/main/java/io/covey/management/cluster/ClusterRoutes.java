@@ -67,6 +67,7 @@ public final class ClusterRoutes implements Routes {
     private final Drain drain;
     private final LoadHistory history;
     private final ConfigurationDigests digests;
+    private final Supplier<ConfigurationState> configuration;
     private final Supplier<SpillUsage> spill;
     private final Supplier<NodeFormat> format;
     private final List<PluginStatus> plugins;
@@ -102,6 +103,7 @@ public final class ClusterRoutes implements Routes {
             BrokerMetrics metrics,
             LoadHistory history,
             ConfigurationDigests digests,
+            Supplier<ConfigurationState> configuration,
             Health health,
             Drain drain,
             Supplier<SpillUsage> spill,
@@ -116,6 +118,7 @@ public final class ClusterRoutes implements Routes {
         this.drain = drain;
         this.history = history;
         this.digests = digests;
+        this.configuration = configuration;
         this.spill = spill;
         this.format = format;
         clusterRpc.on(NODES, (asked, answer) -> answer.accept(report(asked.configurationSummary(), false)));
@@ -136,6 +139,7 @@ public final class ClusterRoutes implements Routes {
                 .toList();
         boolean drains = !drain.drainProgress().state().equals("serving");
         SpillUsage onDisk = spill.get();
+        List<String> hidden = configuration.get().hiddenKeys();
         return new NodeStatus(
                 clusterRpc.nodeName(),
                 new NodeProcess(
@@ -155,7 +159,8 @@ public final class ClusterRoutes implements Routes {
                         (long) meters.sum(Metric.BUCKETS_BYTES),
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES)),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
-                plugins.isEmpty() ? null : plugins);
+                plugins.isEmpty() ? null : plugins,
+                hidden.isEmpty() ? null : hidden);
     }
 
     private static NodeCounts counts(Meters meters) {
@@ -194,9 +199,16 @@ public final class ClusterRoutes implements Routes {
         String summary = own.summary().isEmpty() ? null : own.summary();
         return new NodeReport(
                 describe(alone),
-                health.stopBlocker(),
+                stopBlocker(),
                 summary,
                 summary == null || summary.equals(otherSummary) ? null : own.byKey());
+    }
+
+    private String stopBlocker() {
+        String startError = configuration.get().startError();
+        return startError.isEmpty()
+                ? health.stopBlocker()
+                : "node " + clusterRpc.nodeName() + " would not start again: " + startError;
     }
 
     /** Compares the configurations of the ready nodes, which have all overrides. */

@@ -52,6 +52,17 @@ class ClusterRoutesTest {
         port.close();
     }
 
+    private ConfigurationState configuration = new ConfigurationState(List.of(), "");
+
+    @Test
+    void reportsHiddenKeysAndAFileThatPreventsTheNextStart() throws Exception {
+        configuration = new ConfigurationState(List.of("access.rules"), "auth.password-file: no such file");
+
+        assertThat(node(SpillUsage.NONE).getJsonArray("hiddenKeys")).containsExactly("access.rules");
+        assertThat(port.get("/api/v1/nodes").getJsonArray("stopBlockers").encode())
+                .contains("would not start again: auth.password-file: no such file");
+    }
+
     private JsonObject node(SpillUsage usage) throws Exception {
         return node(usage, port.clusterRpc);
     }
@@ -66,6 +77,7 @@ class ClusterRoutesTest {
                         port.metrics,
                         new LoadHistory(port.metrics),
                         new ConfigurationDigests(() -> ConfigurationLoader.load(null, Map.of(), List.of())),
+                        () -> configuration,
                         port.health,
                         (Drain) port.health,
                         () -> usage,

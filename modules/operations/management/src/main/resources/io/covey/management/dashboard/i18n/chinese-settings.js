@@ -48,6 +48,7 @@ export default {
   'management.operators': 'management.users-file 中同时拥有写权限（例如删除会话或排空节点）的用户',
   'management.tokens-file': 'API 令牌，每行一个，格式为 read TOKEN 或 operate TOKEN；也可以写成 sha256: 加令牌的哈希值；文件变化时重新加载',
   'management.trust-local': '来自节点本机的请求是否无需凭据。在反向代理或 sidecar 之后请设为 false，此时 covey 命令使用 storage.directory 中的令牌文件',
+  'management.allow-overrides': '是否允许通过 REST API 覆盖设置；false：以文件为准，log.level 和暂停 sink 除外',
   'management.metrics-open': '是否无需凭据即可读取指标；false：需要读权限',
   'management.allowed-hosts': '无凭据的请求中额外接受的 Host 头（防止 DNS 重绑定）；localhost、IP 地址和本机主机名始终接受',
   'cluster.enabled': '此节点是否属于集群',
