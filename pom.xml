@@ -54,8 +54,8 @@
     <jackson.version>2.23.0</jackson.version>
     <jsonschema.version>4.38.0</jsonschema.version>
     <hazelcast.version>5.7.0</hazelcast.version>
-    <micrometer.version>1.15.4</micrometer.version>
-    <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>

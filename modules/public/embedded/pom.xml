@@ -214,10 +214,6 @@
                   <shadedPattern>io.covey.lib.HdrHistogram</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>org.LatencyUtils</pattern>
-                  <shadedPattern>io.covey.lib.LatencyUtils</shadedPattern>
-                </relocation>
-                <relocation>
                   <pattern>org.apache.commons</pattern>
                   <shadedPattern>io.covey.lib.commons</shadedPattern>
                 </relocation>
