@@ -90,7 +90,7 @@ final class DispatchedMessages {
         return nextSequence() < dupBelow;
     }
 
-    /** Returns the time by which the delivery budget tells whether the consumer has stalled. */
+    /** Returns the time that the delivery budget uses to detect a stalled consumer. */
     long progressAtMillis() {
         return count == 0 ? account.nowMillis() : progressAtMillis;
     }
