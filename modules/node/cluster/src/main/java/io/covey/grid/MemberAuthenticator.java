@@ -1,5 +1,6 @@
 package io.covey.grid;
 
+import java.util.function.BooleanSupplier;
 import com.hazelcast.internal.networking.HandlerStatus;
 import com.hazelcast.internal.nio.Packet;
 import com.hazelcast.internal.server.ServerConnection;
@@ -63,9 +64,21 @@ final class MemberAuthenticator extends PacketDecoder {
         this.refusals = refusals;
         if (secret != null) {
             RANDOM.nextBytes(ownNonce);
-            if (secret.isRequired()) {
-                later(PROOF_SECONDS_MAX, this::closeIfUnauthenticated);
-            }
+        }
+    }
+
+    /**
+     * Limits the time in which the peer must authenticate.
+     *
+     * @param first runs when that time is over, and returns whether it has rejected the connection for an earlier cause
+     */
+    void startTimeout(BooleanSupplier first) {
+        if (secret != null && secret.isRequired()) {
+            later(PROOF_SECONDS_MAX, () -> {
+                if (!first.getAsBoolean()) {
+                    closeIfUnauthenticated();
+                }
+            });
         }
     }
 

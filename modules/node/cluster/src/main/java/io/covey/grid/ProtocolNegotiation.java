@@ -76,13 +76,21 @@ final class ProtocolNegotiation {
     }
 
     private void closeIfIncomplete() {
-        TlsConnection started = tls;
-        if (started != null) {
-            started.timeOut();
+        if (tls != null) {
+            rejectIncompleteHandshake();
         } else if (encoder.next == null) {
             // Not a rejection: this is a TCP probe, or the other process is paused.
             connection.close("timed out waiting for the protocol header", null);
         }
+    }
+
+    /** Returns whether the connection is rejected. */
+    private boolean rejectIncompleteHandshake() {
+        TlsConnection started = tls;
+        if (started != null) {
+            started.timeOut();
+        }
+        return rejection.isRejected();
     }
 
     /** Returns the protocol to use, given the other member's three bytes, or null if there is none in common. */
@@ -112,6 +120,8 @@ final class ProtocolNegotiation {
             connection.setConnectionType(ConnectionType.MEMBER);
             InboundHandler<?, ?> packetsIn = context.createInboundHandlers(EndpointQualifier.MEMBER, connection)[0];
             OutboundHandler<?, ?> packetsOut = context.createOutboundHandlers(EndpointQualifier.MEMBER, connection)[0];
+            // Both timeouts expire together. A connection that the other one closed first would not be reported.
+            ((MemberAuthenticator) packetsIn).startTimeout(this::rejectIncompleteHandshake);
             if (protocol.equals(TLS)) {
                 TlsConnection started = new TlsConnection(
                         channel, encryption.newEngine(channel.isClientMode()), rejection, received.equals(PLAINTEXT));
