@@ -68,10 +68,10 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <scram.version>3.2</scram.version>
-    <jose4j.version>0.9.6</jose4j.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <kafka.version>4.4.0</kafka.version>
     <h2.version>2.3.232</h2.version>
     <antlr.version>4.13.2</antlr.version>
@@ -80,7 +80,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
-    <commons-text.version>1.14.0</commons-text.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
