@@ -163,6 +163,20 @@ public final class ClusterStorage {
         }
     }
 
+    /** Returns the {@code RemovedNodes} that {@link #recordRemoved} has stored on disk. */
+    public String removed() {
+        return directory == null ? "" : directory.removed();
+    }
+
+    /** Records the {@code RemovedNodes} on disk. Blocks if they have changed. */
+    public void recordRemoved(String nodes) {
+        if (directory != null
+                && !directory.formation().isEmpty()
+                && !directory.removed().equals(nodes)) {
+            directory.recordRemoved(nodes);
+        }
+    }
+
     /** Returns the member ids that {@link #recordLastQuorum} has stored on disk. */
     public List<String> lastQuorum() {
         String members = directory == null ? "" : directory.lastQuorum();

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +25,13 @@ import org.slf4j.LoggerFactory;
  * <p>The size changes in steps of one, so that a quorum of the old size always overlaps a quorum of the new size. Two
  * decrements are more than one lease duration apart, so that no lease of the larger cluster remains.
  *
- * <p>All instance methods except {@link #shrink} run on the cluster thread.
+ * <p>All instance methods except {@link #awaitTurnToLeave} and {@link #shrink} run on the cluster thread.
  */
 public final class AgreedSize {
     private static final String KEY = "size";
     private static final String SHRUNK_AT = "size/shrunk-at";
+    private static final String TURN_AT = "size/turn-at";
+    private static final String RECOVERED = "size/recovered";
     private static final long LEASE_MARGIN_MILLIS = 1_000;
     private static final long UNKNOWN_MILLIS_MAX = 10_000;
     private static final long PAUSE_MILLIS = 50;
@@ -56,6 +59,7 @@ public final class AgreedSize {
     private boolean mayChange;
     private boolean changing;
     private VersionedSize known = VersionedSize.UNKNOWN;
+    private RemovedNodes removed;
 
     /**
      * A versioned cluster size.
@@ -100,17 +104,28 @@ public final class AgreedSize {
         this.storage = storage;
         this.thread = thread;
         this.listener = listener;
+        this.removed = RemovedNodes.parse(storage.removed());
     }
 
     /** Returns the newest size recorded on any disk, or the expected size if there is none. */
     public static int newest(Collection<ReplicaInventory> disks, int expected) {
+        VersionedSize newest = newest(disks);
+        return newest.nodes == 0 ? expected : newest.nodes;
+    }
+
+    /** Makes a recovered cluster continue with the newest size on any disk, whichever member is the oldest. Blocks. */
+    public static void recover(IMap<String, Object> registry, Collection<ReplicaInventory> disks) {
+        registry.set(RECOVERED, newest(disks).encoded());
+    }
+
+    private static VersionedSize newest(Collection<ReplicaInventory> disks) {
         VersionedSize newest = VersionedSize.UNKNOWN;
         for (ReplicaInventory disk : disks) {
             VersionedSize size = VersionedSize.of(disk.agreed());
             boolean more = size.change == newest.change && size.nodes > newest.nodes;
             newest = more || size.isNewerThan(newest) ? size : newest;
         }
-        return newest.nodes == 0 ? expected : newest.nodes;
+        return newest;
     }
 
     /** Returns the size in the cluster map, or the expected size if there is none. */
@@ -133,6 +148,8 @@ public final class AgreedSize {
         present = nodes;
         mayChange = leads;
         var unused = registry.getAsync(KEY).whenCompleteAsync((value, failure) -> onResponse(value, failure), thread);
+        var unusedToo = registry.getAsync(RemovedNodes.KEY)
+                .thenAcceptAsync(value -> removed = removed.merge(RemovedNodes.parse(value)), thread);
     }
 
     private void onResponse(@Nullable Object value, @Nullable Throwable failure) {
@@ -150,15 +167,11 @@ public final class AgreedSize {
             persist();
             largerPolls = present > now.nodes ? largerPolls + 1 : 0;
             if (mayChange && largerPolls >= LARGER_LOOKS_MIN) {
-                change(encoded, now.next(now.nodes + 1));
+                change(() ->
+                        registry.replace(KEY, encoded, now.next(now.nodes + 1).encoded()));
             }
         } else if (mayChange) {
-            VersionedSize stored = VersionedSize.of(storage.agreed());
-            int expected =
-                    RecoveryOverride.of(hazelcast.getCluster().getMembers()).members() > 0
-                            ? present
-                            : Math.max(settings.members().expected(), stored.nodes);
-            change(null, stored.next(Math.max(expected, present)));
+            change(this::initialize);
         }
     }
 
@@ -170,43 +183,59 @@ public final class AgreedSize {
                 // hold all replicas of a partition, so a recovery must wait for them too.
                 int holders = Math.max(known.nodes, present - settings.buckets().backupsRequired());
                 storage.recordAgreed(new VersionedSize(known.change, holders).encoded());
+                storage.recordRemoved(removed.encoded());
             }
         } catch (StorageException transientFailure) {
             LOG.debug("cannot persist the cluster size yet; retrying", transientFailure);
         }
     }
 
-    private void change(@Nullable Long before, VersionedSize next) {
-        if (changing) {
-            return;
+    /** Writes the first size of a cluster that has formed or recovered. Blocks. */
+    private void initialize() {
+        VersionedSize own = VersionedSize.of(storage.agreed());
+        VersionedSize stored =
+                registry.get(RECOVERED) instanceof Long encoded && !own.isNewerThan(VersionedSize.of(encoded))
+                        ? VersionedSize.of(encoded)
+                        : own;
+        int expected = RecoveryOverride.of(hazelcast.getCluster().getMembers()).members() > 0
+                ? present
+                : Math.max(settings.members().expected(), stored.nodes);
+        registry.putIfAbsent(KEY, stored.next(Math.max(expected, present)).encoded());
+    }
+
+    /** Runs a blocking write on another thread, unless one is running. If it fails, a later poll repeats it. */
+    private void change(Runnable write) {
+        if (!changing) {
+            changing = true;
+            var unused =
+                    CompletableFuture.runAsync(write).whenCompleteAsync((nothing, failure) -> changing = false, thread);
         }
-        changing = true;
-        var unused = CompletableFuture.runAsync(() -> {
-                    if (before == null) {
-                        registry.putIfAbsent(KEY, next.encoded());
-                    } else {
-                        registry.replace(KEY, before, next.encoded());
-                    }
-                })
-                .whenCompleteAsync((nothing, failure) -> changing = false, thread);
     }
 
     /**
-     * Decrements the size for a node that is down. Blocks. Returns false if the size is no longer {@code from}, or if
-     * it has shrunk within the last lease duration.
+     * Removes a node that is down, and adds it to the {@link RemovedNodes}. Blocks. Returns false if the size is no longer
+     * {@code from}, or if it has shrunk within the last lease duration.
+     *
+     * @param to the size afterwards: one less, or the same if a replacement has taken the node's place
      */
-    public static boolean tryShrink(HazelcastInstance hazelcast, ClusterSettings settings, int from) {
+    public static boolean tryRemove(
+            HazelcastInstance hazelcast, ClusterSettings settings, String node, int from, int to) {
         IMap<String, Object> registry = hazelcast.getMap(ClusterMaps.CLUSTER);
         Object last = registry.get(SHRUNK_AT);
         long now = hazelcast.getCluster().getClusterTime();
-        if (last instanceof Long at && now < at + leaseWithMarginMillis(settings)) {
+        if (to < from && last instanceof Long at && now < at + leaseWithMarginMillis(settings)) {
             return false;
         }
-        return registry.get(KEY) instanceof Long encoded
-                && VersionedSize.of(encoded).nodes == from
-                && claimShrink(registry, last, now)
-                && registry.replace(
-                        KEY, encoded, VersionedSize.of(encoded).next(from - 1).encoded());
+        if (!(registry.get(KEY) instanceof Long encoded) || VersionedSize.of(encoded).nodes != from) {
+            return false;
+        }
+        VersionedSize next = VersionedSize.of(encoded).next(to);
+        boolean changed =
+                (to == from || claimShrink(registry, last, now)) && registry.replace(KEY, encoded, next.encoded());
+        if (changed) {
+            RemovedNodes.of(node, next.change).addTo(registry);
+        }
+        return changed;
     }
 
     /** Returns the time after which a lease has certainly expired. */
@@ -220,12 +249,42 @@ public final class AgreedSize {
     }
 
     /**
+     * Waits until this drained node may stop voting and call {@link #shrink}. Nodes that stopped together would cost the
+     * quorum, because the size follows only by one per lease duration. Blocks.
+     *
+     * @param running returns the number of nodes that vote, including this one
+     * @return why the quorum needs this node, because others have failed since the drain began; or the empty string
+     * @throws InterruptedException when interrupted
+     */
+    String awaitTurnToLeave(IntSupplier running) throws InterruptedException {
+        while (true) {
+            Object last = registry.get(TURN_AT);
+            long latest =
+                    Math.max(last instanceof Long at ? at : 0, registry.get(SHRUNK_AT) instanceof Long at ? at : 0);
+            long now = hazelcast.getCluster().getClusterTime();
+            long waitMillis = latest + leaseWithMarginMillis(settings) - now;
+            if (waitMillis > 0) {
+                Thread.sleep(Math.min(waitMillis, LEASE_MARGIN_MILLIS));
+            } else if (last == null
+                    ? registry.putIfAbsent(TURN_AT, now) == null
+                    : registry.replace(TURN_AT, last, now)) {
+                int remaining = running.getAsInt() - 1;
+                int size = Math.max(of(registry, 0) - 1, remaining);
+                return remaining >= settings.quorumOf(size)
+                        ? ""
+                        : "the quorum needs this node: only " + remaining + " of the " + size + " others are running";
+            }
+        }
+    }
+
+    /**
      * Decrements the size because this node was drained. Blocks, for up to one lease duration if another node was just
      * drained.
      *
+     * @return false if the cluster map has no size, as when this node is isolated
      * @throws InterruptedException when interrupted
      */
-    void shrink() throws InterruptedException {
+    boolean shrink() throws InterruptedException {
         long unknownUntil = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(UNKNOWN_MILLIS_MAX);
         while (true) {
             Object last = registry.get(SHRUNK_AT);
@@ -237,7 +296,7 @@ public final class AgreedSize {
             }
             if (!(registry.get(KEY) instanceof Long encoded)) {
                 if (System.nanoTime() - unknownUntil > 0) {
-                    return; // there is no size to change, so a recovery would still wait for this node
+                    return false;
                 }
                 Thread.sleep(PAUSE_MILLIS); // the oldest member writes the size soon after the cluster is formed
                 continue;
@@ -250,7 +309,7 @@ public final class AgreedSize {
                 // node's disk.
                 storage.recordLeft(true);
                 if (registry.replace(KEY, encoded, smaller.encoded())) {
-                    return;
+                    return true;
                 }
             }
         }

@@ -184,10 +184,15 @@ public final class HazelcastMembership implements MembershipListener, MigrationL
         poll(); // the node must start with the format version that it has just adopted
     }
 
-    /** Removes this drained node from the agreed cluster size. Blocks. */
-    public void recordDrained() throws InterruptedException {
+    /** Waits until this drained node may stop voting. Returns why it must not, or the empty string. Blocks. */
+    public String awaitTurnToLeave() throws InterruptedException {
+        return size.awaitTurnToLeave(() -> nodeIds().size());
+    }
+
+    /** Removes this drained node from the agreed cluster size. Blocks. Returns false if there is no size. */
+    public boolean recordDrained() throws InterruptedException {
         announce(NONE);
-        size.shrink();
+        return size.shrink();
     }
 
     /**

@@ -60,6 +60,11 @@ public record ReplicaInventory(
                 storage.formation(), List.copyOf(nodes), copies, storage.agreed(), storage.hasLeft(), timeMillis);
     }
 
+    /** Returns this inventory as that of a drained node. */
+    public ReplicaInventory asDrained() {
+        return new ReplicaInventory(formation, nodes, copies, agreed, true, timeMillis);
+    }
+
     /** Returns whether the disk has data but belongs to no formation, which is how {@code covey restore} leaves it. */
     public boolean isRestored() {
         return formation.isEmpty() && hasData();

@@ -466,6 +466,20 @@ public final class ClusterNode {
     }
 
     /**
+     * Waits until this drained node may stop voting, for one lease duration per node that leaves before it.
+     *
+     * @return why it must not, or the empty string
+     * @throws InterruptedException when interrupted
+     */
+    public String awaitTurnToLeave() throws InterruptedException {
+        try {
+            return membership.awaitTurnToLeave();
+        } catch (HazelcastException unavailable) {
+            return "the other nodes are unreachable: " + unavailable.getMessage();
+        }
+    }
+
+    /**
      * Removes this drained node from the agreed cluster size. Blocks, for up to one lease duration if another node has
      * just left.
      *
@@ -474,14 +488,13 @@ public final class ClusterNode {
      */
     public boolean recordDrained() throws InterruptedException {
         try {
-            membership.recordDrained();
-            recovery.recordDrained();
-            return true;
+            boolean hasShrunk = membership.recordDrained();
+            if (hasShrunk) {
+                recovery.recordDrained();
+            }
+            return hasShrunk;
         } catch (HazelcastException unavailable) {
-            LOG.warn(
-                    "cannot remove this node from the cluster size; reason={}; start it with the other nodes, and"
-                            + " drain it again",
-                    unavailable.getMessage());
+            LOG.warn("cannot remove this node from the cluster size; reason={}", unavailable.getMessage());
             return false;
         }
     }
@@ -553,9 +566,19 @@ public final class ClusterNode {
         return membership.zones();
     }
 
-    /** Removes a dead node from the cluster size, and returns the size afterwards. Blocks. */
-    public int removeNode(String name) throws NodeRemoval.RejectedException {
-        return new NodeRemoval(hazelcast, settings, recovery, replicas, stopSafety).remove(name);
+    /** Returns the object that removes dead nodes from the cluster size. */
+    public NodeRemoval removal() {
+        return new NodeRemoval(hazelcast, settings, recovery, replicas, stopSafety);
+    }
+
+    /** Returns the agreed cluster size, or 0 if it is not known yet. Thread-safe. */
+    public int agreedNodes() {
+        return membership.agreedNodes();
+    }
+
+    /** Sets how many nodes the operator runs, or 0 if that is unknown. Thread-safe. */
+    public void setWantedNodes(int nodes) {
+        formation.setWantedNodes(nodes);
     }
 
     /** Returns the cluster's format version as this member knows it. Thread-safe. */
@@ -641,6 +664,7 @@ public final class ClusterNode {
 
     public void lifecycle(LifecycleEvent event) {
         LifecycleState state = event.getState();
+        formation.setMerging(state == LifecycleState.MERGING);
         if (state == LifecycleState.MERGING) {
             // This node must not change any bucket until its next incarnation has a lease.
             host.setBucketTerm(PartitionHost.NO_BUCKET_TERM);

@@ -21,6 +21,7 @@ import io.covey.cluster.TypeIds;
 import io.covey.cluster.link.FrameTunnel;
 import io.covey.cluster.membership.ClusterWideSettings;
 import io.covey.cluster.membership.MemberAddresses;
+import io.covey.cluster.membership.RemovedNodes;
 import io.covey.cluster.placement.ReplicaAffinity;
 import io.covey.cluster.placement.ZonePolicy;
 import io.covey.cluster.replication.BucketSerializer;
@@ -214,6 +215,7 @@ public final class HazelcastConfiguration {
     private void member(long incarnation, String nodeId, PartitionHost host) {
         host.format().publish(config.getMemberAttributeConfig());
         host.storage().recoveryOverride().publish(config.getMemberAttributeConfig());
+        RemovedNodes.publish(host.storage(), config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(MemberAttributes.NODE_ID, nodeId)
                 .setAttribute(MemberAttributes.PARTITION_THREADS, Integer.toString(ownPartitionThreads()))

@@ -14,6 +14,7 @@ import io.covey.cluster.MemberAttributes;
 import io.covey.cluster.MemberNames;
 import io.covey.cluster.RecoveryOverride;
 import io.covey.cluster.membership.AgreedSize;
+import io.covey.cluster.membership.RemovedNodes;
 import io.covey.cluster.membership.ReplicaInventory;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.cluster.replication.PartitionHost;
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class Formation implements Runnable {
     private static final String FORMING = "forming";
     private static final String RECOVERING = "recovering";
-    private static final String ID = "formation/id";
+    static final String ID = "formation/id";
     private static final String PLAN = "formation/plan";
     private static final String TIME_AHEAD = "formation/time-ahead";
     private static final String INVENTORY_PREFIX = "formation/inventory/";
@@ -74,6 +75,7 @@ public final class Formation implements Runnable {
     private final PartitionHost host;
     private final ReplicaInventories inventories;
     private final RecoveryPoints points;
+    private final DirectoryCheck directory;
     /** The disk's content at startup, once published. It still lists the replicas that were released from memory. */
     private volatile @Nullable ReplicaInventory inventory;
 
@@ -83,7 +85,8 @@ public final class Formation implements Runnable {
     private final long begunNanos = System.nanoTime();
     private volatile String status = "the cluster is not formed yet";
     private volatile boolean stopped;
-    private volatile boolean nameChecked;
+    private volatile boolean merging;
+    private volatile int wantedNodes;
 
     /**
      * @param formed runs once, on the formation thread, when the node may use the buckets. Receives the incarnations
@@ -108,6 +111,7 @@ public final class Formation implements Runnable {
         this.marks = hazelcast.getMap(ClusterMaps.CLUSTER);
         this.host = PartitionHost.of(hazelcast);
         this.points = new RecoveryPoints(hazelcast);
+        this.directory = new DirectoryCheck(hazelcast, settings, storage, points);
         this.inventories = new ReplicaInventories(
                 hazelcast, INVENTORY_PREFIX, member -> String.valueOf(member.getAttribute(MemberAttributes.NODE_ID)));
     }
@@ -138,6 +142,11 @@ public final class Formation implements Runnable {
         return inventory != null;
     }
 
+    /** Pauses {@link #run} during a split-brain merge, in which a request can go unanswered for two minutes. */
+    public void setMerging(boolean now) {
+        merging = now;
+    }
+
     /** Stops {@link #run}. */
     public void stop() {
         stopped = true;
@@ -152,7 +161,7 @@ public final class Formation implements Runnable {
     @Override
     public void run() {
         try {
-            while (!stopped && !runOnce()) {
+            while (!stopped && (merging || !runOnce())) {
                 Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException | HazelcastInstanceNotActiveException ended) {
@@ -163,7 +172,7 @@ public final class Formation implements Runnable {
     /** Performs this member's next step. Returns whether the cluster is formed. */
     boolean runOnce() {
         try {
-            checkName();
+            directory.checkNode();
             Object mark = marks.get(ClusterMaps.FORMATION);
             if (ClusterMaps.FORMED.equals(mark)) {
                 join();
@@ -246,33 +255,17 @@ public final class Formation implements Runnable {
     }
 
     /**
-     * Checks that joining discards no data: a member replaces the buckets on its disk with those of the cluster, which is
-     * safe only if the cluster descends from them. Saves the replicas that have diverged. Blocks.
+     * Checks that this member may join with its directory; see {@link DirectoryCheck#run}. Blocks.
      *
-     * @throws ForeignDirectoryException if the cluster was formed, or is forming, without this disk's data, or if
-     *     another member has this node's name
+     * @throws ForeignDirectoryException with the remedy
      */
     public void checkDirectory() {
-        checkName();
-        if (storage.isRestored() && marks.get(ClusterMaps.FORMATION) != null) {
-            throw new ForeignDirectoryException("storage.directory was restored from a backup, but the cluster was"
-                    + " formed without it; this node does not join, and its data is unchanged. To use the backup, stop"
-                    + " all nodes, move the directories of the other nodes away and start this node first. To keep the"
-                    + " cluster's current data instead, start this node with an empty directory");
-        }
-        if (marks.get(ID) instanceof String formation) {
-            requireSame(formation);
-        }
-        if (ClusterMaps.isFormed(hazelcast)) {
-            storage.quarantine(points::hasDiverged);
-        }
+        directory.run();
     }
 
-    private void checkName() {
-        if (!nameChecked) {
-            MemberNames.requireUnique(hazelcast, settings.timing());
-            nameChecked = true;
-        }
+    /** Sets how many nodes the operator runs, or 0 if that is unknown. Thread-safe. */
+    public void setWantedNodes(int nodes) {
+        wantedNodes = nodes;
     }
 
     /** Returns how far the cluster time is ahead of Hazelcast's. Blocks. */
@@ -297,19 +290,9 @@ public final class Formation implements Runnable {
         foreignDirectory.accept(foreign);
     }
 
-    private void requireSame(String formation) {
-        String mine = storage.formation();
-        if (!mine.isEmpty() && !mine.equals(formation)) {
-            throw new ForeignDirectoryException("storage.directory belongs to another formation of this cluster; this"
-                    + " node does not join. To use its data, stop the running nodes, move their directories away and"
-                    + " start the nodes of this formation first. To keep the cluster's current data instead, start"
-                    + " this node with an empty directory");
-        }
-    }
-
     /** Records the formation on this member's disk, unless the disk belongs to another one. */
     private void adopt(String formation) {
-        requireSame(formation);
+        directory.requireSame(formation);
         storage.recordFormation(formation);
     }
 
@@ -446,7 +429,7 @@ public final class Formation implements Runnable {
                 recoveryOverride.members(),
                 settings.buckets().backupsRequired(),
                 recoveryOverride.salvage());
-        RecoveryPlan plan = RecoveryPlan.of(disks, buckets.partitionCount(), rules);
+        RecoveryPlan plan = RecoveryPlan.of(disks, buckets.partitionCount(), rules, wantedNodes);
         byte[] bytes = plan.toBytes();
         if (!(marks.get(PLAN) instanceof byte[] before) || !Arrays.equals(before, bytes)) {
             LOG.info(
@@ -459,6 +442,9 @@ public final class Formation implements Runnable {
                 marks.set(ID, plan.formation());
             }
             publishTime(disks.values());
+            AgreedSize.recover(marks, disks.values());
+            RemovedNodes.onDisks(hazelcast.getCluster().getMembers(), plan.formation())
+                    .addTo(marks);
             marks.set(PLAN, bytes);
         }
         if (!RECOVERING.equals(mark)) {

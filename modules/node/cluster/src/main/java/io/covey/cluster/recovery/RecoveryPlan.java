@@ -64,6 +64,31 @@ record RecoveryPlan(String formation, List<String> sources, List<Long> earlier) 
     }
 
     /**
+     * Creates a plan for a cluster that may have been scaled down while nodes were missing. Those will not start, so the
+     * recovery continues without them if that loses no data.
+     *
+     * @param wantedNodes how many nodes the operator runs, or 0 if that is unknown
+     * @throws NotReadyException with the reason to wait
+     */
+    static RecoveryPlan of(Map<String, ReplicaInventory> inventories, int partitions, Rules rules, int wantedNodes)
+            throws NotReadyException {
+        int available = wantedNodes - (inventories.size() - counted(inventories).size());
+        if (wantedNodes == 0 || rules.recoveryMembers() > 0 || available >= rules.expectedMembers()) {
+            return of(inventories, partitions, rules);
+        }
+        if (available < Math.max(1, rules.expectedMembers() - rules.backupsRequired())) {
+            throw new NotReadyException("recovery waits for the members that hold the data: the cluster had "
+                    + rules.expectedMembers() + " nodes when it stopped, and only " + available
+                    + " of them are among its "
+                    + wantedNodes + " replicas; scale it to its previous size, and down afterwards");
+        }
+        return of(
+                inventories,
+                partitions,
+                new Rules(rules.expectedMembers(), available, rules.backupsRequired(), rules.salvage()));
+    }
+
+    /**
      * Creates a plan from the inventories of the current members, oldest first.
      *
      * @throws NotReadyException with the reason to wait

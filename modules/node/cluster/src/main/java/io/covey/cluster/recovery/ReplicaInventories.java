@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.MemberNames;
+import io.covey.cluster.membership.RemovedNodes;
 import io.covey.cluster.membership.ReplicaInventory;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,10 +40,18 @@ final class ReplicaInventories {
         marks.delete(prefix + ofName);
     }
 
-    /** Returns a member's inventory, or null if it has not published one yet. */
+    /**
+     * Returns a member's inventory, or null if it has not published one yet. A removed node exits once it learns of its
+     * removal; until then, it is treated like a drained one.
+     */
     @Nullable
     ReplicaInventory of(Member member) {
-        return marks.get(prefix + name.apply(member)) instanceof byte[] bytes ? ReplicaInventory.read(bytes) : null;
+        if (!(marks.get(prefix + name.apply(member)) instanceof byte[] bytes)) {
+            return null;
+        }
+        ReplicaInventory disk = ReplicaInventory.read(bytes);
+        RemovedNodes removed = RemovedNodes.onDisks(hazelcast.getCluster().getMembers(), disk.formation());
+        return removed.isObsolete(MemberNames.of(member), disk.agreed()) ? disk.asDrained() : disk;
     }
 
     /**

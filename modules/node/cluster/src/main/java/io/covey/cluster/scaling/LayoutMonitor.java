@@ -87,7 +87,7 @@ public final class LayoutMonitor implements LayoutView {
                             .map(PartitionDrain::id)
                             .toList());
         }
-        // With cluster.drain-on-stop, a restarting node is drained, so a smaller size is not final immediately.
+        // With cluster.drain-on-stop, a restarting node may be drained, so a smaller size is not final immediately.
         ClusterLayout before = layout;
         fullSizeAtNanos = agreed >= before.nodes() ? now : fullSizeAtNanos;
         int nodes = now - fullSizeAtNanos < delayNanos ? Math.max(agreed, before.nodes()) : agreed;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes a dead node from the cluster size. It requires what a drain establishes: the node holds no lease, and the
- * other nodes have all replicas. Unlike a drain, it cannot mark the node's disk as obsolete. Thread-safe.
+ * other nodes have all replicas. Thread-safe.
  */
 public final class NodeRemoval {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.NodeRemoval");
@@ -48,6 +48,25 @@ public final class NodeRemoval {
         this.recovery = recovery;
         this.replicas = replicas;
         this.copies = copies;
+    }
+
+    /**
+     * The nodes of the cluster.
+     *
+     * @param size the agreed size, or 0 if there is none yet
+     * @param running the names of the members, oldest first
+     * @param known the names of all nodes that have joined with a disk since the last full restart, and have not left
+     */
+    public record Roster(int size, List<String> running, List<String> known) {}
+
+    /** Returns the current nodes. Blocks. */
+    public Roster roster() {
+        return new Roster(AgreedSize.of(hazelcast.getMap(ClusterMaps.CLUSTER), 0), running(), recovery.knownDisks());
+    }
+
+    /** Returns the names of the members, oldest first. Does not block. */
+    public List<String> running() {
+        return hazelcast.getCluster().getMembers().stream().map(MemberNames::of).toList();
     }
 
     /** Removes a node, and returns the cluster size afterwards. Blocks on the other nodes. */
@@ -82,10 +101,13 @@ public final class NodeRemoval {
         requireSettled(members);
 
         require(
-                after == size || AgreedSize.tryShrink(hazelcast, settings, size),
+                AgreedSize.tryRemove(hazelcast, settings, node, size, after),
                 "the cluster size has just changed; retry in a few seconds");
         recovery.forget(node);
-        LOG.warn("dead node removed; node={} clusterSize={}; never start it with its old data directory", node, after);
+        LOG.warn(
+                "dead node removed; node={} clusterSize={}; it can return only with an empty data directory",
+                node,
+                after);
         return after;
     }
 

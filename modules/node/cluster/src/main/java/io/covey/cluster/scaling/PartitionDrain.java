@@ -125,6 +125,11 @@ public final class PartitionDrain {
                 if (admitted.contains(nodeId)) {
                     return "";
                 }
+                int down = down();
+                if (left <= down) {
+                    return "it would leave " + left + " running nodes beside " + down
+                            + " that are down, which is no quorum; start or remove those first";
+                }
                 String tooLarge = checkFit(admitted);
                 if (!tooLarge.isEmpty()) {
                     return tooLarge;
@@ -179,11 +184,16 @@ public final class PartitionDrain {
             Set<String> admitted = nodes(registry.get(ADMITTED));
             long joining =
                     others(true).filter(other -> isStaying(other, admitted)).count();
-            int members = hazelcast.getCluster().getMembers().size();
-            return (int) joining + Math.max(0, AgreedSize.of(registry, 0) - members);
+            return (int) joining + down();
         } catch (HazelcastException unknown) {
             return 0;
         }
+    }
+
+    private int down() {
+        return Math.max(
+                0,
+                AgreedSize.of(registry, 0) - hazelcast.getCluster().getMembers().size());
     }
 
     static Set<String> nodes(@Nullable Object listed) {
@@ -250,7 +260,7 @@ public final class PartitionDrain {
             for (int tries = 0; tries < TRIES_MAX; tries++) {
                 refusal = tryToMove();
                 if (refusal.isEmpty()) {
-                    LOG.info("drain complete: all partitions migrated to other nodes");
+                    LOG.info("all partitions migrated to other nodes");
                     return;
                 }
                 LOG.info("drain cannot migrate partitions yet, retrying; reason={}", refusal);

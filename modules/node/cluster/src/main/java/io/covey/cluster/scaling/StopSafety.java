@@ -60,17 +60,29 @@ public final class StopSafety {
         if (host.backupCount() == 0) {
             return "partitions have no backups (cluster.backup-count=0)";
         }
+        String unsettled = describeLayout();
+        if (!unsettled.isEmpty()) {
+            return unsettled;
+        }
+        return layout.hasSpareNode() ? describeReplicas() : "the other nodes would have no quorum";
+    }
+
+    /** Returns a reason of {@link #blocker} that can pass without a larger cluster, or the empty string. Does not block. */
+    public String temporaryBlocker() {
+        String unsettled = describeLayout();
+        return unsettled.isEmpty() ? describeReplicas() : unsettled;
+    }
+
+    private String describeLayout() {
         int missing = layout.missingNodes();
         if (missing > 0) {
             return (missing == 1 ? "a node is" : missing + " nodes are") + " down, stopping or starting";
         }
+        return last.version != layout.version() || !layout.isBalanced() ? MIGRATING : "";
+    }
+
+    private String describeReplicas() {
         Check known = last;
-        if (known.version != layout.version() || !layout.isBalanced()) {
-            return MIGRATING;
-        }
-        if (!layout.hasSpareNode()) {
-            return "the other nodes would have no quorum";
-        }
         if (replicas.behindHere() > 0) {
             return "partitions are under-replicated";
         }

@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,23 @@ class FormationTest {
         third.confirm(0, new Command.Tick());
         TestMember.atRest(members);
         assertThat(Replicas.of(members, 0, 0, Bucket::version).number()).isEqualTo(2);
+    }
+
+    @Test
+    void formationSendsNoRequestDuringAMerge() throws Exception {
+        startTogether(TestMember.settings(1, 1, 0));
+        CompletableFuture<List<Long>> formed = new CompletableFuture<>();
+        Formation formation = formation(members.get(0), formed::complete);
+        formation.setMerging(true);
+        Thread thread = new Thread(formation, "formation");
+        thread.start();
+
+        members.get(0).await(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        assertThat(formed).isNotDone();
+        formation.setMerging(false);
+        thread.join();
+
+        assertThat(formed).isCompleted();
     }
 
     @Test

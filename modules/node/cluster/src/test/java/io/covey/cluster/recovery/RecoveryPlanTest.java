@@ -47,6 +47,27 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void aNodeThatWasScaledAwayIsNotAwaitedIfTheOthersHaveAllData() throws Exception {
+        disk("a", "f", sound(1, 5));
+        disk("b", "f", sound(1, 6));
+
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, THREE, 3)).hasMessageContaining("2 of 3 are present");
+        assertThat(RecoveryPlan.of(disks, 1, THREE, 2).sources()).containsExactly("b");
+        assertThatThrownBy(() -> RecoveryPlan.of(disks, 1, new RecoveryPlan.Rules(4, 0, 1, false), 2))
+                .hasMessageContainingAll("had 4 nodes when it stopped", "scale it to its previous size");
+    }
+
+    @Test
+    void aDrainedNodeThatStillCountsIsNotAwaitedWhenAllPodsArePresent() throws Exception {
+        disk("a", "f", sound(1, 5));
+        disk("b", "f", sound(1, 6));
+        disk("c", "f", sound(1, 1));
+        disks.computeIfPresent("c", (node, disk) -> disk.asDrained());
+
+        assertThat(RecoveryPlan.of(disks, 1, THREE, 3).sources()).containsExactly("b");
+    }
+
+    @Test
     void aRestoreWaitsForEmptyMembersAndAcceptsTheSameBackupTwice() throws Exception {
         disk("empty", "", ABSENT, ABSENT);
         disk("restored", "", sound(1, 5), sound(1, 7));

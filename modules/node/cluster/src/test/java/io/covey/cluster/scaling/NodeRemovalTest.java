@@ -1,6 +1,7 @@
 package io.covey.cluster.scaling;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.model.BucketLimits;
 import io.covey.cluster.ClusterSettings;
@@ -14,6 +15,8 @@ import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,15 +52,20 @@ class NodeRemovalTest {
         var replicas = directory.recover(BucketLimits.DEFAULT);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         ClusterStorage storage = new ClusterStorage(directory, journal, replicas, Durability.OS, 0, false);
-        TestMember member = new TestMember(settings.withNodeName(name), storage, journal::close);
-        started.add(member);
-        return member;
+        try {
+            TestMember member = new TestMember(settings.withNodeName(name), storage, journal::close);
+            started.add(member);
+            return member;
+        } catch (IllegalStateException refused) {
+            journal.close();
+            throw refused;
+        }
     }
 
     /** Returns the new size, or the reason for the rejection. */
     private static String remove(TestMember at, TestMember removed) {
         try {
-            return "size " + at.node.removeNode(nameOf(removed.settings));
+            return "size " + at.node.removal().remove(nameOf(removed.settings));
         } catch (NodeRemoval.RejectedException rejected) {
             return String.valueOf(rejected.getMessage());
         }
@@ -94,5 +102,68 @@ class NodeRemovalTest {
             member.await(() -> member.agreedNodes == 4
                     && AgreedSize.VersionedSize.of(member.storage.agreed()).nodes() == 4);
         }
+    }
+
+    @Test
+    void aRemovedNodeIsRefusedWithItsOldDiskAlsoAfterAFullRestart() throws IOException {
+        List<ClusterSettings> settings = TestMember.settings(3, 3, 1);
+        List<TestMember> members = new ArrayList<>(TestMember.startAll(settings, this::start));
+        members.forEach(member -> member.await(() -> member.storage.agreed() != 0));
+        TestMember dead = members.remove(2);
+        TestMember.crashTogether(List.of(dead));
+        members.get(0).await(() -> remove(members.get(0), dead).equals("size 2"));
+        members.forEach(member -> member.await(() -> !member.storage.removed().isEmpty()));
+
+        assertRefused(dead.settings);
+
+        TestMember.crashTogether(members);
+        TestMember survivor = start(settings.get(0));
+        assertRefused(dead.settings);
+        start(settings.get(1));
+        survivor.await(() -> survivor.node.waitsFor().isEmpty());
+        assertRefused(dead.settings);
+
+        Files.move(disks.resolve(nameOf(dead.settings)), disks.resolve("obsolete"));
+        TestMember replacement = start(dead.settings);
+        replacement.await(() -> replacement.storage.agreed() != 0
+                && !replacement.storage.removed().isEmpty());
+        TestMember.crashTogether(List.of(replacement));
+        TestMember restarted = start(dead.settings);
+        restarted.await(() -> restarted.node.waitsFor().isEmpty());
+    }
+
+    private void assertRefused(ClusterSettings removed) {
+        assertThatThrownBy(() -> start(removed))
+                .hasMessageContainingAll("was removed from the cluster", "start it with an empty directory");
+    }
+
+    @Test
+    void aDrainIsRejectedIfTheRemainingNodesWouldHaveNoQuorum() throws InterruptedException {
+        List<TestMember> members = new ArrayList<>(TestMember.startAll(TestMember.settings(5, 5, 1), this::start));
+        members.forEach(member -> member.await(() -> member.agreedNodes == 5));
+        TestMember survivor = members.get(0);
+        for (int running = 4; running >= 3; running--) {
+            int expected = running;
+            TestMember.crashTogether(List.of(members.remove(running)));
+            survivor.await(() -> survivor.view.nodes().size() == expected);
+        }
+
+        assertThat(survivor.node.drain().announce(2)).contains("2 running nodes beside 2 that are down");
+        assertThat(survivor.node.awaitTurnToLeave())
+                .as("a drain that began before the failures")
+                .isEqualTo("the quorum needs this node: only 2 of the 4 others are running");
+    }
+
+    @Test
+    void drainedNodesLeaveTheQuorumOneLeaseApart() throws InterruptedException {
+        List<TestMember> members = TestMember.startAll(TestMember.settings(4, 4, 1), this::start);
+        members.forEach(member -> member.await(() -> member.agreedNodes == 4));
+        long begunNanos = System.nanoTime();
+
+        assertThat(members.get(3).node.awaitTurnToLeave()).isEmpty();
+        assertThat(members.get(2).node.awaitTurnToLeave()).isEmpty();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begunNanos).toMillis())
+                .isGreaterThan(TestMember.TIMING.leaseMillis());
     }
 }

@@ -135,6 +135,11 @@ public interface Backend {
         return null;
     }
 
+    /** Waits until the quorum can do without this drained node. Returns why it cannot, or the empty string. Blocks. */
+    default String awaitTurnToLeave() throws InterruptedException {
+        return "";
+    }
+
     /**
      * Notifies the cluster that this drained node will not return, which reduces the cluster size by one. Returns false
      * if the other nodes are unavailable. Blocks.

@@ -350,10 +350,20 @@ public final class ClusterBackend implements Backend {
     @Override
     public int removeNode(String name) {
         try {
-            return member().removeNode(name);
+            return member().removal().remove(name);
         } catch (NodeRemoval.RejectedException unsafe) {
             throw NodeRemovalRoutes.rejection(name, String.valueOf(unsafe.getMessage()));
         }
+    }
+
+    /** Returns the cluster node, or null before it has joined. Thread-safe. */
+    public @Nullable ClusterNode joined() {
+        return member;
+    }
+
+    @Override
+    public String awaitTurnToLeave() throws InterruptedException {
+        return member().awaitTurnToLeave();
     }
 
     @Override

@@ -140,6 +140,10 @@ public final class GracefulLeave {
         if (problem.isEmpty()) {
             problem = awaitQueuesCopied();
         }
+        if (problem.isEmpty()) {
+            detail = "waiting for other drained nodes to leave the quorum";
+            problem = backend.awaitTurnToLeave();
+        }
         if (!problem.isEmpty()) {
             detail = problem;
             state = State.FAILED;
@@ -174,9 +178,16 @@ public final class GracefulLeave {
     /** Records that the drain has completed. */
     public void markDrained(boolean hasReducedSize) {
         detail = "no client and no data depend on this node"
-                + (hasReducedSize ? "" : ", but it still counts toward the cluster size: the other nodes are down");
+                + (hasReducedSize
+                        ? ""
+                        : ", but it still counts toward the cluster size: the other nodes are unreachable");
         state = State.DRAINED;
-        LOG.info("drain complete; the process can be stopped");
+        if (hasReducedSize) {
+            LOG.info("drain complete; the process can be stopped");
+        } else {
+            LOG.warn("drain incomplete: this node has no data, but still counts toward the cluster size, because the"
+                    + " other nodes are unreachable; stop it, and run covey remove-node on another node");
+        }
     }
 
     /** Closes the listeners and disconnects all clients gradually, to avoid a reconnect storm on the other nodes. */

@@ -25,6 +25,7 @@ import java.util.Map;
  * @param clockAhead the offset of the system clock from the cluster time, in milliseconds
  * @param format the {@link FormatVersion} that the node writes
  * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
+ * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
  */
 public record NodeIdentity(
         String node,
@@ -35,7 +36,8 @@ public record NodeIdentity(
         boolean left,
         long clockAhead,
         int format,
-        String lastQuorum) {
+        String lastQuorum,
+        String removed) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
@@ -45,31 +47,42 @@ public record NodeIdentity(
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "");
+        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "", "");
     }
 
     public NodeIdentity formedAs(String newFormation) {
-        return new NodeIdentity(node, cluster, partitions, newFormation, agreed, left, clockAhead, format, lastQuorum);
+        return new NodeIdentity(
+                node, cluster, partitions, newFormation, agreed, left, clockAhead, format, lastQuorum, removed);
     }
 
     public NodeIdentity agreedOn(long size) {
-        return new NodeIdentity(node, cluster, partitions, formation, size, left, clockAhead, format, lastQuorum);
+        return new NodeIdentity(
+                node, cluster, partitions, formation, size, left, clockAhead, format, lastQuorum, removed);
     }
 
     public NodeIdentity withDrained(boolean drained) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, drained, clockAhead, format, lastQuorum);
+        return new NodeIdentity(
+                node, cluster, partitions, formation, agreed, drained, clockAhead, format, lastQuorum, removed);
     }
 
     public NodeIdentity withClockAhead(long millis) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum);
+        return new NodeIdentity(
+                node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum, removed);
     }
 
     public NodeIdentity withFormat(int version) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, clockAhead, version, lastQuorum);
+        return new NodeIdentity(
+                node, cluster, partitions, formation, agreed, left, clockAhead, version, lastQuorum, removed);
     }
 
     public NodeIdentity withLastQuorum(String members) {
-        return new NodeIdentity(node, cluster, partitions, formation, agreed, left, clockAhead, format, members);
+        return new NodeIdentity(
+                node, cluster, partitions, formation, agreed, left, clockAhead, format, members, removed);
+    }
+
+    public NodeIdentity withRemoved(String nodes) {
+        return new NodeIdentity(
+                node, cluster, partitions, formation, agreed, left, clockAhead, format, lastQuorum, nodes);
     }
 
     public void write(Disk disk) throws IOException {
@@ -77,7 +90,8 @@ public record NodeIdentity(
                 + "\npartitions="
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
-                + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum) + "\n";
+                + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum)
+                + (removed.isEmpty() ? "" : "\nremoved=" + removed) + "\n";
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String sum = String.format("crc32c=%08x%n", LogFormat.crc(bytes, 0, bytes.length));
         byte[] file = new ByteWriter(bytes.length + 32)
@@ -128,7 +142,8 @@ public record NodeIdentity(
                 Boolean.parseBoolean(values.get("left")),
                 Long.parseLong(values.getOrDefault("clock-ahead", "0")),
                 format,
-                values.getOrDefault("last-quorum", ""));
+                values.getOrDefault("last-quorum", ""),
+                values.getOrDefault("removed", ""));
     }
 
     private static int readFormat(Disk disk, String version) {

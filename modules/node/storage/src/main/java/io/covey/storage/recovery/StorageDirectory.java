@@ -430,6 +430,16 @@ public final class StorageDirectory {
         }
     }
 
+    /** Returns {@link NodeIdentity#removed}. */
+    public String removed() {
+        return identity.removed();
+    }
+
+    /** Persists {@link NodeIdentity#removed}, and blocks until it is synced. */
+    public void recordRemoved(String nodes) {
+        changeIdentity(before -> before.withRemoved(nodes));
+    }
+
     /** Returns {@link NodeIdentity#lastQuorum}. */
     public String lastQuorum() {
         return identity.lastQuorum();
