@@ -23,6 +23,15 @@ groups:
           summary: "{{ $labels.job }} has {{ $value }} ready nodes, and would have no quorum after one more failure"
           description: "covey status lists the nodes that count toward the quorum. Start those that are down, or remove them with covey remove-node."
 
+      - alert: CoveyScalingStuck
+        expr: max by (namespace, job) (covey_cluster_size{job="covey"} > (covey_cluster_size_wanted{job="covey"} != 0))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} still has {{ $value }} nodes, and does not follow its replica count"
+          description: "A pod that was scaled away cannot drain, or the nodes cannot read the count; their logs give the reason. Scale up again before Kubernetes kills the pod."
+
       - alert: CoveyNodeDown
         expr: up{job="covey"} == 0
         for: 5m

@@ -214,6 +214,23 @@ tests:
           - labels: 'ALERTS{alertname="CoveyLeaseLost", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyScalingStuck
+    interval: 1m
+    input_series:
+      - series: 'covey_cluster_size{job="covey",instance="a:8080"}'
+        values: '5x60'
+      - series: 'covey_cluster_size_wanted{job="covey",instance="a:8080"}'
+        values: '5x5 3x10 5x5 3x30'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyScalingStuck", alertstate="firing"}'
+        eval_time: 30m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyScalingStuck", alertstate="firing"}'
+        eval_time: 40m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyScalingStuck", alertstate="firing", job="covey", severity="warning"}'
+            value: 1
+
   - name: CoveyWouldNotRestart
     interval: 1m
     input_series:

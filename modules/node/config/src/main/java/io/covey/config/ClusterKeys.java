@@ -134,6 +134,12 @@ public final class ClusterKeys {
                     + " the node stops without draining and is expected to return")
             .duration(Unit.SECONDS, 0, 0, 86_400);
 
+    public static final Key<String> STATEFUL_SET = KEYS.define("cluster.stateful-set")
+            .describe(
+                    "name of the Kubernetes StatefulSet whose replica count is the wanted cluster size. Only a pod that is"
+                            + " scaled away then drains on SIGTERM, and one that is down is removed; empty: none")
+            .text("");
+
     public static final Key<String> REBALANCE = KEYS.define("cluster.rebalance")
             .describe("auto: when the cluster is stable and its nodes have uneven numbers of clients, connections are"
                     + " closed so that the clients spread evenly; manual: only with `covey rebalance`")

@@ -90,6 +90,13 @@ public final class ConfigurationLoader {
         return new Configuration(loader.values, loader.warnings);
     }
 
+    /** Checks each key and value of a file by itself, and returns the warnings. Required keys may be missing. */
+    public static List<String> checkEntries(Path file) {
+        ConfigurationLoader loader = new ConfigurationLoader(System.getProperty("user.home"));
+        YamlFile.read(file).forEach(entry -> loader.readEntry(file, entry));
+        return loader.warnings;
+    }
+
     /** Returns the minimum and maximum of a numeric key, or an empty list for any other key. */
     public static List<Long> rangeOf(String key) {
         Setting setting = Settings.find(key);

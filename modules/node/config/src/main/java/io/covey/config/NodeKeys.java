@@ -17,6 +17,11 @@ public final class NodeKeys {
             .tuning()
             .integer(0, 0, 64);
 
+    public static final Key<String> CONFIG_SOURCE = KEYS.define("node.config-source")
+            .describe("file with updates of the configuration file; a version that passes `covey check` is copied over"
+                    + " that file and reloaded within 30 s; empty: none")
+            .path("");
+
     public static final Key<String> LOG_LEVEL = KEYS.define("log.level")
             .describe("minimum severity of log messages")
             .knownAs("log.console.level", "", "log_type")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -93,6 +94,22 @@ class ConfigurationReferenceTest {
                 .as("docs/configuration.md is stale; regenerate it with: mvn -pl modules/node/config "
                         + "-Dtest=ConfigurationReferenceTest -Dcovey.write.reference=true verify")
                 .isEqualTo(reference());
+    }
+
+    /** The chart restarts the pods only for a change of another key. */
+    @Test
+    void theChartListsTheReloadableKeys() throws Exception {
+        Path file = Path.of("..", "..", "..", "helm", "covey", "files", "reloadable-keys.txt");
+        List<String> keys = Settings.ALL.stream()
+                .filter(Setting::reloadable)
+                .map(Setting::key)
+                .toList();
+        if (Boolean.getBoolean("covey.write.reference")) {
+            Files.write(file, keys);
+        }
+        assertThat(Files.readAllLines(file))
+                .as("regenerate it like docs/configuration.md")
+                .isEqualTo(keys);
     }
 
     private static String reference() {

@@ -330,6 +330,12 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.CONFIGURATION_VALID, () -> isValid.getAsBoolean() ? 1 : 0);
     }
 
+    /** Registers the agreed cluster size and the replica count of the StatefulSet. */
+    public void addScaling(IntSupplier size, IntSupplier wanted) {
+        meters.register(Metric.CLUSTER_SIZE, size::getAsInt);
+        meters.register(Metric.CLUSTER_SIZE_WANTED, wanted::getAsInt);
+    }
+
     private static boolean isMet(List<Health.Condition> conditions, String name) {
         return conditions.stream().anyMatch(condition -> condition.name().equals(name) && condition.met());
     }

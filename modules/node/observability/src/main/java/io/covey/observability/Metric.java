@@ -489,6 +489,16 @@ public enum Metric {
             "covey_cluster_members_needed",
             "the quorum: a majority of the agreed cluster size, and at least `cluster.minimum-members`",
             "Above covey_cluster_members: there is no quorum, and clients are refused."),
+    CLUSTER_SIZE(
+            Kind.GAUGE,
+            "covey_cluster_size",
+            "with `cluster.stateful-set`, the agreed cluster size, which includes nodes that are down; 0 while unknown",
+            "Above covey_cluster_size_wanted for long: a pod that was scaled away cannot be drained or removed."),
+    CLUSTER_SIZE_WANTED(
+            Kind.GAUGE,
+            "covey_cluster_size_wanted",
+            "with `cluster.stateful-set`, the replica count of the StatefulSet",
+            "-1: the node cannot read it from the Kubernetes API."),
     ZONE_LOSS_RISK(
             Kind.GAUGE,
             "covey_zone_loss_risk",

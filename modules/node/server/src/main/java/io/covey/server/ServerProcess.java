@@ -5,6 +5,7 @@ import io.covey.access.AccessRules;
 import io.covey.broker.Node;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
+import io.covey.config.ConfigurationException;
 import io.covey.config.ListenerKeys;
 import io.covey.config.MemoryLimits;
 import io.covey.config.NodeKeys;
@@ -16,18 +17,25 @@ import io.covey.pluginhost.Plugins;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.ClusterBackend;
 import io.covey.server.backend.LocalBackend;
+import io.covey.server.kubernetes.ScaleWatch;
+import io.covey.server.kubernetes.StatefulSet;
+import io.covey.server.reload.ConfigSource;
 import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
 import io.covey.server.settings.MemoryLayout;
 import io.covey.server.settings.ServerSettings;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.settings.ListenerSettings;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +47,10 @@ public final class ServerProcess {
 
     private final LogOutput logOutput;
     private final ServerSettings settings;
+    private final @Nullable StatefulSet statefulSet;
     private final CoveyServer server;
     private final AtomicBoolean stopRequested = new AtomicBoolean();
+    private volatile @Nullable ScaleWatch scaleWatch;
     private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
 
     /**
@@ -53,6 +63,7 @@ public final class ServerProcess {
         configuration.warnings().forEach(LOG::warn);
         MemoryLimits.warning(configuration).ifPresent(LOG::warn);
         this.settings = ServerSettings.of(configuration);
+        this.statefulSet = StatefulSet.of(configuration);
         this.server = new CoveyServer(settings, new ProcessEnvironment());
     }
 
@@ -70,6 +81,7 @@ public final class ServerProcess {
             settings.management().check(configuration);
             AccessRules.check(configuration);
             LogOutput.check(configuration);
+            StatefulSet.of(configuration);
             if (startPlugins) {
                 plugins.start(LOG::info);
             }
@@ -86,18 +98,40 @@ public final class ServerProcess {
     /**
      * Enables hot reload and runtime overrides, and applies the configured log level. Call it before {@link #run}.
      *
-     * @param source loads the configuration again, with the given overrides on top
+     * @param file the configuration file, or null for none
+     * @param loader loads the configuration from a file, with the given overrides on top
      * @return the handler for SIGHUP
      */
-    public Runnable enableReload(Function<Map<String, String>, Configuration> source) {
-        Reload reload = new Reload(source, server.reloadable(), settings.configuration());
+    public Runnable enableReload(
+            Supplier<@Nullable Path> file, BiFunction<@Nullable Path, Map<String, String>, Configuration> loader) {
+        Reload reload = new Reload(
+                overrides -> loader.apply(file.get(), overrides), server.reloadable(), settings.configuration());
+        Runnable update = followSource(file.get(), path -> check(loader.apply(path, Map.of()), false), reload);
         server.useRunningSettings(reload);
         server.useNextStartCheck(new NextStartCheck(
-                () -> source.apply(Map.of()), configuration -> check(configuration, false), settings.configuration()));
+                () -> {
+                    update.run();
+                    return loader.apply(file.get(), Map.of());
+                },
+                configuration -> check(configuration, false),
+                settings.configuration()));
         return () -> {
             logOutput.reopen();
             reload.run();
         };
+    }
+
+    private Runnable followSource(@Nullable Path file, Consumer<Path> check, Reload reload) {
+        String source = settings.configuration().text(NodeKeys.CONFIG_SOURCE);
+        if (source.isEmpty()) {
+            return () -> {};
+        }
+        if (file == null) {
+            throw new ConfigurationException(NodeKeys.CONFIG_SOURCE + ": '" + source + "' (from "
+                    + settings.configuration().source(NodeKeys.CONFIG_SOURCE)
+                    + ") is not allowed without a configuration file to update; add --config FILE");
+        }
+        return new ConfigSource(Path.of(source), file, check, reload::reload)::update;
     }
 
     /** Returns whether the node has been ready for clients at least once. */
@@ -127,6 +161,10 @@ public final class ServerProcess {
         if (!memory.warning().isEmpty()) {
             LOG.warn("{}", memory.warning());
         }
+        ScaleWatch watch = scaleWatch;
+        if (watch != null) {
+            watch.start();
+        }
         server.run();
     }
 
@@ -137,17 +175,24 @@ public final class ServerProcess {
     public void stopBecause(String cause) {
         LOG.info("received {}, shutting down", cause);
         int drainSeconds = settings.configuration().seconds(ClusterKeys.DRAIN_ON_STOP);
-        if (!stopRequested.getAndSet(true)
-                && drainSeconds > 0
-                && server.health().isLeased()) {
-            systemd.extendStopTimeout(drainSeconds);
+        if (!stopRequested.getAndSet(true) && drainSeconds > 0) {
             try {
-                new ShutdownDrain(server.drain()).run(drainSeconds);
+                prepareShutdown(drainSeconds);
             } catch (InterruptedException sooner) {
                 Thread.currentThread().interrupt();
             }
         }
         System.exit(0); // runs the shutdown hook, which calls shutDown
+    }
+
+    private void prepareShutdown(int drainSeconds) throws InterruptedException {
+        ScaleWatch watch = scaleWatch;
+        boolean isPrepared =
+                watch != null && watch.prepareShutdown(server.drain(), server.health()::isLeased, drainSeconds);
+        if (!isPrepared && server.health().isLeased()) {
+            systemd.extendStopTimeout(drainSeconds);
+            new ShutdownDrain(server.drain()).run(drainSeconds);
+        }
     }
 
     /** Stops the node and exits with status 0, or 1 on timeout. Runs in the JVM's shutdown hook. */
@@ -171,7 +216,16 @@ public final class ServerProcess {
                                 LOG.error("fatal error, halting the node; reason={}", reason, cause);
                                 Runtime.getRuntime().halt(HALTED);
                             })
-                    : new ClusterBackend(settings, settings.cluster(), load, metrics);
+                    : watched(new ClusterBackend(settings, settings.cluster(), load, metrics), metrics);
+        }
+
+        private Backend watched(ClusterBackend backend, BrokerMetrics metrics) {
+            if (statefulSet != null) {
+                ScaleWatch watch = new ScaleWatch(statefulSet, settings.nodeName(), backend::joined);
+                metrics.addScaling(watch::agreedNodes, watch::wantedNodes);
+                scaleWatch = watch;
+            }
+            return backend;
         }
 
         @Override

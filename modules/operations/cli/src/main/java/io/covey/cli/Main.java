@@ -26,11 +26,13 @@ import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
 import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
 import io.covey.storage.StorageException;
 import io.covey.wire.ListenerFailure;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -240,7 +242,7 @@ public final class Main {
             if (printConfiguration) {
                 System.out.print(configuration.describe());
             }
-            Runnable reload = process.enableReload(options::load);
+            Runnable reload = process.enableReload(() -> options.source().path(), options::load);
             if (!Signals.on("HUP", reload)) {
                 log.warn("reload on SIGHUP is disabled, because the process ignores the signal (as under nohup);"
                         + " use `covey reload`");
@@ -268,8 +270,37 @@ public final class Main {
                         + " are only loaded and configured")
         boolean startPlugins;
 
+        @CommandLine.Option(
+                names = "--file-only",
+                description = "check only the keys and values in the file, one by one; for a machine without the"
+                        + " node's variables, certificates and other files")
+        boolean fileOnly;
+
         @Override
         public void run() {
+            if (fileOnly) {
+                checkFile();
+            } else {
+                checkAll();
+            }
+        }
+
+        private void checkFile() {
+            Path file = options.source().path();
+            if (file == null || startPlugins || !options.assignments.isEmpty()) {
+                throw new ConfigurationException(
+                        "--file-only needs a configuration file, and excludes --set and --start-plugins");
+            }
+            CommandLine command = Terminal.commandLine(spec);
+            ConfigurationLoader.checkEntries(file)
+                    .forEach(warning -> command.getErr().println("covey: " + warning));
+            command.getOut()
+                    .println(
+                            "the keys and values in " + file + " are valid; the files that they name were not checked");
+            command.getOut().flush();
+        }
+
+        private void checkAll() {
             Configuration configuration = options.load();
             List<String> warnings = ServerProcess.check(configuration, startPlugins);
             CommandLine command = Terminal.commandLine(spec);

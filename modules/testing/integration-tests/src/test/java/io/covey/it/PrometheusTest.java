@@ -101,6 +101,8 @@ class PrometheusTest {
                 "covey_validation_checks_total", // MessageValidationTest
                 "covey_validation_failures_total",
                 "covey_sink_missing", // MissingSinksTest
+                "covey_cluster_size", // only in a StatefulSet; scripts/kubernetes-test
+                "covey_cluster_size_wanted",
                 "covey_plugin_info", // PluginClusterTest
                 "covey_plugin_failures_total",
                 "covey_plugin_stuck_calls",

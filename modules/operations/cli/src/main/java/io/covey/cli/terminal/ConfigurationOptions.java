@@ -27,12 +27,12 @@ public final class ConfigurationOptions {
     public List<String> assignments = new ArrayList<>();
 
     public Configuration load() {
-        return load(Map.of());
+        return load(source().path(), Map.of());
     }
 
     /** @param changes runtime overrides, which take precedence over all other sources */
-    public Configuration load(Map<String, String> changes) {
-        return ConfigurationLoader.load(source().path(), System.getenv(), assignments, changes);
+    public Configuration load(@Nullable Path path, Map<String, String> changes) {
+        return ConfigurationLoader.load(path, System.getenv(), assignments, changes);
     }
 
     /** Returns the file given by {@code --config}, or else the first one found in a default location. */
