@@ -18,10 +18,6 @@ resources:
   requests: {cpu: "2", memory: 4Gi}
   limits: {memory: 4Gi}
 persistence: {size: 32Gi}
-# Enough to drain the 16 GiB of queued messages that such a volume can hold.
-drain: {deadlineSeconds: 300}
-terminationGracePeriodSeconds: 360
-scaleDownGuard: {enabled: true}
 
 backup:
   enabled: true

@@ -4,15 +4,19 @@
 enabled: true
 
 # The number of nodes. 1 runs a standalone node. High availability needs at least 3; 2 cannot survive a node failure.
+# 0 stops the nodes and keeps their data; the previous number resumes them.
 replicaCount: 3
+# Whether the nodes read the replica count from the Kubernetes API, which creates a Role. Then only pods that are scaled
+# away drain, and one that is down is removed from the cluster. Otherwise, and without persistence, every stop drains.
+replicaWatch: true
 
-# The node's configuration file. Accepts every key in docs/configuration.md except those that the chart manages
-# (node.name; ports and certificates of the listeners tcp, websocket, tls and secure-websocket; management.host and
-# port; cluster.enabled, host, port, event-bus-port, members, initial-members, dns, secret, encryption, zone and
-# drain-on-stop; storage.directory; auth.allow-anonymous and auth.password-file).
-# Example: {mqtt: {max-packet-size: 262144}}
+# The node's configuration file, with the keys in docs/configuration.md. The chart rejects those that it manages, such
+# as addresses, ports and members, and names the value to use instead. Example: {mqtt: {max-packet-size: 262144}}
 config: {}
-
+# Whether running pods apply changes of reloadable keys. Otherwise they restart, which an older image needs.
+hotReload: true
+# Whether a hook runs `covey check` before an upgrade or an Argo CD sync, and aborts it if the configuration is invalid.
+checkBeforeUpgrade: true
 # The credentials and certificates of the sinks in config.sinks, from existing Secrets, by sink and configuration key.
 # Example: {archive: {password: {name: postgres-app, key: password}}}
 sinkSecrets: {}
@@ -64,8 +68,7 @@ tls:
 clusterSecret:
   # Whether nodes authenticate each other with a shared secret.
   enabled: true
-  # An existing Secret with the shared secret under the key `secret`. If empty, one is generated and kept across
-  # upgrades.
+  # An existing Secret with the shared secret under the key `secret`. If empty, one is generated and then kept.
   existingSecret: ""
   # For secret rotation: the Secret with the previous value under the key `secret`. Nodes accept both values while this
   # is set.
@@ -155,6 +158,8 @@ websocket:
 service:
   # The type of the client Service: ClusterIP, NodePort or LoadBalancer.
   type: ClusterIP
+  # PreferDualStack or RequireDualStack for an IPv4 and an IPv6 address. Empty uses the cluster's primary family.
+  ipFamilyPolicy: ""
   # Service annotations, such as cloud load balancer settings.
   annotations: {}
   ports:
@@ -204,14 +209,12 @@ persistence:
   storageClass: ""
   # The access modes of the volumes.
   accessModes: [ReadWriteOnce]
-  # Size of each node's volume. Queued messages may use half of it (storage.max-size). To grow it, see
-  # docs/kubernetes.md.
+  # Size of each node's volume. Queued messages may use half of it. To grow it, see docs/kubernetes.md.
   size: 8Gi
   # Annotations of the volume claims.
   annotations: {}
   retention:
-    # Retain or Delete the volumes when the release is uninstalled. Needs Kubernetes 1.27; older versions always retain
-    # them.
+    # Retain or Delete the volumes when the release is uninstalled. Kubernetes before 1.27 always retains them.
     whenDeleted: Retain
     # Retain or Delete the volume of a node that is removed by a scale-down.
     whenScaled: Retain
@@ -278,8 +281,7 @@ networkPolicy:
   managementFrom: []
 
 serviceAccount:
-  # Whether to create a ServiceAccount. It has no permissions and no mounted token, since Covey does not use the
-  # Kubernetes API.
+  # Whether to create a ServiceAccount. Its only permission is that of replicaWatch.
   create: true
   # The ServiceAccount name. Defaults to the full name if the chart creates the account, otherwise to `default`.
   name: ""
@@ -388,11 +390,9 @@ readinessProbe: {periodSeconds: 3, timeoutSeconds: 2, failureThreshold: 2}
 # How long a node must be ready before a rolling update continues with the next one. Needs Kubernetes 1.23.
 minReadySeconds: 10
 drain:
-  # Whether to drain a node before its pod terminates: clients are disconnected gradually, data migrates to the other
-  # nodes, and the node leaves the quorum. Has no effect with replicaCount 1.
+  # Whether a terminating pod waits until the cluster can spare it, and drains if it is scaled away.
   enabled: true
-  # The drain timeout in seconds. The pod then terminates even if the drain is incomplete. Allow at least 16 s per GiB
-  # of queued messages on a node.
+  # How long a restarting pod waits for other nodes. Without replicaWatch, also the limit of a drain (16 s per GiB).
   deadlineSeconds: 90
-# The time until a terminating pod is killed: at least the drain timeout plus 30 s.
-terminationGracePeriodSeconds: 150
+# The time until a terminating pod is killed, and so the limit of a scale-down. At least drain.deadlineSeconds plus 30.
+terminationGracePeriodSeconds: 3600

@@ -125,6 +125,7 @@ stop_quietly() {
 
 step_stop() {
   stop_quietly documented 'kubectl -n mqtt scale statefulset mqtt-covey --replicas=0'
+  eventually 240 is_firing CoveyUnavailable
   upgrade
   expect_replicas 3
   await_rollout
@@ -219,8 +220,7 @@ render() { # CHART TAG: with the values of a release that knows nothing of clust
 step_gitops() {
   start_over
   kubectl create namespace "$namespace" >&2
-  kubectl -n "$namespace" create secret generic mqtt-users --from-literal=username=load --from-literal=password=load-password \
-    --from-literal=passwords="$(password_line load load-password)" >&2
+  create_load_user
   render "${from:-helm/covey}" "${from_tag:-$TAG}" | kubectl apply -f - >&2
   await_rollout
   start_load mqtt-users
@@ -244,6 +244,11 @@ step_gitops() {
 
 expect_guarded() { # arguments of kubectl that remove two nodes at once
   [[ "$(kubectl -n "$namespace" "$@" --dry-run=server 2>&1)" == *"may leave at a time"* ]] || fail "not guarded: $*"
+}
+
+create_load_user() {
+  kubectl -n "$namespace" create secret generic mqtt-users --from-literal=username=load --from-literal=password=load-password \
+    --from-literal=passwords="$(password_line load load-password)" >&2
 }
 
 password_line() { # USER PASSWORD: Helm is the one program here that can compute bcrypt
@@ -365,7 +370,7 @@ step_recover() {
   sleep 30 # the cluster counts a node that has been there for 20 s
   for number in 0 1 2; do crash "$number"; done
   kubectl -n "$namespace" delete pod -l "$nodes" >&2
-  upgrade --set replicaCount=2
+  upgrade --set replicaCount=2,replicaWatch=false # nodes that read the count would not wait for the third
   for ((i = 0; ; i++)); do # the oldest of them reports what it waits for
     if waits 0 || waits 1; then break; fi
     ((i < 100)) || fail "two of three nodes do not wait for the third"
@@ -374,6 +379,6 @@ step_recover() {
   upgrade --set config.cluster.recovery-members=2
   documented "kubectl -n mqtt delete pod -l app.kubernetes.io/component=node --wait=false"
   await_rollout
-  upgrade --set config.cluster.recovery-members=0 --set replicaCount=3
+  upgrade --set config.cluster.recovery-members=0 --set replicaCount=3,replicaWatch=true
   await_rollout
 }

@@ -37,7 +37,7 @@ that had a count keeps the current one until the autoscaler owns it.
 {{- $scaled := include "covey.scaledByOthers" . -}}
 {{- if not .Values.autoscaling.enabled -}}
 {{- $unchanged := eq $mark (toString (int .Values.replicaCount)) -}}
-{{- if and $scaled $unchanged $running }}{{ $running }}{{ else }}{{ int .Values.replicaCount }}{{ end -}}
+{{- if and $scaled $unchanged $running (int .Values.replicaCount) }}{{ $running }}{{ else }}{{ int .Values.replicaCount }}{{ end -}}
 {{- else if and (include "covey.configBefore" .) (ne $mark "omitted") (not $scaled) -}}
 {{- default (int .Values.autoscaling.minReplicas) $running -}}
 {{- end -}}
@@ -50,6 +50,33 @@ that had a count keeps the current one until the autoscaler owns it.
 {{- else -}}
 {{- ternary "omitted" "autoscaled" (empty (include "covey.replicas" .)) -}}
 {{- end -}}
+{{- end -}}
+
+{{- define "covey.isStopped" -}}
+{{- if not (or .Values.autoscaling.enabled (int .Values.replicaCount)) -}}true{{- end -}}
+{{- end -}}
+
+{{/* The number of installed pods, or the number before replicaCount was set to 0. It is 0 if unknown. */}}
+{{- define "covey.sizeBeforeStop" -}}
+{{- $present := include "covey.installed" . | fromJson -}}
+{{- default (int (dig "metadata" "annotations" "covey/stopped-at" "0" $present)) (int (dig "spec" "replicas" 0 $present)) -}}
+{{- end -}}
+
+{{/* Non-empty if the nodes read the replica count. A pod without a volume must drain even for a restart. */}}
+{{- define "covey.watchesReplicas" -}}
+{{- if and .Values.replicaWatch .Values.persistence.enabled (include "covey.clustered" .) -}}true{{- end -}}
+{{- end -}}
+
+{{/* Non-empty if each installed pod that is scaled away runs until it is drained, so that any number may leave. */}}
+{{- define "covey.leavingPodsWait" -}}
+{{- $present := include "covey.installed" . | fromJson -}}
+{{- $pod := dig "spec" "template" "spec" dict $present -}}
+{{- $variables := list -}}
+{{- range dig "containers" list $pod }}{{- range .env }}{{- $variables = append $variables .name }}{{- end }}{{- end -}}
+{{- $isCurrent := eq (dig "status" "currentRevision" "" $present) (dig "status" "updateRevision" "" $present) -}}
+{{- $drains := and (has "COVEY_CLUSTER_STATEFUL_SET" $variables) (has "COVEY_CLUSTER__DRAIN_ON_STOP" $variables) -}}
+{{- $keepsVolumes := eq .Values.persistence.retention.whenScaled "Retain" -}}
+{{- if and $drains $isCurrent $keepsVolumes (include "covey.watchesReplicas" .) (ge (int $pod.terminationGracePeriodSeconds) 3600) -}}true{{- end -}}
 {{- end -}}
 
 {{- define "covey.generatedClusterSecretName" -}}

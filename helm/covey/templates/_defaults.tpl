@@ -6,6 +6,9 @@ missing. This repeats their defaults from values.yaml; ReusedValuesTest checks t
 clusterEncryption: ""
 formatVersion: auto
 rebalance: manual
+hotReload: true
+checkBeforeUpgrade: true
+replicaWatch: true
 zone: {enabled: true, label: topology.kubernetes.io/zone, lookupNodes: false}
 management:
   service: {enabled: false, type: ClusterIP}
@@ -21,6 +24,10 @@ grafanaDashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
 
 {{/* Adds the missing defaults to .Values. A template that reads an added value starts with this. */}}
 {{- define "covey.fillDefaults" -}}
+{{- /* This was the default of the charts without replicaWatch, and is too short for it. */ -}}
+{{- if and (not (hasKey .Values "replicaWatch")) (eq (int .Values.terminationGracePeriodSeconds) 150) -}}
+{{- $_ := set .Values "terminationGracePeriodSeconds" 3600 -}}
+{{- end -}}
 {{- include "covey.fillMissing" (dict "into" .Values "from" (include "covey.addedValues" . | fromYaml)) -}}
 {{- end -}}
 

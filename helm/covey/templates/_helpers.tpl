@@ -92,10 +92,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
-{{/* The initial cluster size. */}}
+{{/* The initial cluster size. For a stopped release, it is the size before the stop. */}}
 {{- define "covey.founders" -}}
 {{- if .Values.autoscaling.enabled -}}
 {{- int .Values.autoscaling.minReplicas -}}
+{{- else if include "covey.isStopped" . -}}
+{{- default 3 (int (include "covey.sizeBeforeStop" .)) -}}
 {{- else -}}
 {{- int .Values.replicaCount -}}
 {{- end -}}
@@ -214,6 +216,8 @@ cluster.host: the pod's address
 cluster.port: the chart
 cluster.event-bus-port: the chart
 cluster.drain-on-stop: drain.enabled and drain.deadlineSeconds
+cluster.stateful-set: replicaWatch
+node.config-source: hotReload
 cluster.members: the headless service
 cluster.dns: the headless service
 storage.directory: persistence

@@ -16,10 +16,26 @@ topologySpreadConstraints:
   - {{ toYaml (merge (dict) . (dict "labelSelector" (dict "matchLabels" (include "covey.nodeLabels" $ | fromYaml)))) | nindent 4 | trim }}
   {{- end }}
 {{- end }}
-{{- with .Values.initContainers }}
 initContainers:
+  {{- with .Values.initContainers }}
   {{- include "covey.containers" (dict "list" . "root" $) | nindent 2 }}
-{{- end }}
+  {{- end }}
+  # A pod keeps its own copy of the file, so that a restarted container does not read the values of a later upgrade.
+  - name: copy-config
+    image: {{ include "covey.image" . | quote }}
+    imagePullPolicy: {{ .Values.image.pullPolicy }}
+    command: [sh, -c, 'test -s /pod/covey.yaml || cat /release/covey.yaml >/pod/covey.yaml']
+    {{- with .Values.resources }}
+    resources:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with .Values.securityContext }}
+    securityContext:
+      {{- toYaml . | nindent 6 }}
+    {{- end }}
+    volumeMounts:
+      - {name: config, mountPath: /release, readOnly: true}
+      - {name: pod-config, mountPath: /pod}
 containers:
   - name: covey
     image: {{ include "covey.image" . | quote }}
@@ -31,71 +47,20 @@ containers:
       {{- toYaml . | nindent 6 }}
     {{- end }}
     env:
-      - name: COVEY_NODE__NAME
+      {{- if .Values.hotReload }}
+      {{- /* The ConfigMap has this key only while it differs from the pod's file in nothing but reloadable settings. */}}
+      - name: POD_CHECKSUM
         valueFrom:
           fieldRef:
-            fieldPath: metadata.name
-      {{- if include "covey.clustered" . }}
-      - name: COVEY_CLUSTER__HOST
-        valueFrom:
-          fieldRef:
-            fieldPath: status.podIP
-      {{- if .Values.zone.enabled }}
-      - name: POD_ZONE
-        valueFrom:
-          fieldRef:
-            fieldPath: metadata.labels['{{ .Values.zone.label }}']
-      - name: MACHINE_NAME
-        valueFrom:
-          fieldRef:
-            fieldPath: spec.nodeName
+            fieldPath: metadata.annotations['checksum/config']
+      - name: COVEY_NODE_CONFIG_SOURCE
+        value: /etc/covey/release/$(POD_CHECKSUM).yaml
       {{- end }}
+      {{- if include "covey.watchesReplicas" . }}
+      - name: COVEY_CLUSTER_STATEFUL_SET
+        value: {{ include "covey.fullname" . }}
       {{- end }}
-      {{- $format := toString (default "auto" .Values.formatVersion) }}
-      {{- if ne $format "auto" }}
-      {{- /* Covey 0.1 ignores this spelling, so the value can stay while the image is rolled back. */}}
-      - name: COVEY_CLUSTER_FORMAT_VERSION
-        value: {{ $format | quote }}
-      {{- end }}
-      {{- if eq (toString .Values.rebalance) "auto" }}
-      {{- /* Covey 0.1 ignores this spelling too. */}}
-      - name: COVEY_CLUSTER_REBALANCE
-        value: auto
-      {{- end }}
-      {{- /* A standalone node cannot be drained. It stops with its pod and recovers its data from the volume. */}}
-      {{- if and .Values.drain.enabled (include "covey.clustered" .) }}
-      - name: COVEY_CLUSTER__DRAIN_ON_STOP
-        value: {{ .Values.drain.deadlineSeconds | quote }}
-      {{- end }}
-      {{- if include "covey.clusterSecretName" . }}
-      - name: COVEY_CLUSTER__SECRET_FILE
-        value: /etc/covey/cluster/secret
-      - name: COVEY_CLUSTER__SECRET_REQUIRED
-        value: {{ include "covey.clusterSecretRequired" . | quote }}
-      {{- $encryption := include "covey.encryption" . }}
-      {{- if ne $encryption "disabled" }}
-      {{- /* An earlier image rejects the first name and ignores the second, which is compatible with disabled. */}}
-      - name: {{ ternary "COVEY_CLUSTER__ENCRYPTION" "COVEY_CLUSTER_ENCRYPTION" (eq $encryption "required") }}
-        value: {{ $encryption }}
-      {{- end }}
-      {{- if .Values.clusterSecret.formerSecret }}
-      - name: COVEY_CLUSTER__FORMER_SECRET_FILE
-        value: /etc/covey/cluster-former/secret
-      {{- end }}
-      {{- end }}
-      {{- range $sink, $keys := .Values.sinkSecrets }}
-      {{- range $key, $secret := $keys }}
-      - name: {{ printf "COVEY_SINKS__%s__%s_FILE" $sink (trimSuffix "-file" $key) | upper | replace "-" "_" }}
-        value: /etc/covey/sinks/{{ $secret.name }}/{{ $secret.key }}
-      {{- end }}
-      {{- end }}
-      {{- with .Values.javaOptions }}
-      - name: COVEY_JAVA_OPTS
-        value: {{ . | quote }}
-      {{- end }}
-      {{- with .Values.extraEnv }}
-      {{- toYaml . | nindent 6 }}
-      {{- end }}
+      {{- include "covey.environment" . | nindent 6 }}
     ports:
       {{- range include "covey.clientPorts" . | fromYamlArray }}
       - name: {{ .target }}
@@ -111,12 +76,12 @@ containers:
       httpGet:
         path: /health/live
         port: management
-      {{- toYaml .Values.startupProbe | nindent 6 }}
+      {{- include "covey.killingProbe" (list . .Values.startupProbe) | nindent 6 }}
     livenessProbe:
       httpGet:
         path: /health/live
         port: management
-      {{- toYaml .Values.livenessProbe | nindent 6 }}
+      {{- include "covey.killingProbe" (list . .Values.livenessProbe) | nindent 6 }}
     readinessProbe:
       httpGet:
         path: /health/ready
@@ -133,22 +98,22 @@ containers:
     volumeMounts:
       - name: data
         mountPath: /data
-      - name: config
+      - name: pod-config
         mountPath: /etc/covey/covey.yaml
         subPath: covey.yaml
-        readOnly: true
       - name: config
         mountPath: /etc/covey/start.sh
         subPath: start.sh
         readOnly: true
-      - name: auth
-        mountPath: /etc/covey/auth
+      - name: config
+        mountPath: /etc/covey/release
         readOnly: true
-      {{- range include "covey.secretVolumes" . | fromYamlArray }}
-      - name: {{ .name }}
-        mountPath: /etc/covey/{{ .path }}
+      {{- if include "covey.watchesReplicas" . }}
+      - name: kubernetes-api
+        mountPath: /var/run/secrets/kubernetes.io/serviceaccount
         readOnly: true
       {{- end }}
+      {{- include "covey.secretMounts" . | nindent 6 }}
       - name: tmp
         mountPath: /tmp
       {{- with .Values.extraVolumeMounts }}
@@ -166,32 +131,30 @@ volumes:
   - name: config
     configMap:
       name: {{ include "covey.fullname" . }}
-  - name: auth
-    secret:
-      secretName: {{ include "covey.authSecretName" . }}
-      defaultMode: 288 # 0440: readable by the pod's group
-      items:
-        - key: passwords
-          path: passwords
-  {{- range include "covey.secretVolumes" . | fromYamlArray }}
-  - name: {{ .name }}
-    secret:
-      secretName: {{ .secret }}
-      defaultMode: 288
-      {{- if .optional }}
-      optional: true
-      {{- end }}
-      {{- if eq .secret (include "covey.clusterTokenName" $) }}
-      items:
-        - key: token
-          path: secret
-      {{- end }}
+  - name: pod-config
+    emptyDir: {}
+  {{- if include "covey.watchesReplicas" . }}
+  {{- /* Unlike automountServiceAccountToken, this gives the token to no other container. */}}
+  - name: kubernetes-api
+    projected:
+      sources:
+        - serviceAccountToken: {path: token}
+        - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+        - downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}
   {{- end }}
+  {{- include "covey.secretSources" . | nindent 2 }}
   - name: tmp
     emptyDir: {}
   {{- with .Values.extraVolumes }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
+{{- end -}}
+
+{{/* A failed probe must not wait for the pod's grace period, which is long enough for any drain. Takes (list $ PROBE). */}}
+{{- define "covey.killingProbe" -}}
+{{- $root := first . -}}
+{{- $grace := dict "terminationGracePeriodSeconds" (min 150 (int $root.Values.terminationGracePeriodSeconds)) -}}
+{{- toYaml (merge (dict) (last .) (ternary $grace (dict) (semverCompare ">=1.25-0" $root.Capabilities.KubeVersion.Version))) -}}
 {{- end -}}
 
 {{/* What the pods of nodes, jobs and tests have in common. */}}
@@ -232,35 +195,6 @@ tolerations:
 {{- $containers = append $containers $container -}}
 {{- end -}}
 {{- toYaml $containers -}}
-{{- end -}}
-
-{{/*
-The Secrets other than the password file. Each is mounted as a directory, so that running nodes see updates.
-*/}}
-{{- define "covey.secretVolumes" -}}
-{{- $volumes := list -}}
-{{- with include "covey.clusterSecretName" . }}{{- $volumes = append $volumes (dict "name" "cluster-secret" "path" "cluster" "secret" .) }}{{- end -}}
-{{- if and .Values.clusterSecret.formerSecret (include "covey.clusterSecretName" .) -}}
-{{- $volumes = append $volumes (dict "name" "cluster-former-secret" "path" "cluster-former" "secret" .Values.clusterSecret.formerSecret) -}}
-{{- else if include "covey.usesClusterToken" . -}}
-{{- /* Running nodes may still use a secret that Helm has generated. */ -}}
-{{- $volumes = append $volumes (dict "name" "cluster-former-secret" "path" "cluster-former" "secret" (include "covey.generatedClusterSecretName" .) "optional" true) -}}
-{{- end -}}
-{{- if and .Values.clusterTls.existingSecret (include "covey.clustered" .) -}}
-{{- $volumes = append $volumes (dict "name" "cluster-tls" "path" "cluster-tls" "secret" .Values.clusterTls.existingSecret) -}}
-{{- end -}}
-{{- with .Values.tls.existingSecret }}{{- $volumes = append $volumes (dict "name" "tls" "path" "tls" "secret" .) }}{{- end -}}
-{{- if and .Values.tls.clientCaSecret (ne .Values.tls.clientCertificates "none") -}}
-{{- $volumes = append $volumes (dict "name" "client-ca" "path" "client-ca" "secret" .Values.tls.clientCaSecret) -}}
-{{- end -}}
-{{- with .Values.management.usersSecret }}{{- $volumes = append $volumes (dict "name" "management-users" "path" "management/users" "secret" .) }}{{- end -}}
-{{- with include "covey.tokensSecretName" . }}{{- $volumes = append $volumes (dict "name" "management-tokens" "path" "management/tokens" "secret" .) }}{{- end -}}
-{{- $sinkSecrets := list -}}
-{{- range .Values.sinkSecrets }}{{- range . }}{{- $sinkSecrets = append $sinkSecrets .name }}{{- end }}{{- end -}}
-{{- range $index, $name := uniq $sinkSecrets -}}
-{{- $volumes = append $volumes (dict "name" (printf "sink-secret-%d" $index) "path" (printf "sinks/%s" $name) "secret" $name) -}}
-{{- end -}}
-{{- toYaml $volumes -}}
 {{- end -}}
 
 {{/*

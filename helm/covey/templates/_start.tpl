@@ -12,7 +12,7 @@ set -eu
 trap 'exit 143' TERM
 {{- if include "covey.clustered" . }}
 # A majority of these nodes forms the cluster, so that two clusters cannot form.
-export COVEY_CLUSTER_INITIAL_MEMBERS={{ include (ternary "covey.founders" "covey.replicas" .Values.autoscaling.enabled) . }}
+export COVEY_CLUSTER_INITIAL_MEMBERS={{ default (include "covey.founders" .) (ternary 0 (int (include "covey.replicas" .)) .Values.autoscaling.enabled) }}
 {{- if .Values.zone.enabled }}
 zone=${POD_ZONE:-}
 {{- if .Values.zone.lookupNodes }}
@@ -46,5 +46,10 @@ while [ ! -d /data/node ]; do
 done
 {{- end }}
 {{- end }}
+# A running node applies such an update itself, but one that cannot start with its file may need it.
+update=${COVEY_NODE_CONFIG_SOURCE:-}
+if [ -f "$update" ] && [ "$(cat "$update")" != "$(cat /etc/covey/covey.yaml)" ] && covey check --config "$update" >/dev/null; then
+  cat "$update" >/etc/covey/covey.yaml
+fi
 exec covey "$@"
 {{- end -}}

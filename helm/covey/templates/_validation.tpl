@@ -34,6 +34,9 @@
 {{- if and $minimum (le (mul 2 $minimum) $founders) -}}
 {{- fail (printf "config.cluster.minimum-members: must be a majority of the %d nodes, but is %d" $founders $minimum) -}}
 {{- end -}}
+{{- if and (include "covey.isStopped" .) (or (not .Values.persistence.enabled) (ne .Values.persistence.retention.whenScaled "Retain")) -}}
+{{- fail "replicaCount: 0 would delete all data; it needs persistence.enabled=true and persistence.retention.whenScaled=Retain" -}}
+{{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.websocket.enabled) -}}
 {{- fail "ingress.enabled: an Ingress carries only MQTT over WebSocket; set websocket.enabled=true, or expose TCP with service.type=LoadBalancer" -}}
 {{- end -}}
@@ -151,15 +154,43 @@
 {{- end -}}
 {{- include "covey.validateClusterSecret" . -}}
 {{- include "covey.validateEncryptionChange" . -}}
-{{- $backups := int (dig "cluster" "backup-count" 1 $after) -}}
-{{- $wanted := int (default $running (include "covey.replicas" .)) -}}
-{{- $minimum := int (dig "cluster" "minimum-members" 0 $before) -}}
-{{- if and (lt $wanted $running) (gt $minimum (int (dig "cluster" "minimum-members" 0 $after))) -}}
-{{- fail (printf "replicaCount: the running nodes use cluster.minimum-members=%d, and lowering it restarts them; upgrade with replicaCount=%d first, then scale down" $minimum $running) -}}
+{{- include "covey.validateScaleDown" . -}}
+{{- else -}}
+{{- include "covey.validateResume" . -}}
 {{- end -}}
-{{- if and $is (not .Values.autoscaling.enabled) (gt (sub $running $wanted) (max 1 $backups)) -}}
-{{- fail (printf "replicaCount: cannot scale down from %d nodes to %d in one step; at most %d, the backup count, may leave at a time. Scale down in steps and wait for each" $running $wanted (max 1 $backups)) -}}
 {{- end -}}
+
+{{- define "covey.validateScaleDown" -}}
+{{- $present := include "covey.installed" . | fromJson -}}
+{{- $running := int (dig "spec" "replicas" 0 $present) -}}
+{{- $pods := max $running (int (dig "status" "replicas" 0 $present)) -}}
+{{- $after := include "covey.config" . | fromYaml -}}
+{{- $step := max 1 (int (dig "cluster" "backup-count" 1 $after)) -}}
+{{- $value := ternary "autoscaling.maxReplicas" "replicaCount" .Values.autoscaling.enabled -}}
+{{- $wanted := ternary (min $running (int .Values.autoscaling.maxReplicas)) (int (include "covey.replicas" .)) .Values.autoscaling.enabled -}}
+{{- $minimum := int (dig "cluster" "minimum-members" 0 (include "covey.configBefore" . | fromYaml)) -}}
+{{- if include "covey.isStopped" . -}}
+{{- if gt $pods $running -}}
+{{- fail (printf "replicaCount: cannot stop the cluster while %d pods are still leaving it; wait until they are gone" (sub $pods $running)) -}}
+{{- end -}}
+{{- else if lt $wanted $running -}}
+{{- if gt $minimum (int (dig "cluster" "minimum-members" 0 $after)) -}}
+{{- fail (printf "%s: the running nodes use cluster.minimum-members=%d, and lowering it restarts them; upgrade with %s=%d first, then scale down" $value $minimum $value $running) -}}
+{{- else if and (gt (sub $pods $wanted) $step) (or .Values.scaleDownGuard.enabled (not (include "covey.leavingPodsWait" .))) -}}
+{{- fail (printf "%s: cannot scale down from %d nodes to %d in one step; at most %d, the backup count, may leave at a time. Scale down in steps and wait for each, or see \"Scale\" in docs/kubernetes.md" $value $pods $wanted $step) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A recovery needs the volumes of the nodes that were stopped. */}}
+{{- define "covey.validateResume" -}}
+{{- $before := int (include "covey.sizeBeforeStop" .) -}}
+{{- $wanted := int (include "covey.founders" .) -}}
+{{- $recovers := dig "cluster" "recovery-members" 0 (include "covey.config" . | fromYaml) -}}
+{{- if and $before .Values.autoscaling.enabled -}}
+{{- fail (printf "autoscaling.enabled: the autoscaler does not start a stopped cluster; resume it with replicaCount=%d first" $before) -}}
+{{- else if or (and (lt $wanted $before) (or (eq $wanted 1) (not $recovers))) (and (eq $before 1) (gt $wanted 1)) -}}
+{{- fail (printf "replicaCount: the release was stopped with %d nodes, and cannot resume with %d; set replicaCount=%d first" $before $wanted $before) -}}
 {{- end -}}
 {{- end -}}
 

@@ -25,6 +25,9 @@ metadata:
   labels:
     {{- include "covey.labels" . | nindent 4 }}
 spec:
+  {{- if include "covey.isStopped" . }}
+  suspend: true
+  {{- end }}
   schedule: {{ .Values.backup.schedule | quote }}
   concurrencyPolicy: Forbid
   jobTemplate:

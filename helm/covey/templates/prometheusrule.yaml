@@ -1,4 +1,5 @@
-{{- if .Values.prometheusRule.enabled }}
+{{- /* A release that was stopped on purpose has no outage. */}}
+{{- if and .Values.prometheusRule.enabled (not (include "covey.isStopped" .)) }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

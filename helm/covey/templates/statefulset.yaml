@@ -10,6 +10,9 @@ metadata:
   annotations:
     {{- /* The next upgrade reads this; see covey.replicas. */}}
     covey/replica-count: {{ include "covey.replicaCountMark" . | quote }}
+    {{- if include "covey.isStopped" . }}
+    covey/stopped-at: {{ include "covey.sizeBeforeStop" . | quote }}
+    {{- end }}
 spec:
   serviceName: {{ include "covey.headlessName" . }}
   {{- with include "covey.replicas" . }}
@@ -44,10 +47,11 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        checksum/config: {{ include "covey.config" . | sha256sum }}
-        {{- /* Otherwise the cluster autoscaler would not remove a machine with this volume. */}}
-        {{- $evictable := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp" }}
-        {{- with mustMerge (dict) .Values.podAnnotations (ternary $evictable (dict) .Values.persistence.enabled) }}
+        checksum/config: {{ include "covey.podChecksum" . | quote }}
+        {{- /* Otherwise the cluster autoscaler would not remove a machine with these volumes. */}}
+        {{- $evictable := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp,pod-config" }}
+        {{- $default := dict "kubectl.kubernetes.io/default-container" "covey" }}
+        {{- with mustMerge (dict) .Values.podAnnotations $default (ternary $evictable (dict) .Values.persistence.enabled) }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:

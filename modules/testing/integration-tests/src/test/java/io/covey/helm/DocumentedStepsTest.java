@@ -13,9 +13,7 @@ class DocumentedStepsTest {
 
     @Test
     void theScriptRunsEveryCommandOfThePage() throws IOException {
-        String script = (Files.readString(Chart.repository("scripts/kubernetes-test"))
-                        + Files.readString(Chart.repository("scripts/lib/kubernetes-steps.sh")))
-                .replace("\\$(", "$(");
+        String script = (Files.readString(Chart.repository("scripts/kubernetes-test")) + steps()).replace("\\$(", "$(");
         boolean block = false;
         int commands = 0;
         for (String line : Files.readAllLines(Chart.repository("docs/kubernetes.md"))) {
@@ -36,11 +34,16 @@ class DocumentedStepsTest {
         String page = Files.readString(Chart.repository("docs/kubernetes.md"));
         String table = page.substring(page.indexOf("## Test your cluster"));
 
-        assertThat(Files.readAllLines(Chart.repository("scripts/lib/kubernetes-steps.sh")))
+        assertThat(steps().lines())
                 .filteredOn(line -> line.startsWith("step_"))
                 .hasSizeGreaterThan(20)
                 .allSatisfy(line ->
                         assertThat(table).contains("`" + line.substring("step_".length(), line.indexOf('(')) + "`"));
+    }
+
+    private static String steps() throws IOException {
+        return Files.readString(Chart.repository("scripts/lib/kubernetes-steps.sh"))
+                + Files.readString(Chart.repository("scripts/lib/kubernetes-values.sh"));
     }
 
     /** An upgrade is run by a function of the script that adds the values. */

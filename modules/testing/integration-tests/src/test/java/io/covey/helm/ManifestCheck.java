@@ -12,6 +12,8 @@ import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1Pod;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
@@ -67,6 +69,10 @@ final class ManifestCheck {
                     new Kind(
                             V1ValidatingAdmissionPolicyBinding.class,
                             V1ValidatingAdmissionPolicyBinding::validateJsonElement)),
+            Map.entry("rbac.authorization.k8s.io/v1 Role", new Kind(V1Role.class, V1Role::validateJsonElement)),
+            Map.entry(
+                    "rbac.authorization.k8s.io/v1 RoleBinding",
+                    new Kind(V1RoleBinding.class, V1RoleBinding::validateJsonElement)),
             Map.entry("batch/v1 Job", new Kind(V1Job.class, V1Job::validateJsonElement)),
             Map.entry("batch/v1 CronJob", CRON_JOB),
             Map.entry("batch/v1beta1 CronJob", CRON_JOB),

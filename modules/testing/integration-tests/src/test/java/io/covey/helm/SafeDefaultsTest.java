@@ -29,7 +29,7 @@ class SafeDefaultsTest {
     void nodesAreDrainedBeforeTheyEnd() {
         Map<String, Object> drains = Map.of("name", "COVEY_CLUSTER__DRAIN_ON_STOP", "value", "90");
         assertThat(Manifests.maps(Manifests.at(manifests.container(), "env"))).contains(drains);
-        assertThat(spec).containsEntry("terminationGracePeriodSeconds", 150);
+        assertThat(spec).containsEntry("terminationGracePeriodSeconds", 3600);
         for (String without : List.of("drain: {enabled: false}", "replicaCount: 1")) {
             assertThat(Manifests.maps(Manifests.at(Chart.render(without).container(), "env")))
                     .as(without)
@@ -101,11 +101,21 @@ class SafeDefaultsTest {
     }
 
     @Test
-    void podsTalkToNobodyInKubernetes() {
+    void podsMayReadOnlyTheirReplicaCount() {
         assertThat(spec).containsEntry("automountServiceAccountToken", false);
         assertThat(Manifests.at(manifests.get("ServiceAccount", Chart.NAME), "automountServiceAccountToken"))
                 .isEqualTo(false);
-        assertThat(manifests.of("Role")).isEmpty();
+        assertThat(manifests.get("Role", Chart.NAME).get("rules"))
+                .isEqualTo(List.of(Map.of(
+                        "apiGroups",
+                        List.of("apps"),
+                        "resources",
+                        List.of("statefulsets/scale"),
+                        "resourceNames",
+                        List.of(Chart.NAME),
+                        "verbs",
+                        List.of("get"))));
+        assertThat(Chart.render("replicaWatch: false").of("Role")).isEmpty();
         assertThat(manifests.of("ClusterRole")).isEmpty();
     }
 

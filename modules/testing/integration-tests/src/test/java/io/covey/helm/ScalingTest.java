@@ -52,6 +52,70 @@ class ScalingTest {
     }
 
     @Test
+    void aLargeStepNeedsPodsThatRunUntilTheyAreDrained() {
+        install("replicaCount: 5");
+        assertThat(replicas("replicaCount: 2")).isEqualTo(2);
+        assertThat(Chart.refusal("{replicaCount: 2, scaleDownGuard: {enabled: true}}"))
+                .contains("in one step");
+
+        for (String values : List.of(
+                "terminationGracePeriodSeconds: 200",
+                "drain: {enabled: false}",
+                "replicaWatch: false",
+                "persistence: {enabled: false}",
+                "persistence: {retention: {whenScaled: Delete}}")) {
+            install("{replicaCount: 4, " + values + "}");
+            assertThat(Chart.refusal("{replicaCount: 2, " + values + "}"))
+                    .as(values)
+                    .contains("from 4 nodes to 2 in one step");
+            FakeCluster.clear();
+        }
+    }
+
+    @Test
+    void theAutoscalersBoundsAndPodsThatStillDrainCountTowardTheStep() {
+        Manifests installed = install("{replicaCount: 6, replicaWatch: false}");
+        assertThat(Chart.refusal("{replicaWatch: false, autoscaling: {enabled: true, maxReplicas: 4}}"))
+                .contains("autoscaling.maxReplicas: cannot scale down from 6 nodes to 4");
+
+        installed.statefulSet().put("status", Map.of("replicas", 7));
+        FakeCluster.install(installed);
+        assertThat(Chart.refusal("{replicaCount: 5, replicaWatch: false}")).contains("from 7 nodes to 5");
+        assertThat(Chart.refusal("replicaCount: 0")).contains("cannot stop the cluster while 1 pods are still leaving");
+    }
+
+    @Test
+    void aStoppedReleaseResumesWithAtLeastItsPreviousSize() {
+        Manifests running = install("replicaCount: 4");
+        Manifests stopped = install("{replicaCount: 0, prometheusRule: {enabled: true}}");
+        install("replicaCount: 0");
+
+        assertThat(Manifests.at(stopped.statefulSet(), "spec.replicas")).isEqualTo(0);
+        assertThat(stopped.pod()).isEqualTo(running.pod());
+        assertThat(stopped.of("PrometheusRule")).isEmpty();
+        assertThat(Chart.refusal("replicaCount: 3")).contains("stopped with 4 nodes, and cannot resume with 3");
+        assertThat(Chart.refusal(AUTOSCALED)).contains("resume it with replicaCount=4 first");
+        assertThat(replicas("replicaCount: 5")).isEqualTo(5);
+    }
+
+    @Test
+    void aStandaloneNodeStopsAndResumesAsOne() {
+        Manifests running = install("replicaCount: 1");
+
+        assertThat(install("replicaCount: 0").configuration()).isEqualTo(running.configuration());
+        assertThat(Chart.refusal("replicaCount: 3")).contains("set replicaCount=1 first");
+        assertThat(replicas("replicaCount: 1")).isEqualTo(1);
+    }
+
+    @Test
+    void stoppingMustNotDeleteTheData() {
+        for (String persistence : List.of("{enabled: false}", "{retention: {whenScaled: Delete}}")) {
+            assertThat(Chart.refusal("{replicaCount: 0, persistence: " + persistence + "}"))
+                    .contains("0 would delete all data");
+        }
+    }
+
+    @Test
     void minimumIsLoweredBeforeScalingDown() {
         install("{replicaCount: 4, config: {cluster: {minimum-members: 3}}}");
 

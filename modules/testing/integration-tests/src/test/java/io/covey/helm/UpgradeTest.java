@@ -101,7 +101,7 @@ class UpgradeTest {
 
         assertThat(checksum(Chart.render("auth: {password: other}"))).isEqualTo(before);
         assertThat(checksum(Chart.render("commonLabels: {a: b}"))).isEqualTo(before);
-        assertThat(checksum(Chart.render("config: {mqtt: {topic-levels: 7}}"))).isNotEqualTo(before);
+        assertThat(checksum(Chart.render("config: {log: {format: json}}"))).isNotEqualTo(before);
     }
 
     private static Object checksum(Manifests manifests) {
@@ -186,7 +186,7 @@ class UpgradeTest {
 
     @Test
     void nodesLeaveInStepsOfAsManyAsThereAreCopies() {
-        install("replicaCount: 5");
+        install("{replicaCount: 5, replicaWatch: false}");
 
         assertThat(Chart.refusal("replicaCount: 3"))
                 .contains("replicaCount: cannot scale down from 5 nodes to 3 in one step; at most 1,");

@@ -120,7 +120,7 @@ class ValuesRefusedTest {
                         "autoscaling: {enabled: true, targetCPUUtilizationPercentage: 0}",
                         "autoscaling: set targetCPUUtilizationPercentage"),
                 refused(
-                        "drain: {deadlineSeconds: 300}",
+                        "{drain: {deadlineSeconds: 300}, terminationGracePeriodSeconds: 150}",
                         "terminationGracePeriodSeconds: 150 is too short for drain.deadlineSeconds=300; it must be at least 330"));
     }
 

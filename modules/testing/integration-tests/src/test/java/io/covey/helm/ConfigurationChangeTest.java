@@ -1,0 +1,115 @@
+package io.covey.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which changes of the configuration restart pods, and what keeps an invalid one from running pods. */
+class ConfigurationChangeTest {
+    private static final String SINK = "config: {sinks: {hook: {type: http, url: 'http://app/', topics: 'a/#'}}}";
+    private static final String COVEY = "[ \"$2\" != --help ] || exec echo --file-only; echo \"covey $*\" >&2";
+
+    @TempDir
+    Path root;
+
+    @AfterEach
+    void uninstall() {
+        FakeCluster.clear();
+    }
+
+    private static String checksum(Manifests manifests) {
+        return String.valueOf(Manifests.at(manifests.pod(), "metadata.annotations.checksum/config"));
+    }
+
+    @Test
+    void aReloadableSettingReachesTheRunningPods() {
+        Manifests before = Chart.render("{}");
+
+        Manifests after = Chart.render("config: {mqtt: {topic-levels: 7, queue.messages: 5}, log.level: warn}");
+
+        assertThat(after.pod()).isEqualTo(before.pod());
+        assertThat(Manifests.at(after.get("ConfigMap", Chart.NAME), "data." + checksum(before) + "\\.yaml"))
+                .isEqualTo(after.configuration());
+    }
+
+    @Test
+    void anyOtherChangeIsKeptFromTheRunningPods() {
+        String before = checksum(Chart.render("{}"));
+
+        assertThat(checksum(Chart.render("config: {mqtt: {max-paket-size: 7}}")))
+                .isNotEqualTo(before);
+        assertThat(checksum(Chart.render(SINK))).isEqualTo(before);
+        assertThat(checksum(Chart.render(SINK + "\nsinkSecrets: {hook: {password: {name: app, key: password}}}")))
+                .as("old pods lack the password")
+                .isNotEqualTo(before);
+        assertThat(checksum(Chart.render("{hotReload: false, config: {log.level: warn}}")))
+                .isNotEqualTo(checksum(Chart.render("hotReload: false")));
+    }
+
+    @Test
+    void podsThatAreYetToBeReplacedStillGetTheirLastUpdate() {
+        Manifests reloaded = Chart.render("config: {log.level: warn}");
+        FakeCluster.install(reloaded);
+
+        Manifests restarted = Chart.render("config: {log.level: warn, log.format: json}");
+
+        assertThat(Manifests.at(restarted.get("ConfigMap", Chart.NAME), "data." + checksum(reloaded) + "\\.yaml"))
+                .isEqualTo(reloaded.configuration());
+    }
+
+    @Test
+    void aRestartedContainerTakesOnlyAValidUpdate() throws IOException, InterruptedException {
+        PodShell pod = new PodShell(root);
+        Path own = pod.write("etc/covey/covey.yaml", "previous");
+        Map<String, String> variables = Map.of(
+                "COVEY_NODE_CONFIG_SOURCE", pod.write("update.yaml", "next").toString());
+        String script = PodShell.startScript(Chart.render("{}"));
+
+        assertThat(pod.run(script, "[ \"$1\" = start ]", variables).status()).isZero();
+        assertThat(own).hasContent("previous");
+
+        assertThat(pod.run(script, "true", variables).status()).isZero();
+        assertThat(own).hasContent("next");
+    }
+
+    private static String checkScript(String values) {
+        Manifests manifests = Chart.renderWithHooks(values);
+        assertThat(ManifestCheck.faults(manifests)).isEmpty();
+        return String.valueOf(
+                Manifests.at(manifests.get("Job", Chart.NAME + "-check"), "spec.template.spec.containers.0.command.2"));
+    }
+
+    @Test
+    void theHookChecksEverythingOnceTheSecretsExist() throws IOException, InterruptedException {
+        PodShell pod = new PodShell(root);
+        pod.write("etc/covey/check/start.sh", "exec covey \"$@\"");
+        pod.write("etc/covey/auth/passwords", "");
+        pod.write("etc/covey/cluster/..data", "");
+        String script = checkScript("{}");
+
+        assertThat(pod.run(script, COVEY, Map.of()).output())
+                .contains("Secrets do not exist yet: demo-covey-cluster", "covey check --file-only");
+
+        pod.write("etc/covey/cluster/secret", "");
+        assertThat(pod.run(script, COVEY + "; exit 2", Map.of()))
+                .isEqualTo(new PodShell.Outcome(2, "covey check --config /etc/covey/check/covey.yaml\n"));
+    }
+
+    @Test
+    void theHookDoesNotDependOnTheOperatorsObjects() throws IOException, InterruptedException {
+        String values = "envFrom: [{configMapRef: {name: created-by-this-upgrade}}]";
+        PodShell pod = new PodShell(root);
+
+        assertThat(Chart.renderWithHooks(values)
+                        .get("Job", Chart.NAME + "-check")
+                        .toString())
+                .doesNotContain("created-by");
+        assertThat(pod.run(checkScript(values), COVEY, Map.of()).output()).contains("covey check --file-only");
+        assertThat(pod.run(checkScript(values), "true", Map.of()).output()).contains("nothing was checked");
+    }
+}
