@@ -18,7 +18,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * {@code -Dcovey.probe.target=host:port} it asks another server instead.
  */
 @Timeout(120)
-@Execution(ExecutionMode.CONCURRENT)
 @BesideOthers
 class ConformanceProbeTest {
     private static NodeProcess node;
@@ -62,71 +61,85 @@ class ConformanceProbeTest {
         return cases.list().stream().map(each -> each.against(target));
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> connect() {
         return ask(ConnectCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> connectProperties() {
         return ask(ConnectPropertyCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> headers() {
         return ask(HeaderCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> publish() {
         return ask(PublishCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> delivery() {
         return ask(DeliveryCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> subscribe() {
         return ask(SubscribeCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> retained() {
         return ask(RetainedCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> wills() {
         return ask(WillCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> inboundLimits() {
         return ask(InboundLimitCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> messageExpiry() {
         return ask(ExpiryCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> sessions() {
         return ask(SessionCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> webSocket() {
         return ask(WebSocketCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> sharedSubscriptions() {
         return ask(SharedCases::fill);
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
     Stream<DynamicTest> sharedSubscriptionsOfSessions() {
         return ask(SharedSessionCases::fill);

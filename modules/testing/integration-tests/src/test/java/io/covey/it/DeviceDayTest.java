@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Runs alone: together with another class, its browser and device processes can starve the nodes of CPU for longer than their lease.
  */
 @Timeout(180)
-@Execution(ExecutionMode.CONCURRENT)
 class DeviceDayTest {
     private static final int PICTURE_BYTES = 300_000;
 
@@ -135,6 +134,7 @@ class DeviceDayTest {
         }
     }
 
+    @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource
     @SuppressWarnings("try") // a device acts by itself
