@@ -328,7 +328,7 @@ public final class BucketState {
                 new BucketStatistics.SubscriptionCounts(index.size(), index.sharedSize()),
                 new BucketStatistics.QueueTotals(memoryAccount.queuedMessages(), memoryAccount.queuedBytes()),
                 new BucketStatistics.RetainedTotals(
-                        retained.size() - retained.admin().size(),
+                        retained.published(),
                         retained.bytes() - retained.admin().bytes()),
                 new BucketStatistics.DropCounts(
                         memoryAccount.droppedByQueueLimit(),

@@ -29,12 +29,14 @@ final class PluginAuthProvider implements AuthProvider {
     /** A later expiry, such as {@link Instant#MAX}, would overflow a timer. */
     private static final Duration VALIDITY_MAX = Duration.ofDays(36_500);
 
+    private final String name;
     private final String subject;
     private final Authenticator authenticator;
     private final CallPool calls;
     private final int timeoutMillis;
 
     PluginAuthProvider(PluginRuntime runtime, Configuration configuration, Authenticator authenticator) {
+        this.name = "plugin " + runtime.name;
         this.subject = "the plugin " + runtime.name;
         this.authenticator = authenticator;
         this.calls = new CallPool(
@@ -44,6 +46,11 @@ final class PluginAuthProvider implements AuthProvider {
                 configuration.get(PluginKeys.AUTH_THREADS.named(runtime.name)),
                 configuration.get(PluginKeys.AUTH_WAITING.named(runtime.name)));
         this.timeoutMillis = configuration.millis(PluginKeys.AUTH_TIMEOUT.named(runtime.name));
+    }
+
+    @Override
+    public String name() {
+        return name;
     }
 
     @Override

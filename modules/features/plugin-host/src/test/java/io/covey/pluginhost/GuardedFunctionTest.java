@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.plugin.RuleFunction;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -46,7 +47,7 @@ class GuardedFunctionTest extends PluginFixture {
                 0,
                 Message.NEVER);
         return Rule.parse("SELECT " + columns + " FROM \"t\"", functions)
-                .evaluate(new RuleInput(message, "c", null, null, "n", 0, 0, () -> 0))
+                .evaluate(new RuleInput(message, "c", Identity.NONE, null, "n", 0, 0, () -> 0))
                 .get(0)
                 .toString();
     }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,9 +42,22 @@ class PluginAuthProviderTest extends PluginFixture {
     private void open(Authenticator authenticator, String... assignments) {
         start(context -> context.registerAuthenticator(authenticator), assignments);
         Map<String, AuthProvider> providers = new HashMap<>(plugins.authenticators());
-        providers.put("lenient", (client, answer) -> answer.accept(io.covey.auth.provider.AuthResult.accepted("any")));
+        providers.put("lenient", new LenientProvider());
         chain = AuthSettings.of(configuration, Map.of(), providers)
                 .open(AccessRules.open(configuration, metrics::reportNotPermitted));
+    }
+
+    private static final class LenientProvider implements AuthProvider {
+        @Override
+        public String name() {
+            return "lenient";
+        }
+
+        @Override
+        public void check(
+                io.covey.auth.provider.AuthRequest client, Consumer<io.covey.auth.provider.AuthResult> answer) {
+            answer.accept(io.covey.auth.provider.AuthResult.accepted("any"));
+        }
     }
 
     @AfterEach

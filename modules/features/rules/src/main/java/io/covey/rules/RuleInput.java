@@ -2,6 +2,7 @@ package io.covey.rules;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -13,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class RuleInput {
             "id",
             "clientid",
             "username",
+            "claimed_username",
             "topic",
             "qos",
             "payload",
@@ -43,7 +46,7 @@ public final class RuleInput {
 
     private final Message message;
     private final String clientId;
-    private final @Nullable String username;
+    private final Identity identity;
     private final @Nullable String peerAddress;
     private final String node;
     private final long timestampMillis;
@@ -69,7 +72,7 @@ public final class RuleInput {
     public RuleInput(
             Message message,
             String clientId,
-            @Nullable String username,
+            Identity identity,
             @Nullable String peerAddress,
             String node,
             long timestampMillis,
@@ -77,7 +80,7 @@ public final class RuleInput {
             LongSupplier random) {
         this.message = message;
         this.clientId = clientId;
-        this.username = username;
+        this.identity = identity;
         this.peerAddress = peerAddress;
         this.node = node;
         this.timestampMillis = timestampMillis;
@@ -128,7 +131,8 @@ public final class RuleInput {
             case "payload" -> message.payload();
             case "clientid" -> clientId;
             case "topic" -> message.topic();
-            case "username" -> username == null ? Nil.MISSING : username;
+            case "username" -> textOrMissing(identity.user());
+            case "claimed_username" -> textOrMissing(identity.claimedUser());
             case "qos" -> (long) message.qos().value();
             case "timestamp" -> timestampMillis;
             case "publish_received_at" -> message.publishedAtMillis();
@@ -137,7 +141,7 @@ public final class RuleInput {
             case "pub_props" -> properties(budget);
             case "peername" -> peerAddress == null ? Nil.MISSING : peerAddress;
             case "peerhost" -> peerAddress == null ? Nil.MISSING : host(peerAddress);
-            case "client_attrs" -> Map.of();
+            case "client_attrs" -> attributes(budget);
             case "node" -> node;
             case "event" -> "message.publish";
             default -> Nil.MISSING;
@@ -152,7 +156,10 @@ public final class RuleInput {
             return;
         }
         for (String name : COLUMNS) {
-            columns.put(name, column(name, budget));
+            // Most rows would only repeat username, and targets with a fixed schema would reject them.
+            if (!name.equals("claimed_username") || !identity.claimedUser().equals(identity.user())) {
+                columns.put(name, column(name, budget));
+            }
         }
     }
 
@@ -174,6 +181,15 @@ public final class RuleInput {
             throw failure;
         }
         return parsed;
+    }
+
+    private static Object textOrMissing(String text) {
+        return text.isEmpty() ? Nil.MISSING : text;
+    }
+
+    private Map<String, Object> attributes(Budget budget) {
+        budget.charge(2L * identity.attributes().size());
+        return identity.attributes().isEmpty() ? Map.of() : new TreeMap<>(identity.attributes());
     }
 
     private String id() {
@@ -231,8 +247,11 @@ public final class RuleInput {
     void write(ByteWriter out) {
         message.write(out);
         out.string(clientId).string(node).varLong(timestampMillis).i64(messageId);
-        writeOptional(username, out);
+        writeOptional(identity.user().isEmpty() ? null : identity.user(), out);
         writeOptional(peerAddress, out);
+        if (!identity.isPlain()) {
+            out.string(identity.encode()); // earlier releases stop reading before it
+        }
     }
 
     private static void writeOptional(@Nullable String value, ByteWriter out) {
@@ -248,8 +267,9 @@ public final class RuleInput {
         String node = in.string();
         long timestamp = in.varLong();
         long id = in.i64();
-        String username = in.bool() ? in.string() : null;
+        String user = in.bool() ? in.string() : "";
         String peerAddress = in.bool() ? in.string() : null;
-        return new RuleInput(message, clientId, username, peerAddress, node, timestamp, id, random);
+        Identity identity = in.remaining() > 0 ? Identity.decode(in.string()) : Identity.unverified(user);
+        return new RuleInput(message, clientId, identity, peerAddress, node, timestamp, id, random);
     }
 }

@@ -2,6 +2,7 @@ package io.covey.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -44,6 +45,6 @@ final class Inputs {
 
     static RuleInput of(Message message, String clientId) {
         return new RuleInput(
-                message, clientId, null, "192.0.2.7:50123", "n1", NOW, 42, new SplittableRandom(1)::nextLong);
+                message, clientId, Identity.NONE, "192.0.2.7:50123", "n1", NOW, 42, new SplittableRandom(1)::nextLong);
     }
 }

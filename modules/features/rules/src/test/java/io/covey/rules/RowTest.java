@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -30,7 +31,8 @@ class RowTest {
                 .addUserProperty("k", "2")
                 .build();
         Message message = new Message("t/1", BINARY, QoS.of(2), true, properties, 1000, 61_000);
-        Row row = passThrough(new RuleInput(message, "c1", "ann", "[::1]:99", "n1", 1001, 255, () -> 0));
+        Row row = passThrough(
+                new RuleInput(message, "c1", Identity.unverified("ann"), "[::1]:99", "n1", 1001, 255, () -> 0));
 
         assertThat(row.isPassThrough()).isTrue();
         assertThat(row.body()).isEqualTo(BINARY);

@@ -3,6 +3,7 @@ package io.covey.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.rules.RuleException.Reason;
 import java.util.List;
@@ -124,7 +125,7 @@ class StatementTest {
     void reportsABugAsAFailureOfTheRule() {
         IllegalStateException bug = new IllegalStateException("no entropy");
         Message message = Inputs.of("").message();
-        RuleInput input = new RuleInput(message, "c1", null, null, "n1", 0, 0, () -> {
+        RuleInput input = new RuleInput(message, "c1", Identity.NONE, null, "n1", 0, 0, () -> {
             throw bug;
         });
 

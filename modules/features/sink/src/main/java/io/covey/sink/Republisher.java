@@ -3,6 +3,7 @@ package io.covey.sink;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -137,7 +138,7 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
         List<String> republishedBy = new ArrayList<>(row.republishedBy());
         republishedBy.add(sink);
         return new SinkPort.Republished(
-                record.position(), new SinkInput(message, record.clientId(), "", "", republishedBy));
+                record.position(), new SinkInput(message, record.clientId(), Identity.NONE, "", republishedBy));
     }
 
     private String topicOf(SinkRecord record) {

@@ -116,7 +116,7 @@ final class RuleRouter implements SinkRouter {
         RuleInput input = new RuleInput(
                 source.message(),
                 SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
-                source.userName().isEmpty() ? null : source.userName(),
+                source.identity(),
                 source.peerAddress().isEmpty() ? null : source.peerAddress(),
                 node,
                 source.message().publishedAtMillis(),

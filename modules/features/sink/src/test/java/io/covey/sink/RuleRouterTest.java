@@ -9,6 +9,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.deadletter.DeadLetter;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -39,7 +40,7 @@ class RuleRouterTest {
         Message message = new Message("a/b", payload.getBytes(UTF_8), QoS.AT_MOST_ONCE, false, Properties.EMPTY, 7, 8);
         assertThat(router.matches(message.topic())).isTrue();
         return router.evaluate(
-                new SinkInput(message, clientId, "anna", "", List.of(republishedBy)),
+                new SinkInput(message, clientId, Identity.unverified("anna"), "", List.of(republishedBy)),
                 rows,
                 (publisher, traceMessage, sink, outcome, reason) -> traced.add(sink + " " + outcome + " " + reason));
     }

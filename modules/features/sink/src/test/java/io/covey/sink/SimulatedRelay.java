@@ -3,6 +3,7 @@ package io.covey.sink;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -66,7 +67,8 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
                 Message.NEVER);
         List<String> through =
                 Stream.concat(row.republishedBy().stream(), Stream.of(sink)).toList();
-        return new SinkPort.Republished(record.position(), new SinkInput(message, record.clientId(), "", "", through));
+        return new SinkPort.Republished(
+                record.position(), new SinkInput(message, record.clientId(), Identity.NONE, "", through));
     }
 
     private record Completion(CompletableFuture<WriteResult> result) implements SinkPort.RepublishCallback {

@@ -3,6 +3,7 @@ package io.covey.targets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.config.ConfigurationLoader;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -125,7 +126,7 @@ final class TestSink implements AutoCloseable {
     /** Returns the record of a sink without a rule. */
     static SinkRecord message(long position, String clientId, byte[] payload, Properties properties) {
         Message message = new Message("plant/1", payload, QoS.AT_LEAST_ONCE, false, properties, 0, Message.NEVER);
-        RuleInput input = new RuleInput(message, clientId, null, null, "node", TIMESTAMP, position, () -> 0);
+        RuleInput input = new RuleInput(message, clientId, Identity.NONE, null, "node", TIMESTAMP, position, () -> 0);
         Row row = Rule.ofTopics(List.of("#")).evaluate(input).get(0);
         return new SinkRecord(BASE + position, row, "plant/1", clientId, TIMESTAMP, properties);
     }

@@ -2,6 +2,7 @@ package io.covey.observability;
 
 import io.covey.broker.spi.ClientName;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -176,7 +177,7 @@ public final class ClientHistory {
 
     /** Records a connection that was closed before MQTT started. */
     void refusedBeforeMqtt(String listener, String remoteAddress, String reason, Refusal refusal) {
-        ClientEndpoint endpoint = new ClientEndpoint("", remoteAddress, listener, null);
+        ClientEndpoint endpoint = new ClientEndpoint(Identity.NONE, remoteAddress, listener, null);
         change(
                 keyWithoutClientId(endpoint),
                 entry -> entry.add(Kind.REFUSED, reason, refusal, endpoint, millis.getAsLong()));

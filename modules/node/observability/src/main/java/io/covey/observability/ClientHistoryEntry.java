@@ -153,7 +153,7 @@ final class ClientHistoryEntry {
     long bytes(String key) {
         long bytes = CLIENT_BYTES + 2L * key.length();
         for (StoredEvent event : events) {
-            bytes += EVENT_BYTES + 2L * event.endpoint.user().length();
+            bytes += EVENT_BYTES + event.endpoint.identityBytes();
         }
         return bytes;
     }

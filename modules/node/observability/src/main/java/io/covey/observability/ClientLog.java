@@ -4,6 +4,7 @@ import io.covey.access.ClientIdentity;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Redaction;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import java.util.function.Consumer;
 
@@ -142,8 +143,12 @@ final class ClientLog {
         if (!client.clientId().isEmpty()) {
             text.append(" clientId=").append(quoted(client.clientId()));
         }
-        if (!client.userName().isEmpty()) {
-            text.append(" user=").append(quoted(client.userName()));
+        Identity identity = client.identity();
+        if (!identity.user().isEmpty()) {
+            text.append(" user=").append(quoted(identity.user()));
+        }
+        if (!identity.claimedUser().isEmpty() && !identity.claimedUser().equals(identity.user())) {
+            text.append(" claimedUser=").append(quoted(identity.claimedUser()));
         }
         text.append(" address=").append(client.remoteAddress());
         text.append(" listener=").append(client.listener());

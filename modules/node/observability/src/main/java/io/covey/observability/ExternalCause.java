@@ -12,7 +12,7 @@ public enum ExternalCause {
     TOKEN_NOT_YET_VALID("the token is not valid yet; check the clocks of this node and of the token issuer"),
     TOKEN_SIGNATURE("the token is not signed with a key configured in auth.jwt"),
     TOKEN_MALFORMED("the token is malformed: {detail}"),
-    TOKEN_KEYS_PENDING("the keys of auth.jwt.jwks-url are not loaded yet: {detail}"),
+    TOKEN_KEYS_PENDING("the keys of {key} are not loaded yet: {detail}"),
     TOKEN_USER_CLAIM("the token's claim {claim} is not a user name; set auth.jwt.user-claim to a claim that is"),
     TOKEN_CLAIM("the token's claim {claim} is {actual}, but {key} requires {expected}"),
     SQL_NO_ROW("auth.sql.query returned no row for the client"),

@@ -2,6 +2,7 @@ package io.covey.observability;
 
 import io.covey.bucket.retained.TopicOrder;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +38,9 @@ public final class LiveTopics {
     /** The estimated size of a value with a short payload. */
     private static final int VALUE_BYTES = 200;
 
+    /** The estimated size of an MQTT 5 property without its content. */
+    private static final int PROPERTY_BYTES = 100;
+
     private static final long WINDOW_MILLIS = 10_000;
 
     private final Map<String, Topic> topics = new HashMap<>();
@@ -55,11 +59,13 @@ public final class LiveTopics {
      *
      * @param payload the start of the payload
      * @param bytes the size of the whole payload
+     * @param properties empty if they are larger than a payload may be here
      */
     @SuppressWarnings("ArrayRecordComponent") // shared with the message, to avoid a copy
-    public record Value(byte[] payload, int bytes, long atMillis, QoS qos, boolean retain, String clientId) {
+    public record Value(
+            byte[] payload, int bytes, long atMillis, QoS qos, boolean retain, String clientId, Properties properties) {
         private int longPayloadBytes() {
-            return payload.length > SHORT_PAYLOAD_BYTES ? payload.length : 0;
+            return (payload.length > SHORT_PAYLOAD_BYTES ? payload.length : 0) + bytesOf(properties);
         }
     }
 
@@ -169,9 +175,18 @@ public final class LiveTopics {
                 message.publishedAtMillis(),
                 message.qos(),
                 message.retain(),
-                clientId);
+                clientId,
+                max == PAYLOAD_BYTES_MAX && bytesOf(message.properties()) <= max
+                        ? message.properties()
+                        : Properties.EMPTY);
         payloadBytesFree -= value.longPayloadBytes();
         return value;
+    }
+
+    private static int bytesOf(Properties properties) {
+        return properties.isEmpty()
+                ? 0
+                : properties.sizeBytes() + PROPERTY_BYTES * properties.entries().size();
     }
 
     /** Returns the number of messages whose topics exceeded the memory limit. */

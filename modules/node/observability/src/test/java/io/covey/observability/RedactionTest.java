@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.Redaction;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import java.util.Set;
@@ -44,7 +45,7 @@ class RedactionTest {
     }
 
     private static RedactedClient client(String userName) {
-        return new RedactedClient("lamp", userName, "10.0.0.7:1", ProtocolVersion.V5, "tcp");
+        return new RedactedClient("lamp", Identity.unverified(userName), "10.0.0.7:1", ProtocolVersion.V5, "tcp");
     }
 
     @Test

@@ -137,6 +137,12 @@ final class RulePermissions implements Permissions {
         return current == null ? withoutRules.whyHidden(topic) : why(current.decide(topic, Operation.RECEIVE));
     }
 
+    @Override
+    public @Nullable String whyNotPublish(String topic) {
+        ClientRules current = own();
+        return current == null ? null : why(current.decide(topic, Operation.publish(QoS.AT_LEAST_ONCE, false)));
+    }
+
     /** Performs the check that a connection performs, and names the deciding rule. */
     AccessRules.CheckResult test(boolean publishes, String topic, QoS qos, boolean retain) {
         String filter = publishes ? topic : TopicFilters.plainFilter(topic);

@@ -19,6 +19,7 @@ import io.covey.config.Configuration;
 import io.covey.config.UnusableFileException;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import java.nio.file.Path;
@@ -52,6 +53,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     private final ClusterAccounts accounts;
     private final boolean bindsSessions;
+
+    /** Whether no listener has an authentication method. */
+    private final boolean isOpen;
+
     private final AccessControl access;
     private final AuthThreadPool threads;
     private final ScheduledExecutorService refresher =
@@ -101,6 +106,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 .distinct()
                 .toList();
         this.accounts = accounts;
+        this.isOpen = listenerPolicies().stream().allMatch(policy -> policy.anonymous() == AnonymousAccess.ALL);
         this.access = access;
         this.threads = threads;
         refreshLater();
@@ -144,7 +150,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             if (first != null) {
                 return new EnhancedAuthSession(
                         () -> Objects.requireNonNullElse(each.dialogue(method, client), first),
-                        (reply, answer) -> answer(reply, client, answer));
+                        (reply, answer) -> answer(reply, each, client, answer));
             }
         }
         return null;
@@ -157,14 +163,14 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private void ask(int next, AuthRequest client, Consumer<AuthenticationStep> answer) {
         List<AuthProvider> methods = policy(client).methods();
         if (next == methods.size()) {
-            answer(AuthExchange.Reply.end(ofNobody(client)), client, answer);
+            answer(AuthExchange.Reply.end(ofNobody(client)), null, client, answer);
             return;
         }
         methods.get(next).check(client, verdict -> {
             if (verdict instanceof AuthResult.Unknown) {
                 ask(next + 1, client, answer);
             } else {
-                answer(AuthExchange.Reply.end(verdict), client, answer);
+                answer(AuthExchange.Reply.end(verdict), methods.get(next), client, answer);
             }
         });
     }
@@ -180,40 +186,61 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return anonymous == AnonymousAccess.ALL ? AuthResult.accepted(null) : AuthResult.refused("");
     }
 
-    private void answer(AuthExchange.Reply reply, AuthRequest client, Consumer<AuthenticationStep> answer) {
+    /** @param provider the one that has decided, or null if none knows the client */
+    private void answer(
+            AuthExchange.Reply reply,
+            @Nullable AuthProvider provider,
+            AuthRequest client,
+            Consumer<AuthenticationStep> answer) {
         if (reply.verdict() instanceof AuthResult.Accepted accepted) {
-            if (claimsOtherUsersId(client, accepted)) {
-                answer.accept(
-                        AuthenticationStep.refused(
-                                ReasonCode.NOT_AUTHORIZED,
-                                "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires"));
-                return;
-            }
-            ClientIdentity identity = identity(client, accepted);
-            String user = accepted.userName() == null ? client.userName() : accepted.userName();
-            String ban = accounts.ban(identity.clientId(), user, identity.address());
-            if (ban != null) {
-                answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
-                return;
-            }
-            Credential revocable = untilRevoked(accepted.credential(), identity, user);
-            Credential credential = client.connect().will() == null
-                    ? revocable
-                    : new WillAcl.Identified(revocable, client.peer().listener(), identity);
-            access.ofListener(client.peer().listener()).permit(identity, permissions -> {
-                if (permissions == null) {
-                    answer.accept(AuthenticationStep.refused(
-                            ReasonCode.SERVER_UNAVAILABLE,
-                            "the authorization service (access.http.url) did not return the client's rules"));
-                } else {
-                    answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
-                            .identifiedBy(credential, sessionUser(accepted))
-                            .verifiedAs(identity.userName()));
-                }
-            });
+            ClusterAccounts.User stored = storedUser(accepted.userName());
+            ClientIdentity subject = withStored(subject(client, accepted), stored);
+            Identity identity = provider == null && isOpen
+                    ? ReportedIdentity.unchecked(subject, client)
+                    : ReportedIdentity.verified(
+                            subject, client, provider == null ? "" : provider.nameFor(subject.userName()));
+            admit(reply, accepted, subject, stored, client, step -> answer.accept(step.withIdentity(identity)));
         } else if (reply.verdict() instanceof AuthResult.Refused refused) {
-            answer.accept(AuthenticationStep.refused(refused.reason(), refused.why()));
+            String method = provider == null ? "" : provider.nameFor(client.userName());
+            answer.accept(AuthenticationStep.refused(refused.reason(), refused.why())
+                    .withIdentity(ReportedIdentity.refused(client, method)));
         }
+    }
+
+    /** Applies bans and gets the permissions of an authenticated client. */
+    private void admit(
+            AuthExchange.Reply reply,
+            AuthResult.Accepted accepted,
+            ClientIdentity subject,
+            ClusterAccounts.@Nullable User stored,
+            AuthRequest client,
+            Consumer<AuthenticationStep> answer) {
+        if (claimsOtherUsersId(client, accepted)) {
+            answer.accept(AuthenticationStep.refused(
+                    ReasonCode.NOT_AUTHORIZED,
+                    "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires"));
+            return;
+        }
+        String user = accepted.userName() == null ? client.userName() : accepted.userName();
+        String ban = accounts.ban(subject.clientId(), user, subject.address());
+        if (ban != null) {
+            answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
+            return;
+        }
+        Credential revocable = untilRevoked(accepted.credential(), subject, user, attributesOf(stored));
+        Credential credential = client.connect().will() == null
+                ? revocable
+                : new WillAcl.Identified(revocable, client.peer().listener(), subject);
+        access.ofListener(client.peer().listener()).permit(subject, permissions -> {
+            if (permissions == null) {
+                answer.accept(AuthenticationStep.refused(
+                        ReasonCode.SERVER_UNAVAILABLE,
+                        "the authorization service (access.http.url) did not return the client's rules"));
+            } else {
+                answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
+                        .identifiedBy(credential, sessionUser(accepted)));
+            }
+        });
     }
 
     /**
@@ -226,26 +253,62 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(accepted.userName());
     }
 
-    /** Extends a provider's credential, so that a ban or a change of the user's rules also revokes it. */
-    private Credential untilRevoked(Credential credential, ClientIdentity client, @Nullable String user) {
+    /** Extends a provider's credential, so that a ban or a change of the user's rules or attributes also revokes it. */
+    private Credential untilRevoked(
+            Credential credential, ClientIdentity client, @Nullable String user, Map<String, String> storedAttributes) {
         return () -> {
             String ban = accounts.ban(client.clientId(), user, client.address());
             String reason = ban == null ? credential.revocation() : ban;
             if (reason != null) {
                 return reason;
             }
-            return Objects.equals(
-                            accounts.rules(client.userName()),
-                            client.attributes().get(ClientIdentity.RULES))
-                    ? null
-                    : "the user's ACL rules have changed";
+            ClusterAccounts.User stored = storedUser(client.userName());
+            if (!Objects.equals(
+                    stored == null ? null : stored.rules(), client.attributes().get(ClientIdentity.RULES))) {
+                return "the user's ACL rules have changed";
+            }
+            return attributesOf(stored).equals(storedAttributes) ? null : "the user's attributes have changed";
         };
+    }
+
+    private ClusterAccounts.@Nullable User storedUser(@Nullable String name) {
+        return name == null ? null : accounts.user(name);
+    }
+
+    private static Map<String, String> attributesOf(ClusterAccounts.@Nullable User stored) {
+        return stored == null ? Map.of() : stored.attributes();
     }
 
     /** Returns whether a client can connect to any listener without credentials. */
     public boolean allowsAnonymous() {
-        Collection<Policy> policies = listeners.isEmpty() ? List.of(nodeWide) : listeners.values();
-        return policies.stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
+        return listenerPolicies().stream().anyMatch(policy -> policy.anonymous() != AnonymousAccess.NONE);
+    }
+
+    private Collection<Policy> listenerPolicies() {
+        return listeners.isEmpty() ? List.of(nodeWide) : listeners.values();
+    }
+
+    /** Returns whether a client can connect to a listener without credentials. */
+    public boolean allowsAnonymous(String listener) {
+        return listeners.getOrDefault(listener, nodeWide).anonymous() != AnonymousAccess.NONE;
+    }
+
+    /** Returns the names of a listener's authentication methods, in the order in which they are tried. */
+    public List<String> methods(String listener) {
+        return listeners.getOrDefault(listener, nodeWide).methods().stream()
+                .flatMap(method -> method instanceof PasswordFileAuthProvider passwords
+                        ? passwords.names().stream()
+                        : Stream.of(method.name()))
+                .toList();
+    }
+
+    /** Returns the names of the node-wide methods that are not asked about a user who has a stored password. */
+    public List<String> methodsAfterStoredUsers() {
+        return nodeWide.methods().stream()
+                .dropWhile(method -> !(method instanceof PasswordFileAuthProvider))
+                .skip(1)
+                .map(AuthProvider::name)
+                .toList();
     }
 
     /** Returns the users of the node-wide password file, which are none if no file is configured. */
@@ -281,20 +344,26 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return bindsSessions ? Objects.requireNonNullElse(accepted.userName(), "") : null;
     }
 
-    private ClientIdentity identity(AuthRequest client, AuthResult.Accepted accepted) {
+    private static ClientIdentity subject(AuthRequest client, AuthResult.Accepted accepted) {
         Map<String, String> attributes =
                 new HashMap<>(CertificateAttributes.of(client.peer().certificate()));
         attributes.putAll(accepted.attributes());
-        return withStoredRules(new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes));
+        return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
     }
 
-    /** Returns the identity with the current rules of its stored user, whichever provider has authenticated it. */
+    /** Returns the client with the current rules and attributes of its stored user, whichever method has accepted it. */
     public ClientIdentity withStoredRules(ClientIdentity client) {
-        String rules = accounts.rules(client.userName());
-        if (Objects.equals(rules, client.attributes().get(ClientIdentity.RULES))) {
+        return withStored(client, storedUser(client.userName()));
+    }
+
+    private static ClientIdentity withStored(ClientIdentity client, ClusterAccounts.@Nullable User stored) {
+        String rules = stored == null ? null : stored.rules();
+        if (Objects.equals(rules, client.attributes().get(ClientIdentity.RULES))
+                && attributesOf(stored).isEmpty()) {
             return client;
         }
         Map<String, String> attributes = new HashMap<>(client.attributes());
+        attributes.putAll(attributesOf(stored));
         attributes.compute(ClientIdentity.RULES, (name, previous) -> rules);
         return new ClientIdentity(client.clientId(), client.userName(), client.address(), attributes);
     }

@@ -20,6 +20,11 @@ final class CertificateAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "certificate";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         Peer peer = client.peer();
         boolean proved =

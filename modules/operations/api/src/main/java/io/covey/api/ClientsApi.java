@@ -63,7 +63,7 @@ public final class ClientsApi {
     public record ClientSelector(
             @Doc("a substring of the client id, or a pattern for the whole id if it contains *") @Nullable
                     String clientId,
-            @Doc("a substring of the User Name, or a pattern if it contains *") @Nullable String user,
+            @Doc("a substring of the authenticated user, or a pattern if it contains *") @Nullable String user,
             @Doc("a prefix of the client's address, such as 10.1.") @Nullable String address,
             @Doc("the name of the listener") @Nullable String listener,
             @Doc("the MQTT version") @OneOf({"3.1", "3.1.1", "5.0"}) @Nullable String protocol,
@@ -117,10 +117,14 @@ public final class ClientsApi {
 
     /** The latest connection of a client. */
     public record ClientContact(
-            @Doc("the User Name of the last connection; null if the client sent none or the connection is "
+            @Doc("the authenticated user of the last connection; null if the client is anonymous or the connection is "
                             + "in no node's history")
                     @Nullable
                     String user,
+            @Doc("the User Name in CONNECT, which the credentials need not prove") @OmitIfNull @Nullable
+                    String claimedUser,
+            @Doc("the authentication method that accepted the client") @OmitIfNull @Nullable String authMethod,
+            @Doc("the attributes of the authenticated client") @OmitIfNull @Nullable Map<String, String> attributes,
             @Doc("address and port of the last connection, if known") @Nullable String address,
             @Doc("the listener of the last connection, if known") @Nullable String listener,
             @Doc("the MQTT version of the last connection, if known") @Nullable String protocol,

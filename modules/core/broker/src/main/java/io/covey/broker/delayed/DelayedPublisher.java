@@ -19,6 +19,7 @@ import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.HashMap;
@@ -207,7 +208,11 @@ public final class DelayedPublisher {
         public SinkInput sinkInput(Publication input) {
             DelayedMessage delayed = effect.delayed();
             return new SinkInput(
-                    input.message, delayed.clientId(), delayed.userName(), delayed.peerAddress(), List.of());
+                    input.message,
+                    delayed.clientId(),
+                    Identity.decode(delayed.identity()),
+                    delayed.peerAddress(),
+                    List.of());
         }
 
         @Override

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Utf8;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Renders a client event as a JSON object with EMQX's field names. An unknown value is null. */
@@ -24,7 +27,7 @@ final class EventJson {
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
         json.text("clientid", event.clientId());
-        json.text("username", client == null ? null : client.userName());
+        json.identity(client == null ? Identity.NONE : Identity.decode(client.identity()));
         json.text("peername", client == null ? null : client.peerAddress());
         json.text("peerhost", client == null ? null : host(client.peerAddress()));
         json.detail(event);
@@ -35,6 +38,23 @@ final class EventJson {
         json.value("epoch", event.epoch() == 0 ? null : event.epoch());
         json.value("timestamp", event.timeMillis());
         return json.out.append('}').toString().getBytes(UTF_8);
+    }
+
+    private void identity(Identity identity) {
+        text("username", identity.user());
+        text("claimed_username", identity.claimedUser());
+        if (!identity.attributes().isEmpty()) {
+            name("client_attrs");
+            char separator = '{';
+            for (Map.Entry<String, String> attribute : new TreeMap<>(identity.attributes()).entrySet()) {
+                out.append(separator);
+                quote(attribute.getKey());
+                out.append(':');
+                quote(attribute.getValue());
+                separator = ',';
+            }
+            out.append('}');
+        }
     }
 
     private void detail(ClientEvent event) {

@@ -18,6 +18,7 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -164,9 +165,13 @@ public final class EventPublisher implements Publication.Owner {
         ClientEvent event = eventAt(publication.token);
         ClientDetails client = event.client();
         return client == null
-                ? new SinkInput(publication.message, event.clientId(), "", "", List.of())
+                ? new SinkInput(publication.message, event.clientId(), Identity.NONE, "", List.of())
                 : new SinkInput(
-                        publication.message, event.clientId(), client.userName(), client.peerAddress(), List.of());
+                        publication.message,
+                        event.clientId(),
+                        Identity.decode(client.identity()),
+                        client.peerAddress(),
+                        List.of());
     }
 
     @Override

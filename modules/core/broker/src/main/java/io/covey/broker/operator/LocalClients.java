@@ -11,6 +11,7 @@ import io.covey.bucket.query.Ranking;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.Subscription;
@@ -100,7 +101,8 @@ public final class LocalClients {
                 connection == null ? null : connection.managed().permissions();
         answer.accept(new TopicDiagnostics(
                 permissions != null,
-                connection == null ? "" : connection.name().verifiedUser(),
+                connection == null ? Identity.NONE : connection.name().identity(),
+                permissions == null ? null : permissions.whyNotPublish(topic),
                 permissions == null ? null : permissions.whyNotSubscribe(topic),
                 permissions == null ? null : permissions.whyNotReceive(topic),
                 routes.hasPublished(topic),

@@ -1,5 +1,6 @@
 package io.covey.broker.operator;
 
+import io.covey.protocol.Identity;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * One shard's diagnostics for a client and a topic.
  *
  * @param hasConnection whether the client is connected to the shard
- * @param verifiedUser the authenticated user of the connection, or the empty string
+ * @param identity that of the connection
+ * @param publishForbidden like {@code subscribeForbidden}, for publishing to the topic at QoS 1
  * @param subscribeForbidden the ACL rule that denies subscribing to the topic, or the empty string if no rule allows
  *     it; null if it is allowed or the client is not connected
  * @param receiveForbidden like {@code subscribeForbidden}, for receiving the topic's messages
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record TopicDiagnostics(
         boolean hasConnection,
-        String verifiedUser,
+        Identity identity,
+        @Nullable String publishForbidden,
         @Nullable String subscribeForbidden,
         @Nullable String receiveForbidden,
         boolean published,

@@ -196,7 +196,7 @@ public final class Admission {
         Violation violation = checkProtocol(source, publication.message);
         MessageValidator content = violation == null ? validatorOf(publication.message) : null;
         return content != null && hasNewContent(source)
-                ? content.validate(publication.owner.validationInput(publication), tracing.get())
+                ? content.validate(publication.owner.sinkInput(publication), tracing.get())
                 : violation;
     }
 
@@ -216,7 +216,7 @@ public final class Admission {
         return content == null
                 ? null
                 : content.validate(
-                        new SinkInput(will, clientId, client.verifiedUser(), client.remoteAddress(), List.of()),
+                        new SinkInput(will, clientId, client.identity(), client.remoteAddress(), List.of()),
                         tracing.get());
     }
 

@@ -64,10 +64,6 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Receives the progress of a publication. All results have been confirmed by the backups. */
     public interface Owner {
-        /** Returns the publish as validations see it: with the verified user instead of the User Name. */
-        default SinkInput validationInput(Publication publication) {
-            return sinkInput(publication);
-        }
 
         /** The publisher's bucket has assigned the message a number. */
         void numbered(Publication publication, Result.Qos2Received number);

@@ -41,6 +41,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private final SessionHandle session;
     private final Publisher connection;
     private final PublishResponses responses;
+    private final ShardStatus status;
     private final ShardClock clock;
     private final TimerWheel wheel;
     private final ClientConnection wire;
@@ -90,6 +91,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             PendingWills wills) {
         this.session = session;
         this.connection = connection;
+        this.status = status;
         this.responses = new PublishResponses(session, connection, clock, status, wire);
         this.clock = clock;
         this.wheel = wheel;
@@ -307,7 +309,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         }
         ClientName client = session.name();
         Command store = new DelayedCommand.Store(
-                new DelayedMessage(session.clientId(), client.userName(), client.remoteAddress(), publication.message),
+                new DelayedMessage(
+                        session.clientId(),
+                        status.encode(client.identity()),
+                        client.remoteAddress(),
+                        publication.message),
                 publication.delaySeconds,
                 limits.sessionSettings().extensions().delayed().partitionMessagesMax(),
                 origin);
@@ -345,17 +351,10 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     }
 
     @Override
-    public SinkInput validationInput(Publication publication) {
-        ClientName client = session.name();
-        return new SinkInput(
-                publication.message, publication.publisher, client.verifiedUser(), client.remoteAddress(), List.of());
-    }
-
-    @Override
     public SinkInput sinkInput(Publication publication) {
         ClientName client = session.name();
         return new SinkInput(
-                publication.message, publication.publisher, client.userName(), client.remoteAddress(), List.of());
+                publication.message, publication.publisher, client.identity(), client.remoteAddress(), List.of());
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.covey.broker.runtime;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.ControlPlane;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
+import io.covey.protocol.Identity;
 import java.util.function.Consumer;
 
 /** Whether a shard may serve: it is running, and its node holds the lease. Confined to the shard's event loop. */
@@ -64,6 +66,11 @@ public final class ShardStatus {
     /** Returns whether the cluster has reached a format version. */
     public boolean hasFormat(int version) {
         return state.members().formatVersion() >= version;
+    }
+
+    /** Returns as much of an identity as every node of the cluster can read. */
+    public String encode(Identity identity) {
+        return hasFormat(FormatVersion.STORED_IDENTITIES) ? identity.encode() : identity.user();
     }
 
     public boolean isStopping() {

@@ -4,7 +4,6 @@ import io.covey.broker.delivery.UnreadMemoryBudget;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.DropReport;
@@ -13,6 +12,7 @@ import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.connection.spi.OpenRequest;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
@@ -39,7 +39,6 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     private final WireOutput output;
     private final ClientReceiver receiver;
     private String clientId = "";
-    private String userName = "";
     private @Nullable ProtocolVersion version;
     private @Nullable Map<ConnectionEvent, Long> drops;
 
@@ -72,7 +71,6 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     public void authenticate(Connect connect, String effectiveId) {
         clientId = connect.clientId();
         version = connect.version();
-        userName = Redaction.userName(Objects.requireNonNullElse(connect.userName(), ""), false);
         client.opening().authenticate(connect.withClientId(effectiveId));
     }
 
@@ -103,7 +101,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
         return new ClientDetails(
                 node,
                 output.listener(),
-                userName,
+                client.opening().storedIdentity(),
                 output.remoteAddress(),
                 output.localAddress(),
                 connectedAtMillis,
@@ -239,13 +237,13 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public String verifiedUser() {
-        return client.opening().verifiedUser();
+    public Identity identity() {
+        return client.opening().identity();
     }
 
     @Override
     public String userName() {
-        return userName;
+        return identity().claimedUser();
     }
 
     @Override

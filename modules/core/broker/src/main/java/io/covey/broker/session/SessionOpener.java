@@ -5,6 +5,7 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.Authenticator;
+import io.covey.broker.spi.Redaction;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -16,6 +17,7 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.connection.spi.OpenRequest;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Auth;
 import io.covey.protocol.packet.Connect;
@@ -55,7 +57,7 @@ public final class SessionOpener {
 
     private Credential credential = Credential.IRREVOCABLE;
     private @Nullable String sessionUser;
-    private String verifiedUser = "";
+    private Identity identity = Identity.NONE;
     private long kickedUpTo = -1;
     private long waitingSinceMicros = -1;
     private long untilMillis = Long.MAX_VALUE;
@@ -105,6 +107,7 @@ public final class SessionOpener {
 
     /** Authenticates a CONNECT. */
     void authenticate(Connect connect) {
+        identity = Identity.unverified(Redaction.userName(Objects.requireNonNullElse(connect.userName(), ""), false));
         answerWithin(AUTHENTICATED_MILLIS_MAX);
         authentication().begin(connect);
     }
@@ -128,8 +131,13 @@ public final class SessionOpener {
         refusal = cause;
     }
 
-    String verifiedUser() {
-        return verifiedUser;
+    Identity identity() {
+        return identity;
+    }
+
+    /** Returns the identity in the form that buckets store. */
+    String storedIdentity() {
+        return status.encode(identity);
     }
 
     /** Returns why the CONNECT was refused. Distinguishes the causes that share the reason code Not Authorized. */
@@ -149,10 +157,13 @@ public final class SessionOpener {
             untilMillis = Long.MAX_VALUE;
             refusal = step.why();
             authenticationResult = step.reason();
+            // A client whose re-authentication fails is still the user that it was.
+            if (step.identity() != null && (step.reason() == ReasonCode.SUCCESS || number == 0)) {
+                identity = step.identity();
+            }
             if (step.reason() == ReasonCode.SUCCESS) {
                 credential = step.credential();
                 sessionUser = step.sessionUser();
-                verifiedUser = step.verifiedUser();
                 if (closeIfRevoked()) { // revoked while the authenticator was checking it
                     return;
                 }
@@ -215,8 +226,7 @@ public final class SessionOpener {
     private @Nullable Will withSender(@Nullable Will will) {
         return will == null || !status.hasFormat(FormatVersion.WILL_SENDERS)
                 ? will
-                : will.withSender(
-                        new Will.Sender(client.name().userName(), output.remoteAddress(), credential.subject()));
+                : will.withSender(new Will.Sender(storedIdentity(), output.remoteAddress(), credential.subject()));
     }
 
     private void ask(Command.OpenSession command) {

@@ -1,5 +1,6 @@
 package io.covey.broker.spi;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.ProtocolVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,12 @@ public interface ClientName {
     /** Returns the client id, or the empty string before CONNECT. */
     String clientId();
 
-    /** Returns the User Name, or the empty string if there is none. */
+    /** Returns the User Name that the client has claimed, or the empty string if there is none. */
     String userName();
 
-    /** Returns the authenticated user that the ACL sees, or the empty string if there is none. */
-    default String verifiedUser() {
-        return "";
+    /** Returns who the client is, as far as authentication has established it. */
+    default Identity identity() {
+        return Identity.unverified(userName());
     }
 
     /** Returns the client's address and port. */

@@ -15,6 +15,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -117,8 +118,13 @@ public final class WillDelivery {
         @Override
         public SinkInput sinkInput(Publication will) {
             return sender == null
-                    ? new SinkInput(will.message, will.publisher, "", "", List.of())
-                    : new SinkInput(will.message, will.publisher, sender.userName(), sender.peerAddress(), List.of());
+                    ? new SinkInput(will.message, will.publisher, Identity.NONE, "", List.of())
+                    : new SinkInput(
+                            will.message,
+                            will.publisher,
+                            Identity.decode(sender.identity()),
+                            sender.peerAddress(),
+                            List.of());
         }
 
         @Override

@@ -27,6 +27,7 @@ import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Credential;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -149,7 +150,7 @@ class AdmissionTest {
                         seen.get(0).message().expiresAtMillis()
                                 == seen.get(0).message().publishedAtMillis() + 1_000L * EXPIRY_SECONDS;
                     case IDENTITY ->
-                        seen.get(0).userName().equals("ann")
+                        seen.get(0).identity().user().equals("ann")
                                 && seen.get(0).peerAddress().equals(ADDRESS);
                     case TRACING ->
                         trace.all.contains("device has " + (source == WILL ? "Will" : source) + " " + topic)
@@ -316,8 +317,8 @@ class AdmissionTest {
 
     private void republish(Message... messages) {
         List<SinkPort.Republished> items = IntStream.range(0, messages.length)
-                .mapToObj(i ->
-                        new SinkPort.Republished(i + 1L, new SinkInput(messages[i], "device", "", "", List.of("copy"))))
+                .mapToObj(i -> new SinkPort.Republished(
+                        i + 1L, new SinkInput(messages[i], "device", Identity.NONE, "", List.of("copy"))))
                 .toList();
         cluster.time.turn(
                 () -> node.node.sinkPorts().get(0).republish("$sink/copy/0", items, new SinkPort.RepublishCallback() {

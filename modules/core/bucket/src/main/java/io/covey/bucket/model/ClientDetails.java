@@ -8,14 +8,14 @@ import io.covey.protocol.ByteWriter;
  * complete.
  *
  * @param node the name of the node that has the connection
- * @param userName empty if the client has none
+ * @param identity the result of {@link io.covey.protocol.Identity#encode}
  * @param peerAddress the client's address and port
  * @param localAddress the address and port that the client connected to, or the empty string for an in-process client
  */
 public record ClientDetails(
         String node,
         String listener,
-        String userName,
+        String identity,
         String peerAddress,
         String localAddress,
         long connectedAtMillis,
@@ -39,12 +39,12 @@ public record ClientDetails(
     /** Returns the estimated heap size. Snapshots record the total, so the formula must not change. */
     public long bytes() {
         return BYTES
-                + 2L * (node.length() + listener.length() + userName.length())
+                + 2L * (node.length() + listener.length() + identity.length())
                 + 2L * (peerAddress.length() + localAddress.length());
     }
 
     public ByteWriter write(ByteWriter out) {
-        out.string(node).string(listener).string(userName).string(peerAddress).string(localAddress);
+        out.string(node).string(listener).string(identity).string(peerAddress).string(localAddress);
         out.i64(connectedAtMillis)
                 .u8(options.protocolLevel)
                 .bool(options.bridge)

@@ -7,10 +7,10 @@ import io.covey.protocol.Message;
 /**
  * A message of a delayed publish, with the publisher as the rules of sinks see it.
  *
- * @param userName empty if the publisher has none
+ * @param identity the result of {@link io.covey.protocol.Identity#encode}
  * @param message has the target topic
  */
-public record DelayedMessage(String clientId, String userName, String peerAddress, Message message) {
+public record DelayedMessage(String clientId, String identity, String peerAddress, Message message) {
     private static final int OWN_BYTES = 192;
 
     /** Returns the message as it is published at this time, which starts its Message Expiry Interval. */
@@ -20,7 +20,7 @@ public record DelayedMessage(String clientId, String userName, String peerAddres
                 : nowMillis + message.expiresAtMillis() - message.publishedAtMillis();
         return new DelayedMessage(
                 clientId,
-                userName,
+                identity,
                 peerAddress,
                 new Message(
                         message.topic(),
@@ -34,11 +34,11 @@ public record DelayedMessage(String clientId, String userName, String peerAddres
 
     /** Returns the estimated size in bytes. */
     public long bytes() {
-        return OWN_BYTES + 2L * (clientId.length() + userName.length() + peerAddress.length()) + message.sizeBytes();
+        return OWN_BYTES + 2L * (clientId.length() + identity.length() + peerAddress.length()) + message.sizeBytes();
     }
 
     public ByteWriter write(ByteWriter out) {
-        message.write(out.string(clientId).string(userName).string(peerAddress));
+        message.write(out.string(clientId).string(identity).string(peerAddress));
         return out;
     }
 

@@ -66,6 +66,12 @@ public final class FormatVersion {
     /** The rows of a sink carry the expiry time of their source. */
     public static final int EXPIRING_ROWS = 11;
 
+    /** Wills, delayed messages and client events store the claimed user name and the attributes of their client. */
+    public static final int STORED_IDENTITIES = 11;
+
+    /** API tokens can have the roles monitor and publish, which an earlier release would take for read. */
+    public static final int SCOPED_TOKENS = 11;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 11;
 

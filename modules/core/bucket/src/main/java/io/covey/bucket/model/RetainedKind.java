@@ -10,4 +10,9 @@ public enum RetainedKind {
     public static RetainedKind of(String topic) {
         return topic.startsWith(AdminRecords.PREFIX) ? ADMIN_RECORD : MESSAGE;
     }
+
+    /** Returns whether a bridge stores its state in this message. Only a filter that names the prefix finds it. */
+    public static boolean isBridgeState(String topic) {
+        return topic.startsWith("$bridge/");
+    }
 }

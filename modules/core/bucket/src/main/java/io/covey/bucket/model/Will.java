@@ -20,19 +20,19 @@ public record Will(Message message, long delaySeconds, long expirySeconds, @Null
     /**
      * The client of a will, as the rules of sinks and the ACL need it after the connection has closed.
      *
-     * @param userName the User Name in CONNECT, or the empty string
+     * @param identity the result of {@link io.covey.protocol.Identity#encode}
      * @param subject the authenticator's description of the client; empty if no ACL applies to it
      */
-    public record Sender(String userName, String peerAddress, String subject) {
+    public record Sender(String identity, String peerAddress, String subject) {
         private static final int OWN_BYTES = 144;
 
         /** Returns the estimated heap size. Snapshots record the total, so the formula must not change. */
         public long bytes() {
-            return (long) OWN_BYTES + userName.length() + peerAddress.length() + subject.length();
+            return (long) OWN_BYTES + identity.length() + peerAddress.length() + subject.length();
         }
 
         public void write(ByteWriter out) {
-            out.string(userName).string(peerAddress).string(subject);
+            out.string(identity).string(peerAddress).string(subject);
         }
 
         public static Sender read(ByteReader in) {

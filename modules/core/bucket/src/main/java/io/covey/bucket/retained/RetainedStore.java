@@ -73,6 +73,7 @@ public final class RetainedStore {
     private final ShapeRoute shapes;
     private long version;
     private long bytes;
+    private int bridgeStates;
 
     public RetainedStore(MemoryAccount memoryAccount, DeduplicationTable origins, RouteCounts routes) {
         this.shapes = new ShapeRoute(index, routes);
@@ -225,7 +226,7 @@ public final class RetainedStore {
             int slash = topic.indexOf('/', level.prefix().length());
             String path = slash < 0 ? topic : topic.substring(0, slash);
             int count = cursor.skipTo(path + RetainedScan.BELOW_ALL);
-            if (RetainedKind.of(topic) == RetainedKind.MESSAGE) {
+            if (RetainedKind.of(topic) == RetainedKind.MESSAGE && !RetainedKind.isBridgeState(topic)) {
                 String name = path.substring(level.prefix().length());
                 branches.add(new RankedQuery.Branch(name, slash < 0, slash < 0 ? count - 1 : count));
             }
@@ -257,6 +258,11 @@ public final class RetainedStore {
     /** Returns the administrative records, which {@link #size} and {@link #bytes} include. */
     public AdminRecordIndex admin() {
         return admin;
+    }
+
+    /** Returns the number of messages without the broker's own records. */
+    public int published() {
+        return values.size() - admin.size() - bridgeStates;
     }
 
     public int size() {
@@ -312,6 +318,7 @@ public final class RetainedStore {
         memoryAccount.add(value.bytes());
         memoryAccount.holdPayload(value.message());
         bytes += value.bytes();
+        bridgeStates += RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.add(value);
         }
@@ -324,6 +331,7 @@ public final class RetainedStore {
         memoryAccount.add(-value.bytes());
         memoryAccount.releasePayload(value.message());
         bytes -= value.bytes();
+        bridgeStates -= RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.remove(value);
         }

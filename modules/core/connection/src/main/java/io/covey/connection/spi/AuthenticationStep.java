@@ -1,5 +1,6 @@
 package io.covey.connection.spi;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import java.util.Arrays;
 import java.util.Objects;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     sufficient
  * @param credential the credential that the client used; not part of {@link #equals}
  * @param sessionUser the user to bind the session to: empty for an anonymous client, null if sessions are not bound
- * @param verifiedUser the user that the ACL sees, empty for an anonymous client; not part of {@link #equals}
+ * @param identity who the client is and which method has decided, or null if the authenticator checks nobody; not part
+ *     of {@link #equals}
  */
 public record AuthenticationStep(
         ReasonCode reason,
@@ -29,7 +31,7 @@ public record AuthenticationStep(
         String why,
         Credential credential,
         @Nullable String sessionUser,
-        String verifiedUser) {
+        @Nullable Identity identity) {
     /** The validity of an authentication that lasts for the whole connection. */
     public static final long NO_EXPIRY = Long.MAX_VALUE;
 
@@ -51,12 +53,12 @@ public record AuthenticationStep(
     /** Returns a successful result with Authentication Data and a limited validity. */
     public static AuthenticationStep success(byte @Nullable [] data, Permissions permissions, long validMillis) {
         return new AuthenticationStep(
-                ReasonCode.SUCCESS, data, permissions, validMillis, "", Credential.IRREVOCABLE, null, "");
+                ReasonCode.SUCCESS, data, permissions, validMillis, "", Credential.IRREVOCABLE, null, null);
     }
 
     /** Creates a step with unrestricted permissions and no expiry. */
     public AuthenticationStep(ReasonCode reason, byte @Nullable [] data) {
-        this(reason, data, Permissions.ALL, NO_EXPIRY, "", Credential.IRREVOCABLE, null, "");
+        this(reason, data, Permissions.ALL, NO_EXPIRY, "", Credential.IRREVOCABLE, null, null);
     }
 
     /** Returns a final result without data: Success, or a refusal with the given reason. */
@@ -66,18 +68,18 @@ public record AuthenticationStep(
 
     /** Returns a refusal with an explanation for the log. */
     public static AuthenticationStep refused(ReasonCode reason, String why) {
-        return new AuthenticationStep(reason, null, Permissions.ALL, NO_EXPIRY, why, Credential.IRREVOCABLE, null, "");
+        return new AuthenticationStep(
+                reason, null, Permissions.ALL, NO_EXPIRY, why, Credential.IRREVOCABLE, null, null);
     }
 
     /** Returns this step with the client's credential and the user to bind its session to. */
     public AuthenticationStep identifiedBy(Credential used, @Nullable String user) {
-        return new AuthenticationStep(reason, data, permissions, validMillis, why, used, user, verifiedUser);
+        return new AuthenticationStep(reason, data, permissions, validMillis, why, used, user, identity);
     }
 
-    /** Returns this step with the user that the credentials prove, which is null for an anonymous client. */
-    public AuthenticationStep verifiedAs(@Nullable String user) {
-        return new AuthenticationStep(
-                reason, data, permissions, validMillis, why, credential, sessionUser, user == null ? "" : user);
+    /** Returns this step with the identity that the client was accepted or refused as. */
+    public AuthenticationStep withIdentity(Identity found) {
+        return new AuthenticationStep(reason, data, permissions, validMillis, why, credential, sessionUser, found);
     }
 
     /** Returns a challenge, which continues an enhanced authentication. */

@@ -72,6 +72,15 @@ public interface Permissions {
         return mayReceive(topic) ? null : "";
     }
 
+    /**
+     * Explains to an operator why the client may not publish to a topic at QoS 1.
+     *
+     * @return null if allowed; otherwise the denying rule, or the empty string
+     */
+    default @Nullable String whyNotPublish(String topic) {
+        return mayPublish(topic, QoS.AT_LEAST_ONCE, false) ? null : "";
+    }
+
     /** Returns whether an unauthorized publish closes the connection. Otherwise only the message is dropped. */
     default boolean disconnectsOnDeniedPublish() {
         return false;

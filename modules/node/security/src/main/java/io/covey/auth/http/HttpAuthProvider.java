@@ -56,6 +56,11 @@ public final class HttpAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "http";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         if (client.isAnonymous()) {
             answer.accept(AuthResult.unknown());

@@ -13,16 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import org.jose4j.jwa.AlgorithmConstraints;
-import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
-import org.jose4j.jwt.consumer.JwtConsumer;
-import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,32 +25,8 @@ import org.jspecify.annotations.Nullable;
  * expires. ACLs use the user in the token, since a client could send any user name with it.
  */
 public final class JwtAuthProvider implements AuthProvider {
-    /** The allowed clock skew between this node and the issuer. */
-    private static final int CLOCKS_DIFFER_SECONDS = 30;
 
     private static final long MILLIS_PER_SECOND = 1_000;
-
-    /**
-     * Matches a signed token; other passwords go to the next provider. The header is a JSON object, which starts with
-     * eyJ in Base64.
-     */
-    private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
-
-    private static final AlgorithmConstraints SIGNATURES = new AlgorithmConstraints(
-            AlgorithmConstraints.ConstraintType.PERMIT,
-            AlgorithmIdentifiers.HMAC_SHA256,
-            AlgorithmIdentifiers.HMAC_SHA384,
-            AlgorithmIdentifiers.HMAC_SHA512,
-            AlgorithmIdentifiers.RSA_USING_SHA256,
-            AlgorithmIdentifiers.RSA_USING_SHA384,
-            AlgorithmIdentifiers.RSA_USING_SHA512,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA256,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA384,
-            AlgorithmIdentifiers.RSA_PSS_USING_SHA512,
-            AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256,
-            AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
-            AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
-            AlgorithmIdentifiers.EDDSA);
 
     /** The Authentication Methods whose data is a token. Clients of Azure's brokers use the first. */
     private static final Set<String> METHODS = Set.of("OAUTH2-JWT", "JWT");
@@ -83,12 +54,17 @@ public final class JwtAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "jwt";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         String user = client.userName();
         String token = settings.inUserName
                 ? user == null ? "" : user
                 : new String(client.password(), StandardCharsets.ISO_8859_1);
-        if (FORM.matcher(token).matches()) {
+        if (JwtKeys.isToken(token)) {
             verify(token, client, answer);
         } else {
             answer.accept(AuthResult.unknown());
@@ -129,26 +105,12 @@ public final class JwtAuthProvider implements AuthProvider {
 
     private AuthResult verdict(String token, JwtKeys keys, AuthRequest client) {
         try {
-            return accepted(consumer(keys).processToClaims(token), client);
+            return accepted(keys.verify(token), client);
         } catch (InvalidJwtException invalid) {
-            return isOfOtherKey(invalid) ? OTHER_KEY : AuthResult.refused(why(invalid));
+            return JwtKeys.isOfOtherKey(invalid) ? OTHER_KEY : AuthResult.refused(why(invalid));
         } catch (MalformedClaimException invalid) {
             return AuthResult.refused(why(invalid));
         }
-    }
-
-    private static boolean isOfOtherKey(InvalidJwtException invalid) {
-        return invalid.hasErrorCode(ErrorCodes.SIGNATURE_INVALID) || invalid.hasErrorCode(ErrorCodes.MISCELLANEOUS);
-    }
-
-    private static JwtConsumer consumer(JwtKeys keys) {
-        return new JwtConsumerBuilder()
-                .setVerificationKeyResolver((signature, nesting) -> keys.keyOf(signature))
-                .setJwsAlgorithmConstraints(SIGNATURES)
-                .setRelaxVerificationKeyValidation() // secrets migrated from other brokers may be shorter than 256 bits
-                .setSkipDefaultAudienceValidation() // a ClaimRule checks the audience
-                .setAllowedClockSkewInSeconds(CLOCKS_DIFFER_SECONDS)
-                .build();
     }
 
     private AuthResult accepted(JwtClaims claims, AuthRequest client) throws MalformedClaimException {
@@ -174,7 +136,7 @@ public final class JwtAuthProvider implements AuthProvider {
                 : Math.max(
                         0,
                         end.getValueInMillis()
-                                + CLOCKS_DIFFER_SECONDS * MILLIS_PER_SECOND
+                                + JwtKeys.CLOCK_SKEW_SECONDS * MILLIS_PER_SECOND
                                 - System.currentTimeMillis());
     }
 

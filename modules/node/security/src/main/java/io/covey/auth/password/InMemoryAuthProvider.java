@@ -20,6 +20,11 @@ public final class InMemoryAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "embedded";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         String user = client.userName();
         String password = user == null ? null : passwords.get(user);

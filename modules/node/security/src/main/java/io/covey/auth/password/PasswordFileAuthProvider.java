@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * user enumeration.
  */
 public final class PasswordFileAuthProvider implements AuthProvider {
+    /** The name of the method that checks the passwords that the cluster stores. */
+    public static final String STORED = "stored-users";
+
     private static final String DELETED = "the user was deleted";
 
     /** Its slowest hash matches no password, and costs as much as that of a stored user. */
@@ -101,6 +104,17 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         return users().file;
     }
 
+    /** Returns the names of the methods that this provider combines, in the order in which they are tried. */
+    public List<String> names() {
+        return file == null || !accounts.hasPasswords() ? List.of(name()) : List.of(STORED, name());
+    }
+
+    @Override
+    public String nameFor(@Nullable String user) {
+        ClusterAccounts.User stored = user == null || file == null ? null : accounts.user(user);
+        return stored != null && (stored.isDeleted() || stored.hash() != null) ? STORED : name();
+    }
+
     /** Returns a user's effective password hash, or null for an unknown user. */
     private @Nullable String hashOf(String user) {
         ClusterAccounts.User stored = accounts.user(user);
@@ -108,6 +122,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
             return stored.hash();
         }
         return users().file.hashOf(user);
+    }
+
+    @Override
+    public String name() {
+        return file == null ? STORED : "password-file";
     }
 
     @Override

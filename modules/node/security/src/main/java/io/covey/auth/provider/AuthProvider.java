@@ -5,6 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** One authentication method. */
 public interface AuthProvider {
+    /** Returns the name of this method, as listings and the dashboard show it. */
+    String name();
+
+    /** Returns the name of the method that decides about a user, if this provider combines several. */
+    default String nameFor(@Nullable String user) {
+        return name();
+    }
+
     /**
      * Authenticates a client. Must not block.
      *

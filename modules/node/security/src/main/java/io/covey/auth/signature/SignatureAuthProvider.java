@@ -35,6 +35,11 @@ public final class SignatureAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "signature";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         String user = client.userName();
         String accessKey = user == null ? "" : accessKey(user);

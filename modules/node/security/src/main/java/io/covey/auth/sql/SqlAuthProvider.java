@@ -114,6 +114,11 @@ public final class SqlAuthProvider implements AuthProvider {
     }
 
     @Override
+    public String name() {
+        return "sql";
+    }
+
+    @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
         long now = System.nanoTime();
         AuthResult known = client.isAnonymous() ? AuthResult.unknown() : answers.find(client, now);
@@ -278,7 +283,9 @@ public final class SqlAuthProvider implements AuthProvider {
         String name = user.text("username");
         Map<String, String> attributes = new HashMap<>();
         for (String column : user.values().keySet()) {
-            boolean isFact = !StoredPassword.COLUMNS.contains(column) && !SqlRules.COLUMNS.contains(column);
+            boolean isFact = !StoredPassword.COLUMNS.contains(column)
+                    && !SqlRules.COLUMNS.contains(column)
+                    && (query.hasPassword() || !column.equals(StoredPassword.column(user.names())));
             if (isFact) {
                 attributes.put(
                         column, user.isBinary(column) ? JsonAttributes.UNUSABLE : String.valueOf(user.text(column)));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters clients by the endpoint of their latest connection. An empty string matches everything.
  *
- * @param user a wildcard pattern for the User Name
+ * @param user a wildcard pattern for the authenticated user
  * @param address a prefix of the remote address
  * @param protocol the MQTT version
  */

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -113,6 +114,9 @@ final class ClientEndpointLookup {
                     seen.connected(),
                     now - seen.ageMillis(),
                     endpoint.user(),
+                    endpoint.identity().claimedUser(),
+                    endpoint.identity().method(),
+                    new TreeMap<>(endpoint.identity().attributes()),
                     endpoint.address(),
                     endpoint.listener(),
                     ClientHistories.protocol(endpoint.version()),

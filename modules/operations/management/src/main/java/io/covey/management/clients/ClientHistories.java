@@ -109,6 +109,8 @@ public final class ClientHistories {
                         message.values(),
                         clientId,
                         endpoint.user(),
+                        endpoint.identity().claimedUser(),
+                        endpoint.identity().method(),
                         endpoint.address(),
                         endpoint.listener(),
                         protocol(endpoint.version()),

@@ -43,10 +43,13 @@ final class ClientViews {
 
     private static ClientContact contact(@Nullable LatestConnection latest, long clusterMillis) {
         if (latest == null) {
-            return new ClientContact(null, null, null, null, null, false, null);
+            return new ClientContact(null, null, null, null, null, null, null, null, false, null);
         }
         return new ClientContact(
                 emptyToNull(latest.user()),
+                emptyToNull(latest.claimedUser()),
+                emptyToNull(latest.authMethod()),
+                latest.attributes().isEmpty() ? null : latest.attributes(),
                 emptyToNull(latest.address()),
                 emptyToNull(latest.listener()),
                 latest.protocol(),

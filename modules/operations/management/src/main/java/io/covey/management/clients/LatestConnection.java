@@ -1,6 +1,7 @@
 package io.covey.management.clients;
 
 import io.covey.api.binding.OmitIfNull;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ record LatestConnection(
         boolean connected,
         long connectedAt,
         String user,
+        String claimedUser,
+        String authMethod,
+        Map<String, String> attributes,
         String address,
         String listener,
         @Nullable String protocol,

@@ -26,6 +26,7 @@ final class ActiveTraces implements NodeTracer.Sink {
 
     private final Vertx vertx;
     private final TraceSource source;
+    private final boolean hidesUserNames;
     private final Map<String, ActiveTrace> byId = new HashMap<>();
     private volatile TraceRecorder[] recorders = NONE;
 
@@ -38,7 +39,8 @@ final class ActiveTraces implements NodeTracer.Sink {
         }
     }
 
-    ActiveTraces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source) {
+    ActiveTraces(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, boolean hidesUserNames) {
+        this.hidesUserNames = hidesUserNames;
         this.vertx = vertx;
         this.source = source;
         clusterRpc.on(TracePoll.METHOD, this::answer);
@@ -85,7 +87,7 @@ final class ActiveTraces implements NodeTracer.Sink {
         boolean wereAny = recorders.length > 0;
         recorders = byId.values().stream().map(followed -> followed.recorder).toArray(TraceRecorder[]::new);
         if (wereAny != recorders.length > 0) {
-            source.traceBy(wereAny ? null : new NodeTracer(source.clusterMillis(), this));
+            source.traceBy(wereAny ? null : new NodeTracer(source.clusterMillis(), hidesUserNames, this));
         }
     }
 

@@ -11,6 +11,7 @@ import io.covey.connection.spi.ConnectionEvent;
 import io.covey.management.messages.OperatorClient;
 import io.covey.management.trace.TraceStep.Kind;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the broker's message and connection events to human-readable trace steps. Thread-safe. */
 final class NodeTracer implements Tracer {
     private final Sink steps;
+    private final boolean hidesUserNames;
     private final PendingPacketIds open = new PendingPacketIds();
     private final long startedMicros;
     private final long startedNanos = System.nanoTime();
@@ -45,7 +47,8 @@ final class NodeTracer implements Tracer {
     }
 
     /** @param clusterMillis the current cluster time */
-    NodeTracer(long clusterMillis, Sink steps) {
+    NodeTracer(long clusterMillis, boolean hidesUserNames, Sink steps) {
+        this.hidesUserNames = hidesUserNames;
         this.startedMicros = TimeUnit.MILLISECONDS.toMicros(clusterMillis);
         this.steps = steps;
     }
@@ -82,7 +85,14 @@ final class NodeTracer implements Tracer {
     public void connection(ClientName client, ConnectionEvent event, ReasonCode reason, String detail) {
         switch (event) {
             case CONNECTED ->
-                step(Kind.CONNECTED, client, "", TraceStep.NO_QOS, "", "connected to listener {}", client.listener());
+                step(
+                        Kind.CONNECTED,
+                        client,
+                        "",
+                        TraceStep.NO_QOS,
+                        "",
+                        "connected to listener {}",
+                        client.listener() + asUser(client));
             case CONNECT_REFUSED ->
                 step(
                         Kind.REFUSED,
@@ -105,6 +115,13 @@ final class NodeTracer implements Tracer {
                         TraceReasons.of(reason));
             default -> {} // traced with the message or the subscription
         }
+    }
+
+    private String asUser(ClientName client) {
+        Identity identity = client.identity();
+        return identity.verifiedUser().isEmpty()
+                ? ""
+                : " as user " + Redaction.userName(identity.user(), hidesUserNames) + " (" + identity.method() + ")";
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.covey.api.DiagnosisApi.TraceQuery;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
+import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
@@ -31,12 +32,13 @@ public final class TraceRoutes implements Routes {
     private int readers;
 
     /** Creates the route and registers the RPC handler through which this node contributes to all traces. */
-    public TraceRoutes(Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName) {
+    public TraceRoutes(
+            Vertx vertx, ClusterRpc clusterRpc, TraceSource source, String nodeName, boolean hidesUserNames) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.source = source;
         this.nodeName = nodeName;
-        new ActiveTraces(vertx, clusterRpc, source);
+        new ActiveTraces(vertx, clusterRpc, source, hidesUserNames);
     }
 
     @Override
@@ -62,6 +64,7 @@ public final class TraceRoutes implements Routes {
                         source,
                         nodeName,
                         reply.context().response(),
+                        Responses.hidesPayloads(reply.context()),
                         filter,
                         query.seconds(),
                         events,

@@ -1,6 +1,7 @@
 package io.covey.management.trace;
 
 import io.covey.api.DiagnosisApi.TraceEvent;
+import io.covey.api.binding.PayloadData;
 import io.covey.management.http.EventStream;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcResult;
@@ -45,6 +46,7 @@ final class TraceStream {
     private final TraceSource source;
     private final String nodeName;
     private final HttpServerResponse response;
+    private final boolean hidesPayloads;
     private final EventStream events;
     private final Runnable ended;
     private final TraceFilter filter;
@@ -86,6 +88,7 @@ final class TraceStream {
             TraceSource source,
             String nodeName,
             HttpServerResponse response,
+            boolean hidesPayloads,
             TraceFilter filter,
             int seconds,
             boolean events,
@@ -95,6 +98,7 @@ final class TraceStream {
         this.source = source;
         this.nodeName = nodeName;
         this.response = response;
+        this.hidesPayloads = hidesPayloads;
         if (!events) {
             response.putHeader("content-disposition", "attachment; filename=\"trace.jsonl\"");
         }
@@ -236,7 +240,8 @@ final class TraceStream {
                 step.reason(),
                 step.sink(),
                 null,
-                step.text()));
+                // The cause of a failed validation can quote the payload.
+                hidesPayloads && step.step().equals(TraceStep.Kind.FAILED.word()) ? PayloadData.HIDDEN : step.text()));
     }
 
     /**

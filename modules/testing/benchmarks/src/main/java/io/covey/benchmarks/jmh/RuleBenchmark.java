@@ -2,6 +2,7 @@ package io.covey.benchmarks.jmh;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -57,7 +58,8 @@ public class RuleBenchmark {
 
     private byte[] evaluate(Rule rule) {
         Message message = messages[next++ & MESSAGES - 1];
-        RuleInput input = new RuleInput(message, "pump-7", "plant", "192.0.2.7:50123", "node-1", NOW, next, random);
+        RuleInput input = new RuleInput(
+                message, "pump-7", Identity.unverified("plant"), "192.0.2.7:50123", "node-1", NOW, next, random);
         return rule.evaluate(input).get(0).encode();
     }
 

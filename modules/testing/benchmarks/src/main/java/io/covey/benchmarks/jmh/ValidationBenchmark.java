@@ -6,6 +6,7 @@ import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.ConfigurationLoader;
 import io.covey.observability.Meters;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -85,7 +86,8 @@ public class ValidationBenchmark {
     private boolean validate(MessageValidator validator) {
         Message message = messages[next++ & MESSAGES - 1];
         boolean matches = validator.matches(message.topic());
-        if (matches && validator.validate(new SinkInput(message, "pump-7", "", "", List.of()), null) != null) {
+        if (matches
+                && validator.validate(new SinkInput(message, "pump-7", Identity.NONE, "", List.of()), null) != null) {
             throw new IllegalStateException("the payload must be valid");
         }
         return matches;
