@@ -3,20 +3,28 @@ package io.covey.validation;
 import com.networknt.schema.FailFastAssertionException;
 import com.networknt.schema.Schema;
 import io.covey.validation.ValidationFailure.Reason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A compiled JSON Schema. Immutable and thread-safe. */
 final class PayloadSchema {
     private final Schema schema;
 
+    /** What the schema has that is ignored. */
+    final List<String> warnings;
+
     /**
      * Compiles a schema.
      *
      * @param key its configuration key, for the log
+     * @param files reads the files to which it refers; null for a schema in the configuration
      * @throws IllegalArgumentException if it is invalid
      */
-    PayloadSchema(String json, String key) {
+    PayloadSchema(String json, String key, @Nullable SchemaFiles files) {
+        SchemaCompiler compiler = new SchemaCompiler(key);
         try {
-            schema = new SchemaCompiler(key).compile(StrictJson.parse(json, new Evaluation()));
+            schema = compiler.compile(StrictJson.parse(json, new Evaluation()), files);
+            warnings = compiler.warnings();
         } catch (ValidationFailure e) {
             String expected =
                     e.reason() == Reason.INVALID_JSON ? "; expected JSON without comments or trailing commas" : "";

@@ -1,6 +1,7 @@
 package io.covey.validation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaException;
@@ -8,18 +9,19 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.Specification;
-import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.keyword.DynamicRefValidator;
 import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordValidator;
 import io.covey.rules.Regex;
 import io.covey.rules.RuleException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
@@ -27,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compiles one JSON Schema with metered keywords and RE2/J, and without access to any other document. */
+/** Compiles one JSON Schema with metered keywords and RE2/J. */
 final class SchemaCompiler {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaCompiler.class);
-    private static final String DEFAULT_DIALECT = SpecificationVersion.DRAFT_2020_12.getDialectId();
 
     /** Keywords that assert nothing. In draft 7 the library would decode and parse content, without limits. */
     private static final Set<String> ANNOTATIONS = Set.of(
             "$schema",
             "$comment",
+            "id", // the identifier of draft 4, which the library rejects in later drafts
             "title",
             "description",
             "default",
@@ -43,16 +45,8 @@ final class SchemaCompiler {
             "contentEncoding",
             "contentMediaType");
 
-    /** An escape in a pattern. JSON Schema writes code points as in JavaScript, which RE2 does not. */
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|.)");
-
-    /** Reads the standard meta-schemas from the library's jar. It never gets an operator's references. */
-    private static final SchemaRegistry META_SCHEMAS = SchemaRegistry.builder()
-            .schemaRegistryConfig(SchemaRegistryConfig.builder()
-                    .formatAssertionsEnabled(false)
-                    .locale(Locale.ROOT)
-                    .build())
-            .build();
+    /** The slash before digits that are no array index. {@code %3} and a digit is that digit in percent-encoding. */
+    private static final Pattern NUMERIC_NAME = Pattern.compile("/(?=(0\\d+|\\d{10,})(/|$))");
 
     private final String key;
     private final Queue<KeywordValidator> unresolved = new ConcurrentLinkedQueue<>();
@@ -65,26 +59,20 @@ final class SchemaCompiler {
     }
 
     /** Returns the schema with all its references resolved, or throws a {@link SchemaException}. */
-    Schema compile(JsonNode document) {
-        SchemaRegistry registry = SchemaRegistry.builder()
-                .defaultDialectId(DEFAULT_DIALECT)
+    Schema compile(JsonNode document, @Nullable SchemaFiles files) {
+        SchemaDocuments documents = new SchemaDocuments(document, files);
+        Schema schema = SchemaRegistry.builder()
+                .defaultDialectId(documents.dialect)
                 .dialectRegistry((id, owner) -> dialect(id))
-                .schemaLoader(loader -> loader.allow(iri -> {
-                    throw new SchemaException(
-                            "it refers to " + iri + "; only references within the schema are allowed");
-                }))
+                .schemaLoader(documents)
+                .nodeReader(documents)
                 .schemaRegistryConfig(SchemaRegistryConfig.builder()
                         .preloadSchema(false)
                         .locale(Locale.ROOT)
                         .regularExpressionFactory(source -> regex(source)::isFoundIn)
                         .build())
-                .build();
-        Dialect dialect = registry.getDialect(document.path("$schema").asText(DEFAULT_DIALECT));
-        var errors = META_SCHEMAS.getSchema(SchemaLocation.of(dialect.getId())).validate(document);
-        if (!errors.isEmpty()) {
-            throw new SchemaException(PayloadSchema.describe(errors.get(0)));
-        }
-        Schema schema = registry.getSchema(document);
+                .build()
+                .getSchema(documents.location, document);
         for (KeywordValidator next = unresolved.poll(); next != null; next = unresolved.poll()) {
             next.preloadSchema();
             if (next instanceof DynamicRefValidator dynamic) { // otherwise the first message would find a broken one
@@ -101,6 +89,13 @@ final class SchemaCompiler {
         return schema;
     }
 
+    /** Returns what {@link #compile} has ignored. */
+    List<String> warnings() {
+        return unknown.isEmpty()
+                ? List.of()
+                : List.of("unknown keywords are ignored: " + String.join(", ", new TreeSet<>(unknown)));
+    }
+
     private Dialect dialect(String id) {
         Dialect standard = Specification.getDialect(id);
         if (standard == null) {
@@ -114,7 +109,7 @@ final class SchemaCompiler {
                         .map(MeteredKeyword::new)
                         .toList())
                 .unknownKeywordFactory((name, context) -> {
-                    if (!name.startsWith("x-")) {
+                    if (!name.startsWith("x-") && !name.equals("id")) {
                         unknown.add(name);
                     }
                     return null;
@@ -123,9 +118,8 @@ final class SchemaCompiler {
     }
 
     private Regex regex(String source) {
-        String translated = ESCAPE.matcher(source).replaceAll(escape -> escape.group(1) == null ? "$0" : "\\\\x{$1}");
         try {
-            return patterns.computeIfAbsent(translated, Regex::compile);
+            return patterns.computeIfAbsent(source, ecma -> Regex.compile(EcmaRegex.toRe2(ecma)));
         } catch (RuleException e) {
             throw new SchemaException(e.getMessage());
         }
@@ -158,9 +152,20 @@ final class SchemaCompiler {
                                     .sum();
                         default -> 0;
                     };
-            KeywordValidator validator = keyword.newValidator(location, argument, parent, context);
+            KeywordValidator validator = keyword.newValidator(location, withNamesEscaped(argument), parent, context);
             unresolved.add(validator);
             return new MeteredValidator(validator, argument, patternSteps);
+        }
+
+        /** Escapes a name such as 0402 in a reference, which the library would read as the array index 402. */
+        private JsonNode withNamesEscaped(JsonNode argument) {
+            int fragment = getValue().equals("$ref") ? argument.asText().indexOf("#/") : -1;
+            return fragment < 0
+                    ? argument
+                    : TextNode.valueOf(argument.asText().substring(0, fragment)
+                            + NUMERIC_NAME
+                                    .matcher(argument.asText().substring(fragment))
+                                    .replaceAll("/%3"));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.covey.validation;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
-import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
 import io.covey.config.ValidationKeys;
 import io.covey.config.WatchedFile;
@@ -17,12 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One configured validation. Thread-safe, and immutable except for the content of its schema file. */
 final class Validation {
-    private static final int FILE_BYTES_MAX = 1 << 20;
 
     /** Prefixes that are no part of a message's topic, and the topics of the broker's own messages. */
     private static final Pattern RESERVED =
@@ -47,7 +44,7 @@ final class Validation {
         Key<List<String>> topics = ValidationKeys.TOPICS.named(name);
         topicFilters = topicFilters(configuration, topics);
         Key<String> schema = ValidationKeys.SCHEMA.named(name);
-        inline = compile(configuration, schema, json -> new PayloadSchema(json, schema.name()));
+        inline = compile(configuration, schema, json -> new PayloadSchema(json, schema.name(), null));
         file = open(configuration, ValidationKeys.SCHEMA_FILE.named(name));
         condition = compile(configuration, ValidationKeys.CONDITION.named(name), sql -> new Condition(sql, functions));
         if (inline != null && file != null) {
@@ -93,24 +90,22 @@ final class Validation {
             return null;
         }
         try {
-            return WatchedFile.open(Path.of(path), "schema file", FILE_BYTES_MAX, (lines, file) -> {
-                // A JSON string cannot span lines. Blanks around a line, such as no-break spaces, are never content.
-                String json =
-                        lines.stream().map(Validation::withPlainIndentation).collect(Collectors.joining("\n"));
-                try {
-                    return new PayloadSchema(json, key.name());
-                } catch (IllegalArgumentException e) {
-                    throw new UnusableFileException(file + ": " + e.getMessage());
-                }
-            });
+            return WatchedFile.open(
+                    Path.of(path), "schema file", SchemaFiles.BYTES_MAX, new SchemaFiles(Path.of(path), key.name()));
         } catch (UnusableFileException e) {
             throw configuration.unusable(key, e);
         }
     }
 
-    private static String withPlainIndentation(String line) {
-        String content = TextFile.strip(line);
-        return " ".repeat(line.indexOf(content)) + content;
+    /** Returns what the active schema has that is ignored. */
+    List<String> warnings() {
+        PayloadSchema schema = file == null ? inline : file.content();
+        return schema == null ? List.of() : schema.warnings;
+    }
+
+    /** Returns why the latest version of the schema file is not the active one, or the empty string. */
+    String reloadError() {
+        return file == null ? "" : file.error();
     }
 
     boolean isEnabled() {

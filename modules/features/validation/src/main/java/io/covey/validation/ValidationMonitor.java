@@ -3,6 +3,8 @@ package io.covey.validation;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import io.covey.rules.RuleInput;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,12 +19,14 @@ final class ValidationMonitor {
 
     final Validation validation;
     final TimeoutBackoff backoff = new TimeoutBackoff();
+    final RecentFailures recent;
     private final Meters meters;
     private final LongAdder checks;
     private final AtomicLong unlogged = new AtomicLong();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
-    ValidationMonitor(Validation validation, Meters meters) {
+    ValidationMonitor(Validation validation, Meters meters, RecentFailures recent) {
+        this.recent = recent;
         this.validation = validation;
         this.meters = meters;
         this.checks = meters.counter(Metric.VALIDATION_CHECKS, validation.name);
@@ -40,9 +44,32 @@ final class ValidationMonitor {
                             validation.mode,
                             failure.reason().label())
                     .increment();
+            recent.add(input.clientId(), input.message(), failure, validation.isEnforced());
             log(input, failure);
         }
         return failure;
+    }
+
+    Validations.Status status() {
+        Map<String, Long> failed = new TreeMap<>();
+        for (ValidationFailure.Reason reason : ValidationFailure.Reason.values()) {
+            long count = (long) meters.sum(
+                    Metric.VALIDATION_FAILURES,
+                    labels -> labels.get(0).equals(validation.name)
+                            && labels.get(2).equals(reason.label()));
+            if (count > 0) {
+                failed.put(reason.label(), count);
+            }
+        }
+        return new Validations.Status(
+                validation.name,
+                validation.topicFilters,
+                validation.mode,
+                checks.sum(),
+                failed,
+                validation.warnings(),
+                validation.reloadError(),
+                recent.newestFirst());
     }
 
     private void log(RuleInput input, ValidationFailure failure) {

@@ -6,10 +6,12 @@ import io.covey.bucket.model.SelfTestClient;
 import io.covey.config.Configuration;
 import io.covey.config.ValidationKeys;
 import io.covey.observability.Meters;
+import io.covey.protocol.Identity;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.FunctionTable;
 import io.covey.rules.RuleInput;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,23 @@ public final class Validations {
      */
     public record Outcome(String validation, boolean enforced, @Nullable String failure) {}
 
+    /**
+     * A validation on this node. Its counts are since the node started.
+     *
+     * @param failed the invalid messages by reason
+     * @param reloadError why the changed schema file is not active, or the empty string
+     * @param recent the newest first
+     */
+    public record Status(
+            String name,
+            List<String> topicFilters,
+            String mode,
+            long checked,
+            Map<String, Long> failed,
+            List<String> warnings,
+            String reloadError,
+            List<RecentFailures.Failure> recent) {}
+
     /** Compiles and activates the configured validations, or throws a {@link ConfigurationException}. */
     public Validations(Configuration configuration, FunctionTable functions, String node, Meters meters) {
         this.functions = functions;
@@ -59,8 +78,26 @@ public final class Validations {
     public Runnable prepare(Configuration configuration) {
         List<Validation> compiled = read(configuration, functions);
         return () -> active = compiled.stream()
-                .map(validation -> new ValidationMonitor(validation, meters))
+                .map(validation -> new ValidationMonitor(validation, meters, recentFailuresOf(validation.name)))
                 .toList();
+    }
+
+    /** A reload keeps the failures, because it recompiles all validations, whichever setting has changed. */
+    private RecentFailures recentFailuresOf(String name) {
+        return active.stream()
+                .filter(monitor -> monitor.validation.name.equals(name))
+                .map(monitor -> monitor.recent)
+                .findAny()
+                .orElseGet(RecentFailures::new);
+    }
+
+    public boolean isEmpty() {
+        return active.isEmpty();
+    }
+
+    /** Describes the validations that are not disabled. */
+    public List<Status> status() {
+        return active.stream().map(ValidationMonitor::status).toList();
     }
 
     /** Reloads the schema files that have changed, and counts down the backoffs. Blocks on disk I/O. */
@@ -106,12 +143,19 @@ public final class Validations {
         return new RuleInput(
                 source.message(),
                 SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
-                source.userName().isEmpty() ? null : source.userName(),
+                verified(source.identity()),
                 source.peerAddress().isEmpty() ? null : source.peerAddress(),
                 node,
                 source.message().publishedAtMillis(),
                 random(),
                 Validations::random);
+    }
+
+    /** A condition decides about a client, so it must not see a name that nothing has checked. */
+    private static Identity verified(Identity identity) {
+        return identity.user().equals(identity.verifiedUser())
+                ? identity
+                : new Identity("", identity.claimedUser(), identity.attributes(), "");
     }
 
     private static long random() {

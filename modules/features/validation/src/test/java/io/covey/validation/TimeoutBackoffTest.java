@@ -10,6 +10,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -48,7 +49,7 @@ class TimeoutBackoffTest {
         Message message = new Message(
                 topic, payload.getBytes(UTF_8), QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
         assertThat(validator.matches(topic)).isTrue();
-        return validator.validate(new SinkInput(message, clientId, "", "", List.of()), null);
+        return validator.validate(new SinkInput(message, clientId, Identity.NONE, "", List.of()), null);
     }
 
     private int callsForTenRetries() {

@@ -14,6 +14,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -64,7 +65,8 @@ class ValidationsTest {
     private static String result(MessageValidator validator, byte[] payload) {
         Message message = new Message("t/1", payload, QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
         assertThat(validator.matches(message.topic())).isTrue();
-        Violation violation = validator.validate(new SinkInput(message, "pump", "ann", "", List.of()), null);
+        Violation violation = validator.validate(
+                new SinkInput(message, "pump", new Identity("ann", "ann", Map.of(), "jwt"), "", List.of()), null);
         return violation == null ? VALID : violation.detail();
     }
 
@@ -127,6 +129,26 @@ class ValidationsTest {
             {'format':'email'} | 'ann@example.org' | valid
             {'format':'email'} | 'ann' | schema
             {'format':'regex'} | '(' | valid
+            {'$id':'reading.json','$ref':'#/$defs/a','$defs':{'a':{'const':1}}} | 2 | schema
+            {'$id':'/schemas/reading','$ref':'#/$defs/a','$defs':{'a':{'const':1}}} | 1 | valid
+            {'$schema':'http://json-schema.org/schema#','items':[{'const':1}]} | [2] | schema
+            {'$schema':'http://json-schema.org/schema#','minimum':1,'exclusiveMinimum':true} | 1 | schema
+            {'$schema':'https://json-schema.org/draft-07/schema','type':'string'} | 1 | schema
+            {'$ref':'#/$defs/0402','$defs':{'0402':{'const':1},'402':false}} | 1 | valid
+            {'$ref':'#/$defs/0402/$defs/00','$defs':{'0402':{'$defs':{'00':{'const':1}}}}} | 2 | schema
+            {'$ref':'#/$defs/12345678901','$defs':{'12345678901':{'const':1}}} | 1 | valid
+            {'$ref':'#/$defs/a/anyOf/0','$defs':{'a':{'anyOf':[{'const':1}]}}} | 2 | schema
+            {'id':'reading','properties':{'id':{'id':'x','type':'string'}}} | {'id':1} | schema
+            {'$schema':'http://json-schema.org/draft-04/schema#','id':'reading','type':'string'} | 'a' | valid
+            {'pattern':'^\\\\s+$'} | '\\u00a0\\ufeff\\u2003\\u000b' | valid
+            {'pattern':'^[a\\\\s]$'} | '\\u3000' | valid
+            {'pattern':'^\\\\S$'} | '\\u00a0' | schema
+            {'pattern':'^[^\\\\S]$'} | 'a' | schema
+            {'pattern':'^\\\\p{Letter}+$'} | 'ü温' | valid
+            {'pattern':'^[\\\\P{Letter}]+$'} | 'ü' | schema
+            {'pattern':'^\\\\p{Script=Greek}\\\\p{gc=Nd}$'} | 'π1' | valid
+            {'pattern':'^\\\\p{Alphabetic}$'} | '1' | schema
+            {'pattern':'^\\\\u{1F600}\\\\ud83d\\\\ude00\\\\cI$'} | '😀😀\\t' | valid
             {'$id':'urn:a','$defs':{'n':{'$id':'urn:b','type':'number'}},'$ref':'urn:b'} | [] | schema
             {'$dynamicAnchor':'a','type':'array','items':{'$dynamicRef':'#a'}} | [[1]] | schema
             {'$schema':'http://json-schema.org/draft-04/schema#','maximum':1,'exclusiveMaximum':true} | 1 | schema
@@ -287,7 +309,7 @@ class ValidationsTest {
                 open(configuration("v.condition=qos = 2", "v.mode=" + mode)).newValidator();
         Message message = new Message("t/1", new byte[0], QoS.AT_MOST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
         assertThat(validator.matches(message.topic())).isTrue();
-        validator.validate(new SinkInput(message, "pump", "", "host:1", List.of()), tracer);
+        validator.validate(new SinkInput(message, "pump", Identity.NONE, "host:1", List.of()), tracer);
         assertThat(traced)
                 .containsExactly(
                         "pump", "host:1", message, "validation v: the condition is not met", mode.equals("enforce"));

@@ -20,7 +20,8 @@ public final class ValidationKeys {
             .text("");
 
     public static final Key<String> SCHEMA_FILE = KEYS.define("validations.*.schema-file")
-            .describe("a file with the JSON Schema, instead of schema; reloaded when it changes")
+            .describe("a JSON or YAML file with the JSON Schema, instead of schema; it may refer to files in its"
+                    + " directory; reloaded when one of them changes")
             .reloadable()
             .path("");
 

@@ -9,7 +9,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +31,9 @@ public final class WatchedFile<T> {
     private final Parser<T> parser;
     private volatile T content;
     private final AtomicInteger revision = new AtomicInteger();
-    private FileStamp loadedStamp;
-    private FileStamp previousStamp;
+    private List<FileStamp> loadedStamps;
+    private List<FileStamp> previousStamps;
+    private volatile String error = "";
 
     /** The digest of the bytes that were last read, or null if the file was unreadable. */
     private byte @Nullable [] digest;
@@ -40,6 +43,14 @@ public final class WatchedFile<T> {
     public interface Parser<T> {
         /** @param file the file name, for error messages */
         T parse(List<String> lines, String file) throws UnusableFileException;
+
+        /**
+         * Returns the other files that the latest parse has read or tried to read, each with its stamp from before that.
+         * A change of one of them also causes a reload.
+         */
+        default Map<Path, FileStamp> references() {
+            return Map.of();
+        }
     }
 
     private WatchedFile(Path path, String kind, int bytesMax, Parser<T> parser) throws UnusableFileException {
@@ -47,11 +58,12 @@ public final class WatchedFile<T> {
         this.kind = kind;
         this.bytesMax = bytesMax;
         this.parser = parser;
-        loadedStamp = FileStamp.of(path);
-        previousStamp = loadedStamp;
+        FileStamp own = FileStamp.of(path);
         byte[] bytes = bytes();
         digest = digest(bytes);
         content = parse(bytes);
+        loadedStamps = withReferences(own);
+        previousStamps = loadedStamps;
     }
 
     /**
@@ -73,6 +85,22 @@ public final class WatchedFile<T> {
         return content;
     }
 
+    /** Returns why the latest version of the file is not the active one, or the empty string. */
+    public String error() {
+        return error;
+    }
+
+    private List<FileStamp> stamps() {
+        return Stream.concat(Stream.of(path), parser.references().keySet().stream())
+                .map(FileStamp::of)
+                .toList();
+    }
+
+    private List<FileStamp> withReferences(FileStamp own) {
+        return Stream.concat(Stream.of(own), parser.references().values().stream())
+                .toList();
+    }
+
     /** Returns how often the content has changed. */
     public int revision() {
         return revision.get();
@@ -83,19 +111,19 @@ public final class WatchedFile<T> {
      * a different meaning than the complete one.
      */
     public synchronized boolean refreshWhenStable() {
-        FileStamp now = FileStamp.of(path);
-        boolean stable = now.equals(previousStamp);
-        previousStamp = now;
+        List<FileStamp> now = stamps();
+        boolean stable = now.equals(previousStamps);
+        previousStamps = now;
         return stable && refresh();
     }
 
     /** Reloads the file if it has changed. Returns whether the active content was replaced. */
     public synchronized boolean refresh() {
-        FileStamp now = FileStamp.of(path);
-        if (now.equals(loadedStamp)) {
+        List<FileStamp> now = stamps();
+        if (now.equals(loadedStamps)) {
             return false;
         }
-        loadedStamp = now;
+        loadedStamps = now;
         if (FileStamp.isStaleBindMount(path)) {
             LOG.warn(
                     "{} {} was replaced on the host, but its single-file bind mount keeps the old version"
@@ -109,15 +137,19 @@ public final class WatchedFile<T> {
         try {
             byte[] bytes = bytes();
             digest = digest(bytes);
-            if (Arrays.equals(digest, before)) {
+            if (Arrays.equals(digest, before) && parser.references().isEmpty()) {
                 return false; // Kubernetes resets the owner of mounted secrets about once a minute
             }
             content = parse(bytes);
+            loadedStamps = withReferences(now.get(0));
+            error = "";
             revision.incrementAndGet();
             LOG.info("reloaded {} {}; {}", kind, path, content);
             return true;
-        } catch (UnusableFileException error) {
-            LOG.warn("{}; keeping the previous version", error.getMessage());
+        } catch (UnusableFileException unusable) {
+            loadedStamps = withReferences(now.get(0));
+            error = String.valueOf(unusable.getMessage());
+            LOG.warn("{}; keeping the previous version", error);
             return false;
         }
     }

@@ -19,6 +19,7 @@ final class YamlBounds {
     static final int DEPTH_MAX = 20;
 
     private final long lengthMax;
+    private final int depthMax;
     private final Map<Anchor, Long> lengths = new HashMap<>();
 
     /** The lengths of the currently open mappings and lists, innermost first. {@link #anchors} holds their anchors. */
@@ -30,6 +31,11 @@ final class YamlBounds {
 
     /** @param lengthMax the maximum total length of all keys and values, counting one extra character for each */
     YamlBounds(long lengthMax) {
+        this(lengthMax, DEPTH_MAX);
+    }
+
+    YamlBounds(long lengthMax, int depthMax) {
+        this.depthMax = depthMax;
         this.lengthMax = lengthMax;
         open.push(0L);
     }
@@ -57,8 +63,8 @@ final class YamlBounds {
                 // Other events have no content.
             }
         }
-        if (open.size() > DEPTH_MAX) {
-            return "the document is nested more than " + DEPTH_MAX + " levels deep";
+        if (open.size() > depthMax) {
+            return "the document is nested more than " + depthMax + " levels deep";
         }
         return open.element() > lengthMax
                 ? "with its aliases expanded, the document is longer than " + lengthMax + " characters"
