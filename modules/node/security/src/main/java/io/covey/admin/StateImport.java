@@ -33,7 +33,8 @@ public final class StateImport {
             boolean isRecreated,
             boolean needsNoPassword,
             List<String> rules,
-            List<String> roles) {}
+            List<String> roles,
+            Map<String, String> attributes) {}
 
     StateImport(Users users, ApiTokens tokens) {
 
@@ -70,7 +71,9 @@ public final class StateImport {
         for (String name : passwords.names()) {
             if (!topics.contains(RecordKind.USER.topicOf(name))) {
                 add(users.importChange(
-                        new User(name, false, false, false, List.of(), List.of()), passwords.hashOf(name), file));
+                        new User(name, false, false, false, List.of(), List.of(), Map.of()),
+                        passwords.hashOf(name),
+                        file));
             }
         }
     }
@@ -82,7 +85,7 @@ public final class StateImport {
 
     /** Adds a token by the SHA-256 digest of its secret. */
     public void addToken(ApiTokens.Token token, String digest) {
-        Change change = ApiTokens.change(token, digest);
+        Change change = tokens.change(token, digest);
         // With two names, deleting one of them would not revoke the secret.
         ApiTokens.Token stored = tokens.byDigest().get(digest);
         String other = tokenNames.getOrDefault(digest, stored == null ? token.name() : stored.name());
@@ -98,6 +101,15 @@ public final class StateImport {
     public List<String> userNames() {
         return changes.stream()
                 .filter(change -> change.kind() == RecordKind.USER)
+                .map(Change::key)
+                .toList();
+    }
+
+    /** Returns the added users that get a stored password and have none yet. */
+    public List<String> firstPasswords() {
+        return changes.stream()
+                .filter(change -> change.kind() == RecordKind.USER && users.hashOf(change.key()) == null)
+                .filter(change -> change.value() != null && change.value().containsKey(Users.HASH))
                 .map(Change::key)
                 .toList();
     }

@@ -3,14 +3,12 @@ package io.covey.admin;
 import io.covey.admin.UserTable.Column;
 import io.covey.admin.UserTable.Row;
 import io.covey.auth.hash.PasswordHash;
-import io.covey.auth.hash.Pbkdf2;
 import io.covey.auth.hash.SaltedDigest;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileException;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The validated users of a password file, or of a CSV or JSON file with the columns of EMQX's import. */
+/** The validated users of a password file, or of a CSV, JSON or YAML file, which may have the columns of EMQX. */
 public final class UserFile {
     /** More plain-text passwords get PBKDF2, because bcrypt takes over a minute per thousand. */
     static final int BCRYPT_PASSWORDS_MAX = 100;
@@ -33,8 +31,6 @@ public final class UserFile {
     static final int PASSWORDS_MAX = 10_000;
 
     private static final int BULK_ITERATIONS = 1_000;
-    private static final int SALT_BYTES = 12;
-    private static final int SHA512_BYTES = 64;
     private static final String PBKDF2 = "pbkdf2-";
     private static final Pattern HEX = Pattern.compile("(?:\\p{XDigit}{2}){8,128}+");
     private static final Pattern INVISIBLE = Pattern.compile("^ | $|(?! )[\\p{C}\\p{Z}]");
@@ -49,9 +45,16 @@ public final class UserFile {
     final List<Entry> entries = new ArrayList<>();
 
     private final Set<String> warnings = new LinkedHashSet<>();
-    private final SecureRandom random = new SecureRandom();
     private final String algorithm;
     private final int iterations;
+    private final StoredHashes storedHash;
+
+    /** Whether the file is the complete list of users, so that an empty cell removes a value instead of keeping it. */
+    final boolean prunes;
+
+    /** The rules of each role, or null if the file does not define roles. */
+    @Nullable
+    Map<String, List<String>> roles;
 
     /** A user to store. Null keeps the current value. */
     record Entry(
@@ -59,30 +62,47 @@ public final class UserFile {
             @Nullable String hash,
             @Nullable List<String> rules,
             @Nullable List<String> roles,
+            @Nullable Map<String, String> attributes,
             @Nullable Boolean isSuperuser) {}
 
-    private UserFile(String algorithm, int iterations) {
-        this.algorithm = algorithm;
-        this.iterations = iterations;
+    /**
+     * How to read a file.
+     *
+     * @param algorithm how the column password_hash was made: auto, plain, or pbkdf2- and a digest
+     * @param iterations the iteration count of PBKDF2
+     * @param prunes whether the import deletes what the file lacks
+     */
+    public record Options(String algorithm, int iterations, boolean prunes) {}
+
+    /** Looks up the current password hash of a user. */
+    public interface StoredHashes {
+        @Nullable
+        String of(String user);
+    }
+
+    private UserFile(Options options, StoredHashes storedHash) {
+        this.algorithm = options.algorithm();
+        this.iterations = options.iterations();
+        this.prunes = options.prunes();
+        this.storedHash = storedHash;
     }
 
     /**
      * Parses a file and hashes its plain-text passwords, which may take many seconds.
      *
-     * @param algorithm how the column password_hash was made: auto, plain, or pbkdf2- and a digest
-     * @param iterations the iteration count of PBKDF2
+     * @param storedHash returns a user's current hash. It is kept if it matches, because a new salt disconnects clients
      * @param isLate whether to give up, because the caller would no longer get the result
      * @throws ConfigurationException if any user is invalid
      */
-    public static UserFile parse(String text, String algorithm, int iterations, BooleanSupplier isLate) {
-        UserFile file = new UserFile(algorithm, iterations);
+    public static UserFile parse(String text, Options options, StoredHashes storedHash, BooleanSupplier isLate) {
+        UserFile file = new UserFile(options, storedHash);
         List<String> lines =
                 text.replaceAll("(?m)^\uFEFF+|\u001A+$", "").lines().toList();
         if (isPasswordFile(lines)) {
             PasswordFile passwords = Users.parseImport(String.join("\n", lines));
             passwords
                     .names()
-                    .forEach(name -> file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null)));
+                    .forEach(name -> file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null, null)));
             passwords.names().stream()
                     .filter(UserFile::looksDifferent)
                     .forEach(name -> file.warnings.add("the name '" + name
@@ -92,8 +112,9 @@ public final class UserFile {
         try {
             UserTable table = UserTable.read(lines);
             if (table == null) {
-                throw new ConfigurationException("unknown format; expected one user:hash per line, JSON, or CSV with"
-                        + " a header such as user_id,password or user_id,password_hash,salt");
+                throw new ConfigurationException(
+                        "unknown format; expected one user:hash per line, JSON, YAML with users, or CSV with"
+                                + " a header such as user_id,password or user_id,password_hash,salt");
             }
             file.addAll(table, isLate);
         } catch (ConfigurationException invalid) {
@@ -107,7 +128,7 @@ public final class UserFile {
                 .map(TextFile::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .limit(1)
-                .allMatch(line -> line.matches("[^:]+:\\h*[\\w-]*\\$.*"));
+                .allMatch(line -> line.matches("[^\\[{].*:\\h*[\\w-]*\\$.*"));
     }
 
     public List<String> names() {
@@ -128,6 +149,7 @@ public final class UserFile {
         if (!table.ignoredColumns.isEmpty()) {
             warnings.add("ignored the columns " + String.join(", ", table.ignoredColumns));
         }
+        roles = table.roles;
         Map<String, String> places = new HashMap<>();
         for (Row row : table.rows) {
             if (isLate.getAsBoolean()) {
@@ -137,9 +159,12 @@ public final class UserFile {
             try {
                 String earlier = places.put(row.get(Column.USER), row.place());
                 if (earlier != null) {
-                    throw new ConfigurationException("duplicate user; first defined in " + earlier);
+                    throw new ConfigurationException("duplicate user; first defined in " + earlier
+                            + (table.present.contains(Column.NAMESPACE)
+                                    ? "; user names must be unique across namespaces"
+                                    : ""));
                 }
-                entries.add(entry(row, plain > BCRYPT_PASSWORDS_MAX));
+                entries.add(entry(table, row, plain > BCRYPT_PASSWORDS_MAX));
             } catch (ConfigurationException | PasswordFileException invalid) {
                 throw new ConfigurationException(row.place() + ": " + invalid.getMessage());
             }
@@ -152,7 +177,7 @@ public final class UserFile {
                 : row.get(Column.PASSWORD);
     }
 
-    private Entry entry(Row row, boolean isBulk) throws PasswordFileException {
+    private Entry entry(UserTable table, Row row, boolean isBulk) throws PasswordFileException {
         String name = row.get(Column.USER);
         Users.requireName(name);
         if (row.cells().values().stream().anyMatch(ROUNDED_NUMBER.asMatchPredicate())) {
@@ -169,57 +194,82 @@ public final class UserFile {
         }
         List<String> rules = items(row.get(Column.RULES), "[;\n]");
         List<String> roles = items(row.get(Column.ROLES), "[;,\\s]");
-        if (rules != null) {
-            Users.checked(rules, "the user");
-        }
-        String hash = password(row).isEmpty() ? givenHash(row) : newHash(password(row), isBulk);
+        Map<String, String> attributes = attributes(row);
+        Users.checked(rules, "the user");
+        String hash = password(row).isEmpty() ? givenHash(row) : newHash(name, password(row), isBulk);
         if (hash != null) {
             PasswordFile.requireUserName(name);
-        } else if (rules == null && roles == null) {
+        } else if (rules.isEmpty() && roles.isEmpty() && attributes.isEmpty() && storedHash.of(name) == null) {
             throw new ConfigurationException("the user has no password, password_hash, roles or rules");
         }
-        return new Entry(name, hash, rules, roles, isSuperuser(row.get(Column.IS_SUPERUSER)));
+        return new Entry(
+                name,
+                hash,
+                rules.isEmpty() && !clears(table, Column.RULES) ? null : rules,
+                roles.isEmpty() && !clears(table, Column.ROLES) ? null : roles,
+                attributes.isEmpty() && !clears(table, Column.ATTRIBUTES) ? null : attributes,
+                isSuperuser(table, row));
+    }
+
+    /** Returns whether an empty cell of a column removes the user's current value. */
+    private boolean clears(UserTable table, Column column) {
+        return table.isDocument || prunes && table.present.contains(column);
+    }
+
+    private static Map<String, String> attributes(Row row) {
+        Map<String, String> attributes = UserAttributes.ofCell(row.get(Column.ATTRIBUTES));
+        if (!row.get(Column.NAMESPACE).isEmpty()) {
+            attributes.put("namespace", row.get(Column.NAMESPACE));
+        }
+        UserAttributes.checked(attributes);
+        return attributes;
     }
 
     private static boolean looksDifferent(String text) {
         return INVISIBLE.matcher(text).find() || !Normalizer.isNormalized(text, Normalizer.Form.NFC);
     }
 
-    private static @Nullable List<String> items(String cell, String separators) {
-        List<String> items = Stream.of(cell.split(separators, -1))
+    private static List<String> items(String cell, String separators) {
+        return Stream.of(cell.split(separators, -1))
                 .map(TextFile::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
-        return items.isEmpty() ? null : items;
     }
 
-    private static @Nullable Boolean isSuperuser(String cell) {
+    private @Nullable Boolean isSuperuser(UserTable table, Row row) {
+        String cell = row.get(Column.IS_SUPERUSER);
         if (cell.isEmpty()) {
-            return null;
+            return prunes && table.present.contains(Column.IS_SUPERUSER) ? Boolean.FALSE : null;
         }
         boolean isTrue = TRUE.matcher(cell).matches();
         if (!isTrue && !FALSE.matcher(cell).matches()) {
             throw new ConfigurationException("is_superuser must be true or false");
         }
+        if (isTrue && !row.get(Column.NAMESPACE).isEmpty()) {
+            warnings.add("ignored is_superuser of users in a namespace, because it would allow the topics of all"
+                    + " namespaces; give them rules with %{namespace}");
+            return false;
+        }
         return isTrue;
     }
 
-    private String newHash(String text, boolean isBulk) throws PasswordFileException {
+    private String newHash(String name, String text, boolean isBulk) throws PasswordFileException {
         if (PasswordHash.isHash(text)) {
             throw new ConfigurationException("the password is a hash; name its column password_hash");
         }
 
         byte[] password = text.getBytes(StandardCharsets.UTF_8);
         PasswordFile.requirePassword(password);
+        String stored = storedHash.of(name);
+        if (stored != null && PasswordHash.matches(password, stored)) {
+            return stored;
+        }
         if (!isBulk) {
             return PasswordHash.of(password, PasswordHash.COST);
         }
         warnings.add("more than " + BCRYPT_PASSWORDS_MAX + " passwords are hashed with PBKDF2 of " + BULK_ITERATIONS
                 + " iterations, which protects weak passwords less than bcrypt");
-        byte[] salt = new byte[SALT_BYTES];
-        random.nextBytes(salt);
-        return "$7$" + BULK_ITERATIONS + "$" + base64(salt) + "$"
-                + base64(Pbkdf2.key("HmacSHA512", password, salt, BULK_ITERATIONS, SHA512_BYTES));
+        return PasswordHash.ofPbkdf2(password, BULK_ITERATIONS);
     }
 
     private @Nullable String givenHash(Row row) {

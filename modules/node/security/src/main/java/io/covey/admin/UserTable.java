@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
+import io.covey.config.YamlToJson;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -14,17 +15,18 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of a CSV or JSON file with users. An error never quotes a cell, which may be a password. */
+/** Reads the rows of a CSV, JSON or YAML file with users. An error never quotes a cell, which may be a password. */
 final class UserTable {
     /** How far the header is searched for, below titles and empty rows. */
     private static final int HEADER_LINE_MAX = 50;
@@ -35,10 +37,24 @@ final class UserTable {
     /** How spreadsheets keep the leading zeros of a cell. */
     private static final Pattern TEXT_FORMULA = Pattern.compile("^=\"(.*)\"$");
 
+    private static final Pattern SECTION = Pattern.compile("(users|roles):(\\s.*)?");
+    private static final String USERS = "users";
+    private static final String ROLES = "roles";
+
     private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
 
     final List<Row> rows = new ArrayList<>();
     final Set<String> ignoredColumns = new LinkedHashSet<>();
+
+    /** The columns that the file has, even if their cells are empty. */
+    final Set<Column> present = EnumSet.noneOf(Column.class);
+
+    /** The rules of each role, or null if the file has no section for roles. */
+    @Nullable
+    Map<String, List<String>> roles;
+
+    /** Whether the file has the sections users and roles. Each of its entries then describes a user completely. */
+    boolean isDocument;
 
     /** The columns and their names, without case, spaces and punctuation. */
     enum Column {
@@ -48,7 +64,9 @@ final class UserTable {
         SALT("salt"),
         IS_SUPERUSER("issuperuser", "superuser"),
         ROLES("roles", "role"),
-        RULES("rules", "rule");
+        RULES("rules", "rule"),
+        ATTRIBUTES("attributes", "clientattrs"),
+        NAMESPACE("namespace");
 
         private final Pattern names;
 
@@ -76,12 +94,16 @@ final class UserTable {
 
     private UserTable() {}
 
-    /** Returns null if the lines are neither JSON nor CSV with a header. */
+    /** Returns null if the lines are neither JSON, YAML nor CSV with a header. */
     static @Nullable UserTable read(List<String> lines) {
         UserTable table = new UserTable();
         String text = String.join("\n", lines);
         if (text.stripLeading().startsWith("[") || text.stripLeading().startsWith("{")) {
             table.readJson(text);
+            return table;
+        }
+        if (lines.stream().anyMatch(SECTION.asMatchPredicate())) {
+            table.readJson(YamlToJson.document(text, true));
             return table;
         }
         for (int i = 0; i < Math.min(lines.size(), HEADER_LINE_MAX); i++) {
@@ -153,6 +175,9 @@ final class UserTable {
     }
 
     private void put(Row row, @Nullable Column column, String name, String value) {
+        if (column != null) {
+            present.add(column);
+        }
         if (column == null) {
             if (!value.isBlank()) {
                 ignoredColumns.add("'" + name + "'");
@@ -172,25 +197,74 @@ final class UserTable {
                             ? " in line " + cause.getLocation().getLineNr()
                             : ""));
         }
+        if (document instanceof JsonObject sections && Set.of(USERS, ROLES).containsAll(sections.fieldNames())) {
+            isDocument = true;
+            readRoles(sections);
+            document = entriesOf(sections.getValue(USERS));
+        }
         if (!(document instanceof JsonArray entries) || !entries.stream().allMatch(JsonObject.class::isInstance)) {
             throw new ConfigurationException(
-                    "expected a JSON array of objects with user_id and password or password_hash;"
-                            + " for an export of Covey, use `covey configuration --import`");
+                    "expected a JSON array of objects with user_id and password or password_hash, or only the"
+                            + " sections users and roles; for an export of Covey, use `covey configuration --import`");
         }
         for (int i = 0; i < entries.size(); i++) {
-            Row row = new Row("entry " + (i + 1), new EnumMap<>(Column.class));
-            JsonObject entry = entries.getJsonObject(i);
-            for (String name : entry.fieldNames()) {
-                Column column = Column.named(name);
-                Object value = entry.getValue(name);
-                if (value instanceof JsonArray list && (column == Column.ROLES || column == Column.RULES)) {
-                    value = list.stream().map(String::valueOf).collect(Collectors.joining("\n"));
-                } else if (column != null && (value instanceof Iterable || value instanceof Double)) {
-                    throw new ConfigurationException(row.place + ": " + name + " must be a string");
-                }
-                put(row, column, name, Objects.toString(value, ""));
-            }
-            rows.add(row);
+            readEntry(entries.getJsonObject(i), new Row("entry " + (i + 1), new EnumMap<>(Column.class)));
         }
+    }
+
+    /** Returns the list of a document's users, which may also be written as a mapping from their names. */
+    private static Object entriesOf(@Nullable Object users) {
+        if (!(users instanceof JsonObject byName)) {
+            return users == null ? new JsonArray() : users;
+        }
+        JsonArray entries = new JsonArray();
+        for (String name : byName.fieldNames()) {
+            Object fields = Objects.requireNonNullElse(byName.getValue(name), new JsonObject());
+            entries.add(fields instanceof JsonObject user ? user.copy().put("name", name) : fields);
+        }
+        return entries;
+    }
+
+    private void readRoles(JsonObject sections) {
+        if (!sections.containsKey(ROLES)) {
+            return;
+        }
+        if (!(Objects.requireNonNullElse(sections.getValue(ROLES), new JsonObject()) instanceof JsonObject byName)) {
+            throw new ConfigurationException("roles must map the name of each role to a list of rules");
+        }
+        Map<String, List<String>> read = new LinkedHashMap<>();
+        for (String name : byName.fieldNames()) {
+            Object rules = Objects.requireNonNullElse(byName.getValue(name), new JsonArray());
+            read.put(name, rules instanceof String one ? List.of(one) : texts(rules, "the role '" + name + "'"));
+        }
+        roles = read;
+    }
+
+    private static List<String> texts(Object value, String subject) {
+        if (!(value instanceof JsonArray list)
+                || list.stream().anyMatch(item -> item == null || item instanceof Iterable)) {
+            throw new ConfigurationException(subject + " must be a list of strings");
+        }
+        return list.stream().map(String::valueOf).toList();
+    }
+
+    private void readEntry(JsonObject entry, Row row) {
+        for (String name : entry.fieldNames()) {
+            Column column = isDocument && name.equals("name") ? Column.USER : Column.named(name);
+            if (column == null && isDocument) { // a misspelled roles would leave the user unrestricted
+                throw new ConfigurationException(row.place + ": unknown field '" + name
+                        + "'; expected name, password, password_hash, roles, rules or attributes");
+            }
+            Object value = entry.getValue(name);
+            if (value instanceof JsonArray && (column == Column.ROLES || column == Column.RULES)) {
+                value = String.join("\n", texts(value, row.place + ": " + name));
+            } else if (value instanceof JsonObject attributes && column == Column.ATTRIBUTES) {
+                value = attributes.encode();
+            } else if (column != null && (value instanceof Iterable || value instanceof Double)) {
+                throw new ConfigurationException(row.place + ": " + name + " must be a string");
+            }
+            put(row, column, name, Objects.toString(value, ""));
+        }
+        rows.add(row);
     }
 }

@@ -9,14 +9,13 @@ import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * return warnings about the access that clients may gain.
  */
 public final class Users {
-    private static final String HASH = "hash";
-    private static final String DELETED = "deleted";
+    static final String HASH = "hash";
+    static final String DELETED = "deleted";
     private static final String RECREATED = "recreated";
-    private static final String RULES = "rules";
-    private static final String ROLES = "roles";
-    private static final String SUPERUSER_RULE = "allow #, $SYS/#, $events/#";
+    static final String RULES = "rules";
+    static final String ROLES = "roles";
+    static final String ATTRIBUTES = "attributes";
     private static final Pattern ROLE_NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,63}");
 
     /** Each connection parses its user's rules, so there may be only so many per user and per role. */
@@ -58,7 +57,8 @@ public final class Users {
             boolean isStored,
             boolean isDeleted,
             List<String> rules,
-            List<String> roles) {
+            List<String> roles,
+            Map<String, String> attributes) {
         public boolean exists() {
             return !isDeleted && (isStored || isInFile);
         }
@@ -100,10 +100,16 @@ public final class Users {
                 user.getString(HASH),
                 user.getBoolean(DELETED, false),
                 isRestricted ? rules.toString() : null,
-                user.getBoolean(RECREATED, false));
+                user.getBoolean(RECREATED, false),
+                attributes(user));
     }
 
-    private static List<String> texts(@Nullable JsonObject json, String field) {
+    private static Map<String, String> attributes(@Nullable JsonObject user) {
+        JsonObject json = user == null ? null : user.getJsonObject(ATTRIBUTES);
+        return json == null ? Map.of() : UserAttributes.ofJson(json);
+    }
+
+    static List<String> texts(@Nullable JsonObject json, String field) {
         JsonArray values = json == null ? null : json.getJsonArray(field);
         return values == null ? List.of() : values.stream().map(String::valueOf).toList();
     }
@@ -126,7 +132,8 @@ public final class Users {
                 user != null,
                 user != null && user.getBoolean(DELETED, false),
                 texts(user, RULES),
-                texts(user, ROLES));
+                texts(user, ROLES),
+                attributes(user));
     }
 
     /** Hashes a password, after validating it and the user name. Takes up to 100 ms. */
@@ -140,13 +147,12 @@ public final class Users {
         }
     }
 
-    /** Creates or changes a user. A null argument keeps the current value. */
-    public List<String> put(
-            String name,
-            @Nullable String hash,
-            @Nullable List<String> rules,
-            @Nullable List<String> roles,
-            PasswordFile file) {
+    /** What a user may do, and its attributes. Null keeps the current value. */
+    public record Profile(
+            @Nullable List<String> rules, @Nullable List<String> roles, @Nullable Map<String, String> attributes) {}
+
+    /** Creates or changes a user. A null hash keeps the current password. */
+    public List<String> put(String name, @Nullable String hash, Profile profile, PasswordFile file) {
         Entry before = describe(name, file);
         if (hash == null && !before.exists()) {
             throw new ConfigurationException("there is no user '" + name + "'; a new user needs a password, or"
@@ -156,12 +162,11 @@ public final class Users {
         if (hash != null) {
             user.put(HASH, hash);
         }
-        return write(List.of(change(name, user, rules, roles)));
+        return write(List.of(change(name, user, profile)));
     }
 
     /** Like {@link #put}, for a user who authenticates otherwise, such as by certificate. Removes a stored password. */
-    public List<String> putWithoutPassword(
-            String name, @Nullable List<String> rules, @Nullable List<String> roles, PasswordFile file) {
+    public List<String> putWithoutPassword(String name, Profile profile, PasswordFile file) {
         requireName(name);
         if (file.has(name) || describe(name, file).isDeleted()) {
             throw new ConfigurationException(
@@ -170,7 +175,7 @@ public final class Users {
         }
         JsonObject user = existing(name);
         user.remove(HASH);
-        return write(List.of(change(name, user, rules, roles)));
+        return write(List.of(change(name, user, profile)));
     }
 
     /** Validates the name of a user without a password. It may have colons, as the subject of a JWT often does. */
@@ -180,54 +185,47 @@ public final class Users {
         }
     }
 
-    private Change change(String name, JsonObject user, @Nullable List<String> rules, @Nullable List<String> roles) {
-        if (rules != null) {
-            user.put(RULES, checked(rules, "the user"));
+    private Change change(String name, JsonObject user, Profile profile) {
+        if (profile.roles() != null) {
+            profile.roles().forEach(this::requireRole);
         }
-        if (roles != null) {
-            roles.forEach(this::requireRole);
-            user.put(ROLES, new JsonArray(roles.stream().distinct().toList()));
+        return Change.put(RecordKind.USER, name, withProfile(user, profile));
+    }
+
+    /** Validates a profile, except for the existence of its roles, and puts it into a user's record. */
+    static JsonObject withProfile(JsonObject user, Profile profile) {
+        if (profile.rules() != null) {
+            user.put(RULES, checked(profile.rules(), "the user"));
         }
-        return Change.put(RecordKind.USER, name, user);
+        if (profile.roles() != null) {
+            user.put(ROLES, new JsonArray(profile.roles().stream().distinct().toList()));
+        }
+        if (profile.attributes() != null) {
+            user.put(ATTRIBUTES, UserAttributes.checked(profile.attributes()));
+        }
+        return user;
     }
 
     /** Stores changes, and returns warnings about the users and roles that have lost restrictions. */
     List<String> write(List<Change> changes) {
-        List<@Nullable String> before = new ArrayList<>();
-        changes.forEach(change -> before.add(activeRules(change)));
+        List<String> warnings = new WideningPreview(store, changes).warnings();
         store.write(changes);
-        List<String> warnings = new ArrayList<>();
-        for (int i = 0; i < changes.size(); i++) {
-            String previous = before.get(i);
-            if (previous != null) {
-                warnings.addAll(widening(changes.get(i), previous));
-            }
-        }
         return warnings;
     }
 
-    private List<String> widening(Change change, String before) {
-        String owner = (change.kind() == RecordKind.USER ? "the user '" : "the role '") + change.key() + "'";
-        String after = activeRules(change);
-        return after == null
-                ? List.of(owner + " no longer has rules or roles, so it may do whatever the other ACL rules allow,"
-                        + " or everything if there are none")
-                : AccessWidening.ofRules(
-                        owner, before.lines().toList(), after.lines().toList());
+    /** Returns a user's stored password hash, or null. Thread-safe. */
+    public @Nullable String hashOf(String name) {
+        JsonObject user = store.get(RecordKind.USER, name);
+        return user == null ? null : user.getString(HASH);
     }
 
-    /** Returns the rules of the user or role that a change affects, one per line, or null if it is unrestricted. */
-    private @Nullable String activeRules(Change change) {
-        if (change.kind() == RecordKind.ROLE) {
-            return String.join("\n", texts(store.get(RecordKind.ROLE, change.key()), RULES));
-        }
-        ClusterAccounts.User user = change.kind() == RecordKind.USER ? find(change.key()) : null;
-        String rules = user == null ? null : user.rules();
-        return rules == null
-                ? null
-                : rules.lines()
-                        .map(line -> line.substring(line.indexOf('\t') + 1))
-                        .collect(Collectors.joining("\n"));
+    /**
+     * Compares a file with the stored users and roles. Nothing is stored before {@link UserImportPlan#apply}.
+     *
+     * @param isInFile whether a password file has a user
+     */
+    public UserImportPlan planImport(UserFile file, Predicate<String> isInFile) {
+        return new UserImportPlan(this, store, file, isInFile);
     }
 
     /** Returns whether nodes of Covey 0.1 can still be in the cluster. */
@@ -235,7 +233,7 @@ public final class Users {
         return formatVersion.getAsInt() < FORMAT_ALL_PROVIDERS;
     }
 
-    private JsonObject existing(String name) {
+    JsonObject existing(String name) {
         JsonObject user = store.get(RecordKind.USER, name);
         if (user == null) {
             return new JsonObject();
@@ -270,35 +268,7 @@ public final class Users {
         return new JsonArray(rules.stream().map(String::strip).toList());
     }
 
-    /** Stores all users of a file, or none if one is invalid. Existing users keep what the file does not set. */
-    public List<String> importAll(UserFile file) {
-        List<Change> changes = new ArrayList<>();
-        for (UserFile.Entry entry : file.entries) {
-            JsonObject user = existing(entry.name());
-            if (entry.hash() != null) {
-                requireVerifiable(entry.hash());
-                user.put(HASH, entry.hash());
-            } else if (describe(entry.name(), PasswordFile.empty()).isDeleted()) {
-                throw new ConfigurationException(
-                        "the user '" + entry.name() + "' is deleted; give it a password, or reset it");
-            }
-            changes.add(change(entry.name(), user, importedRules(entry, texts(user, RULES)), entry.roles()));
-        }
-        return write(changes);
-    }
-
-    private static @Nullable List<String> importedRules(UserFile.Entry entry, List<String> current) {
-        List<String> rules = new ArrayList<>(Objects.requireNonNullElse(entry.rules(), current));
-        if (entry.isSuperuser() != null) {
-            rules.remove(SUPERUSER_RULE);
-            if (entry.isSuperuser()) {
-                rules.add(SUPERUSER_RULE);
-            }
-        }
-        return rules.equals(current) ? null : rules;
-    }
-
-    private void requireVerifiable(@Nullable String hash) {
+    void requireVerifiable(@Nullable String hash) {
         if (hash != null && SaltedDigest.isOne(hash) && mayHaveOldNodes()) {
             throw new ConfigurationException("Covey 0.1 cannot verify MD5 and SHA hashes, so they need format version "
                     + FORMAT_ALL_PROVIDERS + "; complete the upgrade first; no user was imported");
@@ -342,6 +312,9 @@ public final class Users {
         if (!user.roles().isEmpty()) {
             json.put(ROLES, new JsonArray(user.roles().stream().distinct().toList()));
         }
+        if (!user.attributes().isEmpty()) {
+            json.put(ATTRIBUTES, UserAttributes.checked(user.attributes()));
+        }
         return Change.put(RecordKind.USER, name, json);
     }
 
@@ -359,10 +332,13 @@ public final class Users {
 
     /** @param isInFile whether a password file has the user, who must then be hidden by a record */
     public List<String> delete(String name, boolean isInFile) {
-        return write(List.of(
-                isInFile
-                        ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))
-                        : Change.delete(RecordKind.USER, name)));
+        return write(List.of(deletion(name, isInFile)));
+    }
+
+    static Change deletion(String name, boolean isInFile) {
+        return isInFile
+                ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))
+                : Change.delete(RecordKind.USER, name);
     }
 
     /** Returns the rules of each role, by name. */

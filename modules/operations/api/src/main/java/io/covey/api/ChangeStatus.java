@@ -15,6 +15,11 @@ public record ChangeStatus(
         Missing missing,
         @Doc("the nodes that rejected the change, with their errors") List<NodeError> failed,
         @Doc("where the change has no effect, and what access clients may gain") List<String> warnings) {
+    /** Returns the status of a request that has changed nothing. */
+    public static ChangeStatus ofDryRun(List<String> warnings) {
+        return new ChangeStatus(null, Missing.ofPartitions(List.of()), List.of(), warnings);
+    }
+
     /** Returns whether the cluster has stored the change. */
     public boolean survivesRestart() {
         return Boolean.TRUE.equals(stored);

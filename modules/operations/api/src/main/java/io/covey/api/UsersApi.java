@@ -2,12 +2,14 @@ package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.binding.Body;
+import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -20,12 +22,13 @@ public final class UsersApi {
     public static final Endpoint<UserPath, User> SHOW = Endpoint.get("/api/v1/users/{user}")
             .id("getUsersUser")
             .summary("Get a user and its ETag")
+            .returnsEntityTag()
             .error(404, "There is no such user")
             .build(UserPath.class, User.class);
 
     public static final Endpoint<UserUpdate, UserSaved> SAVE = Endpoint.put("/api/v1/users/{user}")
             .id("putUsersUser")
-            .summary("Create a user, or change its password, rules or roles")
+            .summary("Create a user, or change its password, rules, roles or attributes")
             .description("Omitted fields keep their values. Connected clients of the user are disconnected.")
             .error(412, "If-Match does not have the current version")
             .build(UserUpdate.class, UserSaved.class);
@@ -44,11 +47,12 @@ public final class UsersApi {
             .error(412, "If-Match does not have the current version")
             .build(UserPath.class, ChangeStatus.class);
 
-    public static final Endpoint<UserImport, UsersImported> IMPORT = Endpoint.post("/api/v1/users/import")
+    public static final Endpoint<UserImportRequest, UsersImported> IMPORT = Endpoint.post("/api/v1/users/import")
             .id("postUsersImport")
-            .summary("Import the users of a password, CSV or JSON file")
-            .description("The body may have 19 MiB. If a line is invalid, no user is imported.")
-            .build(UserImport.class, UsersImported.class);
+            .summary("Import the users of a password, CSV, JSON or YAML file")
+            .description("The body may have 19 MiB. If a line is invalid, no user is imported. Clients of unchanged"
+                    + " users stay connected.")
+            .build(UserImportRequest.class, UsersImported.class);
 
     public static final Endpoint<Void, RoleList> LIST_ROLES = Endpoint.get("/api/v1/roles")
             .id("getRoles")
@@ -58,6 +62,7 @@ public final class UsersApi {
     public static final Endpoint<RolePath, Role> SHOW_ROLE = Endpoint.get("/api/v1/roles/{role}")
             .id("getRolesRole")
             .summary("Get a role and its ETag")
+            .returnsEntityTag()
             .error(404, "There is no such role")
             .build(RolePath.class, Role.class);
 
@@ -73,6 +78,11 @@ public final class UsersApi {
             .error(404, "There is no such role")
             .error(412, "If-Match does not have the current version")
             .build(RolePath.class, ChangeStatus.class);
+
+    public static final Endpoint<Void, AuthenticationChains> AUTHENTICATION = Endpoint.get("/api/v1/authentication")
+            .id("getAuthentication")
+            .summary("List the authentication methods of this node's listeners")
+            .build(Void.class, AuthenticationChains.class);
 
     private UsersApi() {}
 
@@ -102,6 +112,7 @@ public final class UsersApi {
             @Doc("ACL rules in the syntax of access.rules") List<String> rules,
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
                     boolean noPassword,
+            @Doc("values for ACL placeholders and the column client_attrs of rules") Map<String, String> attributes,
             @Doc("the ETag without its quotes, for If-Match") String version) {}
 
     /** The request of {@link #DELETE}. */
@@ -118,7 +129,8 @@ public final class UsersApi {
             @Doc("true for a user that authenticates without a password, such as by certificate or JWT")
                     @OmitIfNull
                     @Nullable
-                    Boolean noPassword) {}
+                    Boolean noPassword,
+            @Doc("replaces all attributes of the user") @OmitIfNull @Nullable Map<String, String> attributes) {}
 
     /** The response of {@link #SAVE}. */
     public record UserSaved(
@@ -126,11 +138,19 @@ public final class UsersApi {
             @JsonUnwrapped ChangeStatus status) {}
 
     /** The request of {@link #IMPORT}. */
-    @Body
+    public record UserImportRequest(
+            @Doc("if true, return what would change without changing anything") @Default("false") boolean dryRun,
+            @Doc("if true, delete the stored users that the file lacks, and the roles if it defines roles")
+                    @Default("false")
+                    boolean prune,
+            @Body UserImport file) {}
+
+    /** The value of {@link UserImportRequest#file}. */
     public record UserImport(
             @Doc(
                             "the text of the file: one line user:hash per user, or CSV or JSON with the fields user_id, password or"
-                                    + " password_hash and salt, is_superuser, roles and rules")
+                                    + " password_hash and salt, is_superuser, roles, rules and attributes, or YAML"
+                                    + " with the sections users and roles")
                     String passwordFile,
             @Doc("how password_hash was made; by default, the form of the hash decides")
                     @OneOf({"auto", "plain", "pbkdf2-sha1", "pbkdf2-sha256", "pbkdf2-sha512"})
@@ -144,7 +164,34 @@ public final class UsersApi {
                     Integer iterations) {}
 
     /** The response of {@link #IMPORT}. */
-    public record UsersImported(long imported, @JsonUnwrapped ChangeStatus status) {}
+    public record UsersImported(
+            @Doc("the number of users in the file") long imported,
+            ImportTally users,
+            ImportTally roles,
+            @Doc("the first 1,000 users and roles that differ") List<ImportChange> changes,
+            boolean dryRun,
+            @JsonUnwrapped ChangeStatus status) {}
+
+    /** How many users or roles an import has affected. */
+    public record ImportTally(long created, long changed, long unchanged, long deleted) {}
+
+    /** An element of {@link UsersImported#changes}. */
+    public record ImportChange(
+            @OneOf({"user", "role"}) String kind,
+            String name,
+            @OneOf({"created", "changed", "deleted"}) String change,
+            @Doc("what has changed: password, roles, rules or attributes") List<String> fields) {}
+
+    /** The response of {@link #AUTHENTICATION}. */
+    public record AuthenticationChains(
+            List<ListenerChain> listeners,
+            @Doc("the methods that are not asked about a user who has a stored password") List<String> shadowed) {}
+
+    /** An element of {@link AuthenticationChains#listeners}. */
+    public record ListenerChain(
+            String listener,
+            @Doc("the authentication methods in order; the first that knows a client decides") List<String> methods,
+            @Doc("whether clients can connect without credentials") boolean anonymousAllowed) {}
 
     /** The response of {@link #LIST_ROLES}. */
     public record RoleList(List<Role> roles) {}

@@ -2,6 +2,8 @@ package io.covey.auth.hash;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
@@ -14,8 +16,15 @@ import java.util.regex.Pattern;
  * formats of {@link MosquittoHash}, {@link Argon2Hash}, {@link PluginHash}, {@link SaltedDigest} and {@link ScramHash}.
  */
 public final class PasswordHash {
+    /** The longest password that CONNECT can carry. */
+    public static final int PASSWORD_BYTES_MAX = 65_535;
+
     /** bcrypt ignores further bytes of a password. */
-    public static final int PASSWORD_BYTES_MAX = 72;
+    private static final int BCRYPT_BYTES_MAX = 72;
+
+    private static final int PBKDF2_SALT_BYTES = 12;
+    private static final int SHA512_BYTES = 64;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** The cost of a new hash. It means 2^10 rounds, which take 50 to 100 ms. */
     public static final int COST = 10;
@@ -70,9 +79,20 @@ public final class PasswordHash {
 
     private PasswordHash() {}
 
-    /** Hashes a password of at most {@link #PASSWORD_BYTES_MAX} bytes with a new salt. */
+    /** Hashes a password with a new salt. One that is too long for bcrypt gets PBKDF2 of about the same cost. */
     public static String of(byte[] password, int cost) {
-        return new String(BCrypt.with(BCrypt.Version.VERSION_2B).hash(cost, password), StandardCharsets.US_ASCII);
+        return password.length > BCRYPT_BYTES_MAX
+                ? ofPbkdf2(password, (1 << cost) * ITERATIONS_PER_ROUND)
+                : new String(BCrypt.with(BCrypt.Version.VERSION_2B).hash(cost, password), StandardCharsets.US_ASCII);
+    }
+
+    /** Hashes a password with PBKDF2-SHA512 and a new salt, in the format of {@code mosquitto_passwd}. */
+    public static String ofPbkdf2(byte[] password, int iterations) {
+        byte[] salt = new byte[PBKDF2_SALT_BYTES];
+        RANDOM.nextBytes(salt);
+        Base64.Encoder base64 = Base64.getEncoder();
+        return "$7$" + iterations + "$" + base64.encodeToString(salt) + "$"
+                + base64.encodeToString(Pbkdf2.key("HmacSHA512", password, salt, iterations, SHA512_BYTES));
     }
 
     /** Returns whether the text is a valid hash for {@link #matches}. */
@@ -109,7 +129,7 @@ public final class PasswordHash {
 
     /** Takes the same time for every password, even one that is too long. */
     private static boolean matchesBcrypt(byte[] password, String hash) {
-        boolean possible = password.length <= PASSWORD_BYTES_MAX;
+        boolean possible = password.length <= BCRYPT_BYTES_MAX;
         byte[] compared = possible ? password : new byte[0];
         return BCrypt.verifyer().verify(compared, hash.getBytes(StandardCharsets.US_ASCII)).verified && possible;
     }

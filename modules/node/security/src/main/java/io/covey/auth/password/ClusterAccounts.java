@@ -1,5 +1,6 @@
 package io.covey.auth.password;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The users and bans that are stored in the cluster. Called on the event loops, so no method may block. */
@@ -30,12 +31,18 @@ public interface ClusterAccounts {
      * @param rules the value of {@link io.covey.access.ClientIdentity#RULES}, or null if the user has neither rules nor
      *     roles
      * @param isRecreated whether the user was created again after a deletion, which still hides it in the listeners' files
+     * @param attributes they replace those of the same name from the authentication method
      */
-    record User(@Nullable String hash, boolean isDeleted, @Nullable String rules, boolean isRecreated) {
+    record User(
+            @Nullable String hash,
+            boolean isDeleted,
+            @Nullable String rules,
+            boolean isRecreated,
+            Map<String, String> attributes) {
         private static final User DELETED = new User(null, true, null);
 
         public User(@Nullable String hash, boolean isDeleted, @Nullable String rules) {
-            this(hash, isDeleted, rules, false);
+            this(hash, isDeleted, rules, false, Map.of());
         }
     }
 
@@ -60,6 +67,11 @@ public interface ClusterAccounts {
             }
 
             @Override
+            public boolean hasPasswords() {
+                return false;
+            }
+
+            @Override
             public boolean hasScram() {
                 return false;
             }
@@ -69,6 +81,11 @@ public interface ClusterAccounts {
                 return all.ban(clientId, user, address);
             }
         };
+    }
+
+    /** Returns whether stored users can have a password in this view. */
+    default boolean hasPasswords() {
+        return true;
     }
 
     /** Returns whether any stored user can authenticate with SCRAM. */

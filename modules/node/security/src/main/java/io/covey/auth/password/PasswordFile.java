@@ -74,7 +74,7 @@ public final class PasswordFile {
                 continue;
             }
             String place = name + " line " + (i + 1) + ": ";
-            int colon = line.indexOf(':');
+            int colon = colonBeforeHash(line);
             if (colon <= 0) {
                 throw new PasswordFileException(place + "not of the form user:hash");
             }
@@ -93,6 +93,17 @@ public final class PasswordFile {
             hashes.put(user, hash);
         }
         return new PasswordFile(lines, hashes, places);
+    }
+
+    /** Finds the separator of a line. Both a user name, such as a MAC address, and a SCRAM hash can contain colons. */
+    private static int colonBeforeHash(String line) {
+        int first = line.indexOf(':');
+        for (int at = first; at >= 0; at = line.indexOf(':', at + 1)) {
+            if (PasswordHash.isHash(TextFile.strip(line.substring(at + 1)))) {
+                return at;
+            }
+        }
+        return first;
     }
 
     @Override
@@ -147,7 +158,6 @@ public final class PasswordFile {
     /**
      * Returns a copy in which the user has this password. Takes 50 to 100 ms, since hashing is deliberately slow.
      *
-     * @param password at most 72 bytes
      * @throws PasswordFileException if the file cannot store this user name or password
      */
     public PasswordFile with(String user, byte[] password) throws PasswordFileException {
@@ -175,7 +185,8 @@ public final class PasswordFile {
         boolean storable = !user.isEmpty()
                 && user.equals(TextFile.strip(user))
                 && !user.startsWith("#")
-                && user.chars().noneMatch(c -> c == ':' || Character.isISOControl(c))
+                && user.chars().noneMatch(Character::isISOControl)
+                && !user.startsWith(":")
                 && user.getBytes(StandardCharsets.UTF_8).length <= USER_BYTES_MAX;
         if (user.indexOf(LOST_LETTER) >= 0) {
             throw new PasswordFileException("the user name '" + user
@@ -184,12 +195,12 @@ public final class PasswordFile {
         }
         if (!storable) {
             throw new PasswordFileException("the user name '" + user
-                    + "' is not allowed; expected a name without colons, control characters, surrounding"
-                    + " spaces or a leading #");
+                    + "' is not allowed; expected a name without control characters, surrounding"
+                    + " spaces, or a leading # or colon");
         }
     }
 
-    /** Rejects a password that is empty, or too long for bcrypt. */
+    /** Rejects a password that is empty, or too long for MQTT. */
     public static void requirePassword(byte[] password) throws PasswordFileException {
         if (password.length == 0 || password.length > PasswordHash.PASSWORD_BYTES_MAX) {
             throw new PasswordFileException("a password of " + password.length + " bytes is not allowed; expected 1 to "

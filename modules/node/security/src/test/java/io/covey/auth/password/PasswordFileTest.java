@@ -208,12 +208,12 @@ class PasswordFileTest {
 
     @Test
     void namesAndPasswordsThatCannotBeStoredAreRefused() {
-        for (String user : List.of("", "a:b", "#a", " a", "a\u00A0", "a\nb", "m\uFFFD\uFFFDller")) {
+        for (String user : List.of("", ":a", "#a", " a", "a\u00A0", "a\nb", "m\uFFFD\uFFFDller")) {
             assertThatThrownBy(() -> PasswordFile.empty().with(user, bytes("x"), CHEAP))
                     .isInstanceOf(PasswordFileException.class);
         }
-        assertThatThrownBy(() -> PasswordFile.empty().with("a", new byte[73], CHEAP))
-                .hasMessageContaining("1 to 72 bytes");
+        assertThatThrownBy(() -> PasswordFile.empty().with("a", new byte[65_536], CHEAP))
+                .hasMessageContaining("1 to 65535 bytes");
         assertThatThrownBy(() -> PasswordFile.empty().with("a", new byte[0], CHEAP))
                 .isInstanceOf(PasswordFileException.class);
     }

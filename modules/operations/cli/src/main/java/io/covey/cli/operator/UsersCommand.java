@@ -1,9 +1,13 @@
 package io.covey.cli.operator;
 
+import io.covey.admin.UserAttributes;
 import io.covey.api.UsersApi;
+import io.covey.api.UsersApi.ImportChange;
+import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.User;
 import io.covey.api.UsersApi.UserFields;
 import io.covey.api.UsersApi.UserImport;
+import io.covey.api.UsersApi.UserImportRequest;
 import io.covey.api.UsersApi.UserList;
 import io.covey.api.UsersApi.UserPath;
 import io.covey.api.UsersApi.UserQuery;
@@ -55,15 +59,15 @@ public final class UsersCommand extends AdminCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "ACTION",
-            description = "list (default); add: set a password, and rules or roles; change: set only rules or"
-                    + " roles; delete; reset: use the password file again; import")
+            description = "list (default); add: set a password, and rules or roles; change: set only rules,"
+                    + " roles or attributes; delete; reset: use the password file again; import")
     Action action = Action.LIST;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "the user; with list, a part of the name; with import, a password, CSV or JSON file")
+            description = "the user; with list, a part of the name; with import, a password, CSV, JSON or YAML file")
     @Nullable
     String name;
 
@@ -74,6 +78,19 @@ public final class UsersCommand extends AdminCommand {
     @Option(names = "--role", description = "a role; repeat it for all roles of the user, or pass '' for none")
     @Nullable
     List<String> roles;
+
+    @Option(
+            names = "--attribute",
+            paramLabel = "NAME=VALUE",
+            description = "an attribute; repeat it for all attributes of the user, or pass '' for none")
+    @Nullable
+    List<String> attributes;
+
+    @Option(names = "--dry-run", description = "with import: show what would change, and change nothing")
+    boolean dryRun;
+
+    @Option(names = "--prune", description = "with import: delete the stored users and roles that the file lacks")
+    boolean prune;
 
     @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
     boolean fromStandardInput;
@@ -108,8 +125,8 @@ public final class UsersCommand extends AdminCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        if ((rules != null || roles != null) && action != Action.ADD && action != Action.CHANGE) {
-            throw new ConfigurationException("--rule and --role require the action add or change");
+        if (hasProfile() && action != Action.ADD && action != Action.CHANGE) {
+            throw new ConfigurationException("--attribute, --rule and --role require the action add or change");
         }
         if (fromStandardInput && action != Action.ADD) {
             throw new ConfigurationException("--password-stdin requires the action add");
@@ -120,13 +137,20 @@ public final class UsersCommand extends AdminCommand {
         if ((hashAlgorithm != null || iterations != null || encoding != null) && action != Action.IMPORT) {
             throw new ConfigurationException("--hash-algorithm, --iterations and --encoding require the action import");
         }
+        if ((dryRun || prune) && action != Action.IMPORT) {
+            throw new ConfigurationException("--dry-run and --prune require the action import");
+        }
         return switch (action) {
             case LIST -> list();
             case ADD, CHANGE -> put();
             case DELETE -> report(client().send(UsersApi.DELETE, new UserPath(user())), "deleted the user " + name);
             case RESET -> report(client().send(UsersApi.RESET, new UserPath(user())), "reset the user " + name);
-            case IMPORT -> importAll(Path.of(required(name, "a password, CSV or JSON file")));
+            case IMPORT -> importAll(Path.of(required(name, "a password, CSV, JSON or YAML file")));
         };
+    }
+
+    private boolean hasProfile() {
+        return rules != null || roles != null || attributes != null;
     }
 
     private String user() {
@@ -145,7 +169,10 @@ public final class UsersCommand extends AdminCommand {
                                         ? "deleted"
                                         : user.source() + (user.noPassword() ? ", no password" : ""))
                         .column("ROLES", User::roles)
-                        .column("RULES", User::rules));
+                        .column("RULES", User::rules)
+                        .column("ATTRIBUTES", user -> user.attributes().entrySet().stream()
+                                .map(Object::toString)
+                                .toList()));
         return 0;
     }
 
@@ -155,14 +182,15 @@ public final class UsersCommand extends AdminCommand {
         if (action == Action.ADD) {
             password =
                     noPassword ? null : new String(PasswordCommand.password(fromStandardInput), StandardCharsets.UTF_8);
-        } else if (rules == null && roles == null) {
-            throw new ConfigurationException("the action change requires --rule or --role");
+        } else if (!hasProfile()) {
+            throw new ConfigurationException("the action change requires --rule or --role, or --attribute");
         }
         UserFields fields = new UserFields(
                 password,
                 rules == null ? null : nonEmpty(rules),
                 roles == null ? null : nonEmpty(roles),
-                noPassword ? true : null);
+                noPassword ? true : null,
+                attributes == null ? null : UserAttributes.ofPairs(attributes));
         ApiResponse<UserSaved> response = client().send(UsersApi.SAVE, new UserUpdate(user, fields));
         if (response.value().anonymousAllowed()) {
             System.err.println("covey: clients can still connect without a password; see auth.allow-anonymous");
@@ -173,15 +201,31 @@ public final class UsersCommand extends AdminCommand {
     private int importAll(Path file) throws InterruptedException {
         try {
             UserImport request = new UserImport(read(file, encoding), hashAlgorithm, iterations);
-            ApiResponse<UsersImported> response = client().send(UsersApi.IMPORT, request);
-            return report(
-                    response,
-                    response.value().status(),
-                    "imported " + response.value().imported()
-                            + (response.value().imported() == 1 ? " user" : " users"));
+            ApiResponse<UsersImported> response =
+                    client().send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, request));
+            return report(response, response.value().status(), describe(response.value()));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
         }
+    }
+
+    private static String describe(UsersImported result) {
+        StringBuilder text = new StringBuilder();
+        for (ImportChange change : result.changes()) {
+            String fields = change.fields().isEmpty() ? "" : ": " + String.join(", ", change.fields());
+            text.append(change.change() + " " + change.kind() + " " + change.name() + fields + "\n");
+        }
+        text.append(result.dryRun() ? "dry run, nothing was changed; would import " : "imported ");
+        text.append(result.imported()).append(result.imported() == 1 ? " user" : " users");
+        return text + describe(": ", result.users()) + describe("; roles: ", result.roles());
+    }
+
+    /** Returns the empty string if all counts are 0, as they are in the response of an earlier release. */
+    private static String describe(String prefix, ImportTally tally) {
+        return tally.equals(new ImportTally(0, 0, 0, 0))
+                ? ""
+                : prefix + tally.created() + " created, " + tally.changed() + " changed, " + tally.unchanged()
+                        + " unchanged, " + tally.deleted() + " deleted";
     }
 
     /** Reads a text file, which Excel saves in the legacy encoding of the system unless asked for UTF-8. */

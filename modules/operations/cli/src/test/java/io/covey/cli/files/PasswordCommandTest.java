@@ -53,7 +53,7 @@ class PasswordCommandTest {
         assertThat(run("", "passwd", file.toString(), "anna", "--delete")).isEqualTo(MISTAKE);
         assertThat(run("", "passwd", file.toString(), "anna", "--password-stdin"))
                 .isEqualTo(MISTAKE);
-        assertThat(run("x", "passwd", file.toString(), "a:b", "--password-stdin"))
+        assertThat(run("x", "passwd", file.toString(), "#a", "--password-stdin"))
                 .isEqualTo(MISTAKE);
         assertThat(run("x", "passwd", file.toString())).isEqualTo(MISTAKE);
         assertThat(run("x", "start", "--unknown")).isEqualTo(MISTAKE);

@@ -3,6 +3,7 @@ package io.covey.management.admin;
 import io.covey.admin.Users;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.password.PasswordFile;
+import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
@@ -55,17 +56,37 @@ final class AccessScope {
         }
         List<String> warnings =
                 new ArrayList<>(ofIgnoredPasswords(recreated.size() < names.size() ? withPasswordFile : List.of()));
-        String subject =
-                "'" + recreated.get(0) + "'" + (recreated.size() > 1 ? " and " + (recreated.size() - 1) + " more" : "");
         for (String listener : withPasswordFile) {
             warnings.add("the listener '" + listener + "' ignores stored passwords, and still refuses the deleted user "
-                    + subject
+                    + subject(recreated)
                     + "; to allow it there, set a new password in "
                     + started.get(ListenerKeys.PASSWORD_FILE.named(listener))
                     + " with `covey passwd`, run `covey users reset`, and add the user again");
         }
         warnings.addAll(ofOldNodes());
         return warnings;
+    }
+
+    /** Warns that a stored password shadows the later methods, which may have refused or restricted these users. */
+    List<String> ofFirstPasswords(List<String> names) {
+        List<String> shadowed = chain.methodsAfterStoredUsers();
+        List<String> affected =
+                names.stream().filter(name -> !chain.passwordFile().has(name)).toList();
+        return shadowed.isEmpty() || affected.isEmpty()
+                ? List.of()
+                : List.of(
+                        "the stored password decides about " + subject(affected) + ", and these authentication methods"
+                                + " are no longer asked: " + String.join(", ", shadowed)
+                                + "; their refusals, ACL rules and attributes do not apply, so clients may gain access");
+    }
+
+    private static String subject(List<String> names) {
+        return "'" + names.get(0) + "'" + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
+    }
+
+    /** Returns whether a user can authenticate without a stored password or a password file. */
+    boolean hasExternalUsers() {
+        return chain.hasExternalUsers() || !withPlugins.isEmpty();
     }
 
     private List<String> ofIgnoredPasswords(List<String> listenersWithFile) {
@@ -89,7 +110,13 @@ final class AccessScope {
     }
 
     List<String> ofUserRules() {
-        return Stream.concat(ofRules().stream(), ofOldNodes().stream()).toList();
+        List<String> warnings = new ArrayList<>(ofRules());
+        if (!started.get(AccessKeys.HTTP_URL).isEmpty()) {
+            warnings.add("access.http.url is not asked about a user who has rules or roles and authenticates with a"
+                    + " password of Covey, so its clients may gain access");
+        }
+        warnings.addAll(ofOldNodes());
+        return warnings;
     }
 
     List<String> ofImport(List<String> names) {
@@ -110,7 +137,7 @@ final class AccessScope {
     /** @param widening the warnings about the user's lost rules, which matter only if it can still authenticate */
     List<String> ofDeletion(String user, List<String> widening) {
         List<String> warnings = new ArrayList<>(ofOldNodes());
-        if (chain.hasExternalUsers() || !withPlugins.isEmpty()) {
+        if (hasExternalUsers()) {
             warnings.add("'" + user + "' can still connect if another authentication method knows it, such as a"
                     + " certificate or a JWT; `covey ban user` prevents that");
             warnings.addAll(widening);

@@ -1,24 +1,23 @@
 package io.covey.management.admin;
 
-import io.covey.admin.UserFile;
 import io.covey.admin.Users;
 import io.covey.api.ChangeStatus;
 import io.covey.api.UsersApi;
+import io.covey.api.UsersApi.AuthenticationChains;
+import io.covey.api.UsersApi.ListenerChain;
 import io.covey.api.UsersApi.Role;
 import io.covey.api.UsersApi.RoleList;
 import io.covey.api.UsersApi.RolePath;
 import io.covey.api.UsersApi.RoleUpdate;
 import io.covey.api.UsersApi.User;
 import io.covey.api.UsersApi.UserFields;
-import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserList;
 import io.covey.api.UsersApi.UserPath;
 import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
-import io.covey.api.UsersApi.UsersImported;
 import io.covey.auth.AuthenticatorChain;
-import io.covey.auth.provider.AuthThreadPool;
+import io.covey.config.Configuration;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -29,11 +28,6 @@ import io.covey.rpc.RpcMethod;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -42,16 +36,11 @@ public final class UserRoutes implements Routes {
     /** The body limit of an import: the longest string that the JSON parser accepts, and about 150,000 users. */
     public static final int IMPORT_BYTES_MAX = 19 << 20;
 
-    /** An import must finish before the management port closes its idle connection. */
-    private static final long HASHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
-
     private static final String RULES = "rules";
     private static final String ROLES = "roles";
     private static final String PASSWORD = "password";
     private static final RpcMethod<UserLookup, UserFound> HAS_USER =
             new RpcMethod<>("has-user", UserLookup.class, UserFound.class);
-    private static final int EMQX_ITERATIONS = 4_096;
-    private static final int AUDITED_NAMES_MAX = 100;
     private static final int LISTED_MAX = 1_000_000;
 
     private final AdminRequests requests;
@@ -59,10 +48,6 @@ public final class UserRoutes implements Routes {
     private final AuthenticatorChain chain;
     private final Users users;
     private final AccessScope scope;
-
-    /** Hashes imported passwords, which would delay bans on the administration's thread. Its thread exits when idle. */
-    private final Executor importer = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-import"));
 
     private record UserLookup(String user) {}
 
@@ -84,7 +69,8 @@ public final class UserRoutes implements Routes {
     public void mount(Router router) {
         new ApiRouter(router)
                 .on(UsersApi.LIST, this::list)
-                .on(UsersApi.IMPORT, this::importAll)
+                .on(UsersApi.IMPORT, new UserImports(requests, scope)::handle)
+                .on(UsersApi.AUTHENTICATION, reply -> reply.send(chains()))
                 .on(UsersApi.SHOW, this::show)
                 .on(UsersApi.SAVE, this::put)
                 .on(UsersApi.DELETE, this::delete)
@@ -93,6 +79,15 @@ public final class UserRoutes implements Routes {
                 .on(UsersApi.SHOW_ROLE, this::showRole)
                 .on(UsersApi.SAVE_ROLE, this::putRole)
                 .on(UsersApi.DELETE_ROLE, this::deleteRole);
+    }
+
+    private AuthenticationChains chains() {
+        return new AuthenticationChains(
+                requests.started.listeners().stream()
+                        .map(Configuration.Listener::name)
+                        .map(name -> new ListenerChain(name, chain.methods(name), chain.allowsAnonymous(name)))
+                        .toList(),
+                chain.methodsAfterStoredUsers());
     }
 
     private void list(UserQuery query, Reply<UserList> reply) {
@@ -131,6 +126,7 @@ public final class UserRoutes implements Routes {
                 user.roles(),
                 user.rules(),
                 user.exists() && !user.hasPassword() && !user.isInFile(),
+                user.attributes(),
                 EntityTags.ofUser(requests.state, user));
     }
 
@@ -170,7 +166,9 @@ public final class UserRoutes implements Routes {
             if (password != null) {
                 throw new ApiException("password and noPassword cannot be combined");
             }
-        } else if (password == null ? fields.rules() == null && fields.roles() == null : password.isEmpty()) {
+        } else if (password == null
+                ? fields.rules() == null && fields.roles() == null && fields.attributes() == null
+                : password.isEmpty()) {
             throw new ApiException("the body must be a JSON object with the password, such as {\"password\": \"...\"}");
         }
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
@@ -186,21 +184,28 @@ public final class UserRoutes implements Routes {
     private void save(Users.Entry before, UserFields fields, AuditNotes notes) {
         String name = before.name();
         String hash = fields.password() == null ? null : Users.hash(name, fields.password());
+        Users.Profile profile = new Users.Profile(fields.rules(), fields.roles(), fields.attributes());
         notes.warn(
                 Boolean.TRUE.equals(fields.noPassword())
-                        ? users.putWithoutPassword(name, fields.rules(), fields.roles(), scope.fileOf(name))
-                        : users.put(name, hash, fields.rules(), fields.roles(), scope.fileOf(name)));
+                        ? users.putWithoutPassword(name, profile, scope.fileOf(name))
+                        : users.put(name, hash, profile, scope.fileOf(name)));
         Users.Entry after = describe(name);
         if (hash != null || before.hasPassword() != after.hasPassword()) {
             boolean hadPassword = before.exists() && (before.hasPassword() || before.isInFile());
             notes.addValue(PASSWORD, hadPassword ? "****" : null, hash == null ? null : "****");
             notes.warn(scope.ofPasswords(List.of(name)));
+            notes.warn(scope.ofFirstPasswords(hash != null && !before.hasPassword() ? List.of(name) : List.of()));
         }
         if (!after.rules().equals(before.rules()) || !after.roles().equals(before.roles())) {
             notes.warn(scope.ofUserRules());
         }
         notes.addList(RULES, before.rules(), after.rules());
         notes.addList(ROLES, before.roles(), after.roles());
+        notes.addList("attributes", pairs(before), pairs(after));
+    }
+
+    private static List<String> pairs(Users.Entry user) {
+        return user.attributes().entrySet().stream().map(Object::toString).toList();
     }
 
     private void delete(UserPath path, Reply<ChangeStatus> reply) {
@@ -238,36 +243,6 @@ public final class UserRoutes implements Routes {
             notes.addList(ROLES, before.roles(), List.of());
             notes.addValue("source", "cluster", before.isInFile() ? "file" : null);
         });
-    }
-
-    private void importAll(UserImport request, Reply<UsersImported> reply) {
-        if (request.passwordFile().isBlank()) {
-            throw new ApiException("passwordFile must have one line user:hash per user, CSV or JSON");
-        }
-        String algorithm = Objects.requireNonNullElse(request.hashAlgorithm(), "auto");
-        if (request.iterations() != null && !algorithm.startsWith("pbkdf2")) {
-            throw new ApiException("iterations must be omitted, unless the hash algorithm is PBKDF2");
-        }
-        int iterations = Objects.requireNonNullElse(request.iterations(), EMQX_ITERATIONS);
-        long deadline = System.nanoTime() + HASHING_NANOS_MAX;
-        requests.await(
-                reply.context(),
-                CompletableFuture.supplyAsync(
-                        () -> UserFile.parse(
-                                request.passwordFile(), algorithm, iterations, () -> System.nanoTime() - deadline > 0),
-                        importer),
-                file -> requests.change(reply, notes -> store(file, notes), UsersImported::new));
-    }
-
-    private long store(UserFile file, AuditNotes notes) {
-        List<String> widening = users.importAll(file);
-        List<String> names = file.names();
-        notes.setWhat("imports " + names.size() + (names.size() == 1 ? " user" : " users"));
-        notes.addValue("users", null, String.join("; ", names.subList(0, Math.min(names.size(), AUDITED_NAMES_MAX))));
-        notes.warn(file.warnings());
-        notes.warn(scope.ofImport(names));
-        notes.warn(widening);
-        return names.size();
     }
 
     private RoleList roles() {

@@ -109,7 +109,7 @@ class UserImportTest {
                 "bob,a,,,hunter2",
                 "bob,'hunter2",
                 "8.61E+14,a",
-                "a:b,hunter2",
+                "#a,hunter2",
                 "bob,,,permit")) {
             assertThat(importFile(400, "Users\nuser,password,is_superuser,rules\nann,,,deny a\n\n" + row))
                     .contains("line 5: ")

@@ -1,0 +1,154 @@
+package io.covey.management.admin;
+
+import io.covey.admin.UserFile;
+import io.covey.admin.UserImportPlan;
+import io.covey.admin.UserImportPlan.Item;
+import io.covey.admin.UserImportPlan.Outcome;
+import io.covey.admin.Users;
+import io.covey.api.ChangeStatus;
+import io.covey.api.UsersApi.ImportChange;
+import io.covey.api.UsersApi.ImportTally;
+import io.covey.api.UsersApi.UserImport;
+import io.covey.api.UsersApi.UserImportRequest;
+import io.covey.api.UsersApi.UsersImported;
+import io.covey.auth.provider.AuthThreadPool;
+import io.covey.management.audit.AuditNotes;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.Reply;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Imports a file of users and roles, and reports what differs from the stored ones. */
+final class UserImports {
+    /** An import must finish before the management port closes its idle connection. */
+    private static final long HASHING_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
+
+    private static final int EMQX_ITERATIONS = 4_096;
+    private static final int AUDITED_NAMES_MAX = 100;
+    private static final int LISTED_MAX = 1_000;
+
+    private final AdminRequests requests;
+    private final AccessScope scope;
+    private final Users users;
+
+    /** Hashes imported passwords, which would delay bans on the administration's thread. Its thread exits when idle. */
+    private final Executor importer = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-import"));
+
+    UserImports(AdminRequests requests, AccessScope scope) {
+        this.requests = requests;
+        this.scope = scope;
+        this.users = requests.state.users();
+    }
+
+    void handle(UserImportRequest request, Reply<UsersImported> reply) {
+        UserFile.Options options = options(request);
+        long deadline = System.nanoTime() + HASHING_NANOS_MAX;
+        // The first task updates this node's cache, with whose hashes the passwords are compared.
+        CompletableFuture<UserFile> parsed = requests.state
+                .run(() -> request.file().passwordFile())
+                .thenApplyAsync(
+                        text -> UserFile.parse(text, options, users::hashOf, () -> System.nanoTime() - deadline > 0),
+                        importer);
+        requests.await(reply.context(), parsed, file -> {
+            if (request.dryRun()) {
+                requests.read(reply, () -> preview(file));
+            } else {
+                requests.change(
+                        reply, notes -> store(file, notes), (plan, status) -> response(file, plan, false, status));
+            }
+        });
+    }
+
+    private static UserFile.Options options(UserImportRequest request) {
+        UserImport file = request.file();
+        if (file.passwordFile().isBlank()) {
+            throw new ApiException("passwordFile must have one line user:hash per user, CSV, JSON or YAML");
+        }
+        String algorithm = Objects.requireNonNullElse(file.hashAlgorithm(), "auto");
+        if (file.iterations() != null && !algorithm.startsWith("pbkdf2")) {
+            throw new ApiException("iterations must be omitted, unless the hash algorithm is PBKDF2");
+        }
+        return new UserFile.Options(
+                algorithm, Objects.requireNonNullElse(file.iterations(), EMQX_ITERATIONS), request.prune());
+    }
+
+    private UsersImported preview(UserFile file) {
+        AuditNotes notes = new AuditNotes();
+        UserImportPlan plan = plan(file, notes);
+        return response(file, plan, true, ChangeStatus.ofDryRun(notes.warnings()));
+    }
+
+    private UserImportPlan plan(UserFile file, AuditNotes notes) {
+        UserImportPlan plan = users.planImport(file, name -> scope.files().anyMatch(passwords -> passwords.has(name)));
+        notes.warn(file.warnings());
+        notes.warn(scope.ofFirstPasswords(plan.firstPasswords()));
+        plan.users(Outcome.DELETED).forEach(name -> notes.warn(scope.ofDeletion(name, List.of())));
+        notes.warn(plan.widening(scope.hasExternalUsers()));
+        return plan;
+    }
+
+    private UserImportPlan store(UserFile file, AuditNotes notes) {
+        UserImportPlan plan = plan(file, notes);
+        plan.apply();
+        List<String> written = Stream.concat(plan.users(Outcome.CREATED).stream(), plan.users(Outcome.CHANGED).stream())
+                .toList();
+        int count = file.names().size();
+        notes.setWhat("imports " + count + (count == 1 ? " user" : " users"));
+        audit(notes, "users", written);
+        audit(notes, "deleted users", plan.users(Outcome.DELETED));
+        audit(
+                notes,
+                "roles",
+                differences(plan)
+                        .filter(Item::isRole)
+                        .map(role -> role.name() + " " + word(role.outcome()))
+                        .toList());
+        notes.warn(scope.ofImport(written));
+        return plan;
+    }
+
+    private static void audit(AuditNotes notes, String name, List<String> names) {
+        if (!names.isEmpty()) {
+            notes.addValue(name, null, String.join("; ", names.subList(0, Math.min(names.size(), AUDITED_NAMES_MAX))));
+        }
+    }
+
+    private static UsersImported response(UserFile file, UserImportPlan plan, boolean isDryRun, ChangeStatus status) {
+        List<ImportChange> changes = differences(plan)
+                .limit(LISTED_MAX)
+                .map(item -> new ImportChange(
+                        item.isRole() ? "role" : "user", item.name(), word(item.outcome()), item.fields()))
+                .toList();
+        return new UsersImported(file.names().size(), tally(plan, false), tally(plan, true), changes, isDryRun, status);
+    }
+
+    private static Stream<Item> differences(UserImportPlan plan) {
+        return plan.items().stream().filter(item -> item.outcome() != Outcome.UNCHANGED);
+    }
+
+    private static ImportTally tally(UserImportPlan plan, boolean ofRoles) {
+        return new ImportTally(
+                count(plan, ofRoles, Outcome.CREATED),
+                count(plan, ofRoles, Outcome.CHANGED),
+                count(plan, ofRoles, Outcome.UNCHANGED),
+                count(plan, ofRoles, Outcome.DELETED));
+    }
+
+    private static long count(UserImportPlan plan, boolean ofRoles, Outcome outcome) {
+        return plan.items().stream()
+                .filter(item -> item.isRole() == ofRoles && item.outcome() == outcome)
+                .count();
+    }
+
+    private static String word(Outcome outcome) {
+        return outcome.name().toLowerCase(Locale.ROOT);
+    }
+}
