@@ -98,6 +98,37 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-text</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-heading-anchor</artifactId>
+    </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The dashboard links to the manual of its own release, and needs no other host for it. -->
+        <directory>../../..</directory>
+        <targetPath>io/covey/management/manual</targetPath>
+        <includes>
+          <include>*.md</include>
+          <include>docs/**/*.md</include>
+          <include>docs/images/*.svg</include>
+          <include>helm/covey/README.md</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 
 </project>

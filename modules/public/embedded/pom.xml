@@ -115,6 +115,11 @@
                   <exclude>io.vertx:vertx-bridge-common</exclude>
                   <exclude>io.vertx:vertx-eventbus-bridge-common</exclude>
                   <exclude>org.webjars.npm:*</exclude>
+                  <exclude>org.commonmark:*</exclude>
+                  <exclude>com.nimbusds:*</exclude>
+                  <exclude>net.minidev:*</exclude>
+                  <exclude>org.ow2.asm:*</exclude>
+                  <exclude>com.github.stephenc.jcip:*</exclude>
                   <exclude>io.covey:covey-api</exclude>
                   <exclude>com.fasterxml.jackson.dataformat:*</exclude>
                   <exclude>com.fasterxml:classmate</exclude>

@@ -47,15 +47,21 @@ public final class ManagementKeys {
                     + " sessions or drain a node")
             .list("");
 
+    public static final Key<List<String>> MONITORS = KEYS.define("management.monitors")
+            .describe("users in management.users-file who see no message payloads")
+            .list("");
+
     public static final Key<String> TOKENS_FILE = KEYS.define("management.tokens-file")
-            .describe("API tokens, one per line as `read TOKEN` or `operate TOKEN`; a token can also be given"
+            .describe("API tokens, one per line as `monitor TOKEN`, `read TOKEN`, `operate TOKEN` or"
+                    + " `publish TOKEN FILTER...`; a token can also be given"
                     + " as sha256: followed by its hash; reloaded when it changes")
             .knownAs("api_key.bootstrap_file", "", "")
             .path("");
 
     public static final Key<Boolean> TRUST_LOCAL = KEYS.define("management.trust-local")
             .describe("whether requests from the node's own host need no credentials. Set it to false behind a"
-                    + " reverse proxy or sidecar; covey commands then use a token file in storage.directory")
+                    + " reverse proxy or sidecar; covey commands then use a token file in storage.directory;"
+                    + " always false with management.oidc.issuer")
             .bool(true);
 
     public static final Key<Boolean> ALLOW_OVERRIDES = KEYS.define("management.allow-overrides")

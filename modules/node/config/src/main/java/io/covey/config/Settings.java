@@ -24,6 +24,7 @@ final class Settings {
                     NodeKeys.KEYS,
                     ListenerKeys.KEYS,
                     ManagementKeys.KEYS,
+                    OidcKeys.KEYS,
                     ClusterKeys.KEYS,
                     StorageKeys.KEYS,
                     AuthKeys.KEYS,

@@ -82,7 +82,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
         this.users = new Users(store, node::formatVersion);
         this.bans = new Bans(store);
-        this.tokens = new ApiTokens(store);
+        this.tokens = new ApiTokens(store, node::formatVersion);
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
         var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);

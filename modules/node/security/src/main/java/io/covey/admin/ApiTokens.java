@@ -1,7 +1,11 @@
 package io.covey.admin;
 
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.hash.Digest;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.ConfigurationException;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -11,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,21 +29,24 @@ public final class ApiTokens {
     private static final int SECRET_BYTES = 32;
     private static final String DIGEST = "sha256";
     private static final String OPERATES = "operates";
+    private static final String ROLE = "role";
+    private static final String TOPICS = "topics";
     private static final String CREATED_AT = "createdAt";
 
     private final AdminStore store;
+    private final IntSupplier formatVersion;
     private final SecureRandom random = new SecureRandom();
     private volatile Map<String, Token> byDigest = Map.of();
 
     /**
      * A token without its secret.
      *
-     * @param operates whether it has the operate role, rather than read
      * @param createdAt a time in RFC 3339 format
      */
-    public record Token(String name, boolean operates, String createdAt) {}
+    public record Token(String name, Grant grant, String createdAt) {}
 
-    ApiTokens(AdminStore store) {
+    ApiTokens(AdminStore store, IntSupplier formatVersion) {
+        this.formatVersion = formatVersion;
         this.store = store;
     }
 
@@ -46,9 +54,14 @@ public final class ApiTokens {
         Map<String, Token> tokens = new HashMap<>();
         store.records(RecordKind.TOKEN).forEach((name, record) -> {
             JsonObject json = RecordCache.json(record);
-            tokens.put(json.getString(DIGEST), new Token(name, json.getBoolean(OPERATES), json.getString(CREATED_AT)));
+            tokens.put(json.getString(DIGEST), new Token(name, grantOf(json), json.getString(CREATED_AT)));
         });
         byDigest = Map.copyOf(tokens);
+    }
+
+    private static Grant grantOf(JsonObject json) {
+        String role = json.getString(ROLE, json.getBoolean(OPERATES) ? "operate" : "read");
+        return new Grant(ManagementRole.named(role).orElseThrow(), Users.texts(json, TOPICS));
     }
 
     public boolean isEmpty() {
@@ -89,7 +102,7 @@ public final class ApiTokens {
         return secret;
     }
 
-    static Change change(Token token, String digest) {
+    Change change(Token token, String digest) {
         if (!NAME.matcher(token.name()).matches()) {
             throw new ConfigurationException("the token name '" + token.name()
                     + "' is not allowed; expected up to 64 letters, digits, dots, dashes and underscores");
@@ -98,10 +111,19 @@ public final class ApiTokens {
             throw new ConfigurationException(
                     "the token '" + token.name() + "' needs a sha256 of 64 lowercase hexadecimal digits");
         }
+        ManagementRole role = token.grant().role();
         JsonObject json = new JsonObject()
                 .put(DIGEST, digest)
-                .put(OPERATES, token.operates())
+                .put(OPERATES, role == ManagementRole.OPERATE)
                 .put(CREATED_AT, token.createdAt());
+        if (role != ManagementRole.OPERATE && role != ManagementRole.READ) {
+            if (formatVersion.getAsInt() < FormatVersion.SCOPED_TOKENS) {
+                throw new ConfigurationException("the role " + role.label() + " needs format version "
+                        + FormatVersion.SCOPED_TOKENS + ", because earlier releases would let the token read"
+                        + " everything; complete the upgrade first");
+            }
+            json.put(ROLE, role.label()).put(TOPICS, new JsonArray(token.grant().topics()));
+        }
         return Change.put(RecordKind.TOKEN, token.name(), json);
     }
 

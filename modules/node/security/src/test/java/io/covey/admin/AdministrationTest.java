@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.admin.TestPartition.Fault;
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.password.PasswordFile;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonObject;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class AdministrationTest {
     private static final String HASH = Users.hash("anna", "secret");
     private static final PasswordFile NO_FILE = PasswordFile.empty();
+    private static final UserFile.Options AS_IT_IS = new UserFile.Options("auto", 0, false);
 
     private final TestPartition partition = new TestPartition();
     private final TestNode a = new TestNode();
@@ -108,9 +111,15 @@ class AdministrationTest {
     void aUsersRulesPrecedeThoseOfItsRolesAndAnAssignedRoleStays() {
         Users users = a.state.users();
         a.run(() -> users.putRole("meter", List.of("allow publish m/%u")));
-        a.run(() -> users.put("anna", HASH, List.of("deny publish m/x"), List.of("meter"), NO_FILE));
-        a.run(() -> users.importAll(UserFile.parse(
-                "\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n", "auto", 0, () -> false)));
+        a.run(() -> users.put(
+                "anna", HASH, new Users.Profile(List.of("deny publish m/x"), List.of("meter"), null), NO_FILE));
+        a.run(() -> importAll(
+                users,
+                UserFile.parse(
+                        "\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n",
+                        AS_IT_IS,
+                        name -> null,
+                        () -> false)));
 
         assertThat(a.state.user("anna").rules())
                 .isEqualTo("the user's rules\tdeny publish m/x\nrole meter\tallow publish m/%u\n");
@@ -123,14 +132,21 @@ class AdministrationTest {
         Users users = a.state.users();
         List<String> tooMany = Collections.nCopies(Users.RULES_MAX + 1, "allow all");
         Map<String, Runnable> changes = Map.of(
-                "needs a password", () -> users.put("anna", null, List.of(), null, NO_FILE),
-                "rule 1 of the user", () -> users.put("anna", HASH, List.of("permit x"), null, NO_FILE),
-                "line break", () -> users.put("anna", HASH, List.of("allow all a\nallow all"), null, NO_FILE),
-                "at most 1000", () -> users.put("anna", HASH, tooMany, null, NO_FILE),
-                "no role 'x'", () -> users.put("anna", HASH, null, List.of("x"), NO_FILE),
+                "needs a password", () -> users.put("anna", null, new Users.Profile(List.of(), null, null), NO_FILE),
+                "rule 1 of the user",
+                        () -> users.put("anna", HASH, new Users.Profile(List.of("permit x"), null, null), NO_FILE),
+                "line break",
+                        () -> users.put(
+                                "anna",
+                                HASH,
+                                new Users.Profile(List.of("allow all a\nallow all"), null, null),
+                                NO_FILE),
+                "at most 1000", () -> users.put("anna", HASH, new Users.Profile(tooMany, null, null), NO_FILE),
+                "no role 'x'", () -> users.put("anna", HASH, new Users.Profile(null, List.of("x"), null), NO_FILE),
                 "line 2",
-                        () -> users.importAll(
-                                UserFile.parse("anna:" + HASH + "\nben:plain\n", "auto", 0, () -> false)));
+                        () -> importAll(
+                                users,
+                                UserFile.parse("anna:" + HASH + "\nben:plain\n", AS_IT_IS, name -> null, () -> false)));
 
         changes.forEach(
                 (message, change) -> assertThatThrownBy(() -> a.run(change)).hasMessageContaining(message));
@@ -148,7 +164,8 @@ class AdministrationTest {
     @Test
     void aTokenIsFoundByItsSecretUntilItIsDeleted() {
         byte[] secret = a.state
-                .run(() -> a.state.tokens().create(new ApiTokens.Token("deploy", true, "now")))
+                .run(() ->
+                        a.state.tokens().create(new ApiTokens.Token("deploy", Grant.of(ManagementRole.OPERATE), "now")))
                 .join()
                 .getBytes(StandardCharsets.US_ASCII);
         b.state.sync().join();
@@ -220,10 +237,17 @@ class AdministrationTest {
     void anImportWarnsOfInvisibleCharactersAndGivesUpAtItsDeadline() {
         String csv = "user,password\nanna,a" + (char) 0xA0 + "b";
 
-        assertThat(UserFile.parse(csv, "auto", 0, () -> false).warnings())
+        assertThat(UserFile.parse(csv, AS_IT_IS, name -> null, () -> false).warnings())
                 .singleElement()
                 .asString()
                 .contains("line 2", "invisible");
-        assertThatThrownBy(() -> UserFile.parse(csv, "auto", 0, () -> true)).isInstanceOf(StoreFullException.class);
+        assertThatThrownBy(() -> UserFile.parse(csv, AS_IT_IS, name -> null, () -> true))
+                .isInstanceOf(StoreFullException.class);
+    }
+
+    private static List<UserImportPlan.Item> importAll(Users users, UserFile file) {
+        UserImportPlan plan = users.planImport(file, name -> false);
+        plan.apply();
+        return plan.items();
     }
 }

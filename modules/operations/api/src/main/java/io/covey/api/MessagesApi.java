@@ -2,12 +2,14 @@ package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.covey.api.binding.AnyJson;
 import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.PayloadData;
 import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +27,15 @@ public final class MessagesApi {
             .id("postPublish")
             .summary("Publish a message, optionally retained")
             .build(PublishRequest.class, PublishResult.class);
+
+    public static final Endpoint<PublishBatch, BatchResult> PUBLISH_BATCH = Endpoint.post("/api/v1/publish/batch")
+            .id("postPublishBatch")
+            .summary("Publish up to 10,000 messages in order")
+            .description("If a message is malformed or not allowed, none is published. A batch is not atomic: a"
+                    + " validation or a quota can reject single messages. The status is then 409, or 503 if a retry"
+                    + " may succeed, with results beside error.")
+            .error(409, "The broker has rejected some of the messages")
+            .build(PublishBatch.class, BatchResult.class);
 
     public static final Endpoint<SubscribeQuery, MessageView> SUBSCRIBE = Endpoint.get("/api/v1/subscribe")
             .id("getSubscribe")
@@ -46,7 +57,8 @@ public final class MessagesApi {
     /** A message in a request. */
     public record MessageInput(
             String topic,
-            @Default("") String payload,
+            @Doc("a string, or any other JSON value, which is published as it is written") @AnyJson @Default("")
+                    String payload,
             @OneOf({"text", "base64"}) @Default("text") String encoding,
             @Range(min = 0, max = 2) @Default("1") int qos,
             @Default("false") boolean retain,
@@ -58,6 +70,21 @@ public final class MessagesApi {
             @Doc("whether any subscription matches; null at QoS 0, which has no acknowledgement") @Nullable
                     Boolean receivers) {}
 
+    /** The request of {@link #PUBLISH_BATCH}. */
+    @Body
+    public record PublishBatch(List<PublishRequest> messages) {}
+
+    /** The response of {@link #PUBLISH_BATCH}. */
+    public record BatchResult(
+            @Doc("the number of messages that the broker has accepted") long accepted,
+            @Doc("one per message, in the order of the request") List<BatchItem> results) {}
+
+    /** An element of {@link BatchResult#results}. */
+    public record BatchItem(
+            @Doc("the reason code of PUBACK, or unknown if the message may or may not have been published")
+                    String reason,
+            @Doc("why the message was not accepted") @OmitIfNull @Nullable String error) {}
+
     /** The request of {@link #SUBSCRIBE}. */
     public record SubscribeQuery(
             @Doc("a Topic Filter") String filter,
@@ -68,7 +95,7 @@ public final class MessagesApi {
     @JsonTypeName("Message")
     public record MessageView(
             @Doc("the Topic Name") String topic,
-            @Doc("the payload, possibly truncated") String payload,
+            @Doc("the payload, possibly truncated") @PayloadData String payload,
             @Doc("text for a UTF-8 payload, or base64 for a binary payload") @OneOf({"text", "base64"}) String encoding,
             @Doc("the size of the complete payload in bytes") long bytes,
             @Doc("0, 1 or 2") @Range(min = 0, max = 2) int qos,
@@ -76,14 +103,14 @@ public final class MessagesApi {
             @Doc("the publish time (RFC 3339)") @Nullable Instant publishedAt,
             @Doc("the expiry time; null if the message never expires (RFC 3339)") @Nullable Instant expiresAt,
             @Doc("the message's MQTT 5 properties") MessageProperties properties,
-            @OmitIfNull @Nullable SparkplugView sparkplug) {}
+            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug) {}
 
     /** The value of {@link MessageInput#properties}. */
     public record MessageProperties(
             @OmitIfNull @Nullable String contentType,
             @OmitIfNull @Nullable String responseTopic,
-            @Doc("base64") @OmitIfNull @Nullable String correlationData,
-            @OmitIfNull @Nullable List<NamedValue> userProperties) {}
+            @Doc("base64") @PayloadData @OmitIfNull @Nullable String correlationData,
+            @PayloadData @OmitIfNull @Nullable List<NamedValue> userProperties) {}
 
     /** An MQTT 5 User Property. */
     public record NamedValue(String name, String value) {}

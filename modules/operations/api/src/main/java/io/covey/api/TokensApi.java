@@ -5,9 +5,11 @@ import io.covey.api.binding.Body;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The routes for named API tokens. */
 public final class TokensApi {
@@ -34,11 +36,22 @@ public final class TokensApi {
     public record TokenList(List<Token> tokens) {}
 
     /** An element of {@link TokenList#tokens}. */
-    public record Token(String name, @OneOf({"read", "operate"}) String role, Instant createdAt) {}
+    public record Token(
+            String name,
+            @OneOf({"monitor", "read", "operate", "publish"}) String role,
+            @Doc("the Topic Filters of the role publish") @OmitIfNull @Nullable List<String> topics,
+            Instant createdAt) {}
 
     /** The request of {@link #CREATE}. */
     @Body
-    public record TokenRequest(String name, @OneOf({"read", "operate"}) @Default("read") String role) {}
+    public record TokenRequest(
+            String name,
+            @Doc("monitor reads everything except payloads; publish only publishes")
+                    @OneOf({"monitor", "read", "operate", "publish"})
+                    @Default("read")
+                    String role,
+            @Doc("the Topic Filters to which the role publish may publish") @OmitIfNull @Nullable
+                    List<String> topics) {}
 
     /** The response of {@link #CREATE}. */
     public record TokenCreated(

@@ -65,6 +65,9 @@ public final class ManagementServer {
     /** Connections without traffic are closed after this time. */
     private static final int IDLE_SECONDS_MAX = 60;
 
+    /** Leaves space for the cookies of a token that lists a few hundred groups, and for its refresh token. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
     private static final long REPETITIONS_MILLIS = 5_000;
 
     /** The maximum request body size. It leaves space for a payload of the default maximum packet size in JSON. */
@@ -139,6 +142,7 @@ public final class ManagementServer {
         open(router, "/health/ready").handler(context -> ready(context, health.conditions()));
         open(router, "/health/started").handler(context -> started(context, health));
         open(router, "/health*").handler(context -> Responses.error(context, NOT_FOUND, OTHER_HEALTH));
+        guard.mountSignIn(router);
         router.route().handler(guard::check); // guards all routes below
         router.route().handler(Responses.explainUnavailable(() -> unmet(health.conditions())));
         AuditLog audit = new AuditLog(vertx, clusterRpc, administration);
@@ -215,6 +219,7 @@ public final class ManagementServer {
             options.setSsl(true).setKeyCertOptions(KeyCertOptions.wrap(certificate));
         }
         return options.setHttp2ClearTextEnabled(false)
+                .setMaxHeaderSize(HEADER_BYTES_MAX)
                 .setTcpKeepAlive(true)
                 .setIdleTimeout(IDLE_SECONDS_MAX)
                 .setIdleTimeoutUnit(TimeUnit.SECONDS);

@@ -49,7 +49,8 @@ public final class OpenApiRoutes implements Routes {
     private Caller caller(RoutingContext context) {
         return new Caller(
                 AccessGuard.user(context),
-                AccessGuard.mayOperate(context) ? "operate" : "read",
+                AccessGuard.grant(context).role().label(),
+                AccessGuard.isSignedIn(context),
                 nodeName,
                 clusterName,
                 AccessGuard.needsLocalTrustWarning(context));

@@ -3,12 +3,14 @@ package io.covey.auth.jwt;
 import io.covey.auth.provider.AuthThreadPool;
 import io.covey.outbound.HttpEndpoint;
 import io.covey.outbound.HttpSettings;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,8 @@ public final class JwksKeySource implements JwtKeySource {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final HttpEndpoint endpoint;
+    private final String name;
+    private final Supplier<Map<String, String>> headers;
     private final long pauseNanos;
 
     /** Building a large set of keys would stall the event loop that other endpoints share. */
@@ -47,6 +51,20 @@ public final class JwksKeySource implements JwtKeySource {
     }
 
     JwksKeySource(HttpSettings settings, long pauseNanos) {
+        this(settings, "auth.jwt.jwks-url", Map::of, pauseNanos);
+    }
+
+    /**
+     * @param name how messages refer to the URL
+     * @param headers returns additional headers for each request, without blocking
+     */
+    public JwksKeySource(HttpSettings settings, String name, Supplier<Map<String, String>> headers) {
+        this(settings, name, headers, PAUSE_NANOS);
+    }
+
+    private JwksKeySource(HttpSettings settings, String name, Supplier<Map<String, String>> headers, long pauseNanos) {
+        this.name = name;
+        this.headers = headers;
         this.endpoint = HttpEndpoint.open(settings, 1);
         this.pauseNanos = pauseNanos;
         this.fetch = fetch();
@@ -78,7 +96,9 @@ public final class JwksKeySource implements JwtKeySource {
     }
 
     private CompletableFuture<?> fetch() {
-        return endpoint.get(Map.of("Accept", "application/jwk-set+json, application/json, */*"))
+        Map<String, String> all = new HashMap<>(headers.get());
+        all.put("Accept", "application/jwk-set+json, application/json, */*");
+        return endpoint.get(all)
                 .handleAsync(
                         (response, failed) -> {
                             record(failed == null ? load(response) : String.valueOf(failed.getMessage()));
@@ -94,7 +114,7 @@ public final class JwksKeySource implements JwtKeySource {
         }
         if (published.isEmpty() || !response.body().equals(published)) {
             try {
-                keys = JwtKeys.ofPublishedSet(response.body());
+                keys = JwtKeys.ofPublishedSet(response.body(), name);
             } catch (JoseException invalid) {
                 return String.valueOf(invalid.getMessage());
             }
@@ -107,12 +127,13 @@ public final class JwksKeySource implements JwtKeySource {
     private void record(String reason) {
         if (!reason.isEmpty() && failure.isEmpty()) {
             LOG.warn(
-                    "cannot load auth.jwt.jwks-url, keeping the previous keys and retrying; server={} {} reason={}",
+                    "cannot load {}, keeping the previous keys and retrying; server={} {} reason={}",
+                    name,
                     endpoint.origin(),
                     keys,
                     reason);
         } else if (reason.isEmpty() && !failure.isEmpty()) {
-            LOG.info("auth.jwt.jwks-url is available again; server={}", endpoint.origin());
+            LOG.info("{} is available again; server={}", name, endpoint.origin());
         }
         failure = reason;
         fetchedNanos = System.nanoTime();
@@ -120,7 +141,7 @@ public final class JwksKeySource implements JwtKeySource {
 
     @Override
     public @Nullable String missing() {
-        return published.isEmpty() ? "the keys of auth.jwt.jwks-url are not loaded yet: " + failure : null;
+        return published.isEmpty() ? "the keys of " + name + " are not loaded yet: " + failure : null;
     }
 
     @Override

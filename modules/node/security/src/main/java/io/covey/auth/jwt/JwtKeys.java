@@ -20,11 +20,17 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.OctetSequenceJsonWebKey;
 import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.HmacKey;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
@@ -48,6 +54,28 @@ public final class JwtKeys {
     private static final Pattern PUBLIC_TEXT = Pattern.compile(
             "BEGIN [A-Z0-9 ]*(KEY|CERTIFICATE)|\"kty\"|ssh-(rsa|ed25519) |ecdsa-sha2-|<RSAKeyValue|^https?://"
                     + "|BgkqhkiG9w0BAQ|CSqGSIb3DQEB|KoZIzj0CAQ|ByqGSM49Ag|MCowBQYDK2Vw|MEMwBQYDK2Vx|MII...KCA|MIGJAoGB");
+
+    /** The allowed clock skew between this node and the issuer. */
+    public static final int CLOCK_SKEW_SECONDS = 30;
+
+    /** Matches a signed token. The header is a JSON object, which starts with eyJ in Base64. */
+    private static final Pattern FORM = Pattern.compile("eyJ[A-Za-z0-9_-]*\\.[A-Za-z0-9_-]+\\.[A-Za-z0-9_-]+");
+
+    private static final AlgorithmConstraints SIGNATURES = new AlgorithmConstraints(
+            AlgorithmConstraints.ConstraintType.PERMIT,
+            AlgorithmIdentifiers.HMAC_SHA256,
+            AlgorithmIdentifiers.HMAC_SHA384,
+            AlgorithmIdentifiers.HMAC_SHA512,
+            AlgorithmIdentifiers.RSA_USING_SHA256,
+            AlgorithmIdentifiers.RSA_USING_SHA384,
+            AlgorithmIdentifiers.RSA_USING_SHA512,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA256,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA384,
+            AlgorithmIdentifiers.RSA_PSS_USING_SHA512,
+            AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256,
+            AlgorithmIdentifiers.ECDSA_USING_P384_CURVE_AND_SHA384,
+            AlgorithmIdentifiers.ECDSA_USING_P521_CURVE_AND_SHA512,
+            AlgorithmIdentifiers.EDDSA);
 
     private final List<JsonWebKey> keys;
 
@@ -102,7 +130,7 @@ public final class JwtKeys {
      * Returns the public keys of a set from a URL. Any reader of that URL could sign tokens with a symmetric or private
      * key in it, so those are left out. Errors do not quote the response.
      */
-    static JwtKeys ofPublishedSet(String json) throws JoseException {
+    static JwtKeys ofPublishedSet(String json, String source) throws JoseException {
         List<JsonWebKey> all;
         try {
             all = ofSet(json).keys;
@@ -114,8 +142,9 @@ public final class JwtKeys {
                 .toList();
         if (usable.size() < all.size()) {
             LOG.warn(
-                    "ignoring symmetric and private keys from auth.jwt.jwks-url; ignored={}; put HMAC"
+                    "ignoring symmetric and private keys from {}; ignored={}; put HMAC"
                             + " secrets into auth.jwt.key-file",
+                    source,
                     all.size() - usable.size());
         }
         return new JwtKeys(usable);
@@ -182,6 +211,30 @@ public final class JwtKeys {
                     "a secret of " + secret.length + " bytes is too short; expected " + SECRET_BYTES_MIN + " or more");
         }
         return new JwtKeys(List.of(JsonWebKey.Factory.newJwk(new HmacKey(secret))));
+    }
+
+    /** Returns whether a text has the form of a signed token. */
+    public static boolean isToken(String text) {
+        return FORM.matcher(text).matches();
+    }
+
+    /** Checks a token's signature and validity period, and returns its claims. The caller must check the audience. */
+    public JwtClaims verify(String token) throws InvalidJwtException {
+        return new JwtConsumerBuilder()
+                .setVerificationKeyResolver((signature, nesting) -> keyOf(signature))
+                .setJwsAlgorithmConstraints(SIGNATURES)
+                .setRelaxVerificationKeyValidation() // secrets migrated from other brokers may be shorter than 256 bits
+                .setSkipDefaultAudienceValidation()
+                .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
+                .build()
+                .processToClaims(token);
+    }
+
+    /** Returns whether {@link #verify} has failed because none of the keys has signed the token. */
+    public static boolean isOfOtherKey(InvalidJwtException invalid) {
+        // Without a cause, MISCELLANEOUS is about the claims of a correctly signed token, such as exp before nbf.
+        return invalid.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)
+                || (invalid.hasErrorCode(ErrorCodes.MISCELLANEOUS) && invalid.getCause() != null);
     }
 
     /** Finds the key for a signature by its key id or, without one, by trying each candidate. */

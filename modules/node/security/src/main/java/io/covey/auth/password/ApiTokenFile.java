@@ -1,5 +1,7 @@
 package io.covey.auth.password;
 
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.hash.Digest;
 import io.covey.config.TextFile;
 import io.covey.config.UnusableFileException;
@@ -12,9 +14,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The API tokens for the management port. Each line is {@code read TOKEN} or {@code operate TOKEN}; a token may be
+ * The API tokens for the management port. Each line is {@code ROLE TOKEN}, or {@code publish TOKEN FILTER...};
+ * a token may be
  * given as {@code sha256:} followed by its hash. Empty lines and lines that begin with {@code #} are ignored.
  * Immutable.
  */
@@ -30,14 +34,7 @@ public final class ApiTokenFile {
 
     private final List<Token> tokens;
 
-    private record Token(byte[] sha256, boolean mayOperate) {}
-
-    /** What a token allows. */
-    public enum AccessLevel {
-        NONE,
-        READ,
-        OPERATE
-    }
+    private record Token(byte[] sha256, Grant grant) {}
 
     private ApiTokenFile(List<Token> tokens) {
         this.tokens = List.copyOf(tokens);
@@ -65,12 +62,17 @@ public final class ApiTokenFile {
     }
 
     private static Token token(String line, String place) throws UnusableFileException {
-        String[] parts = BLANKS.split(line);
-        String role = parts[0].toLowerCase(Locale.ROOT);
-        if (parts.length != 2 || !role.equals("read") && !role.equals("operate")) {
-            throw new UnusableFileException(place + "not of the form 'read TOKEN' or 'operate TOKEN'");
+        List<String> parts = List.of(BLANKS.split(line));
+        ManagementRole role = ManagementRole.named(parts.get(0)).orElse(null);
+        if (role == null || parts.size() < 2 || (parts.size() > 2 && role != ManagementRole.PUBLISH)) {
+            throw new UnusableFileException(place
+                    + "not of the form 'read TOKEN' or 'operate TOKEN', 'monitor TOKEN' or 'publish TOKEN FILTER...'");
         }
-        return new Token(sha256(parts[1], place), role.equals("operate"));
+        try {
+            return new Token(sha256(parts.get(1), place), new Grant(role, parts.subList(2, parts.size())));
+        } catch (IllegalArgumentException invalid) {
+            throw new UnusableFileException(place + invalid.getMessage());
+        }
     }
 
     private static byte[] sha256(String token, String place) throws UnusableFileException {
@@ -99,13 +101,13 @@ public final class ApiTokenFile {
         return "tokens=" + tokens.size();
     }
 
-    /** Returns what a token allows. Compares it with every known token, to avoid a timing side channel. */
-    public AccessLevel accessLevelOf(byte[] token) {
+    /** Returns what a token allows, or null. Compares it with every known token, to avoid a timing side channel. */
+    public @Nullable Grant grantOf(byte[] token) {
         byte[] given = Digest.of("SHA-256", token);
-        AccessLevel right = AccessLevel.NONE;
+        Grant right = null;
         for (Token known : tokens) {
             if (MessageDigest.isEqual(known.sha256, given)) {
-                right = known.mayOperate ? AccessLevel.OPERATE : AccessLevel.READ;
+                right = known.grant;
             }
         }
         return right;

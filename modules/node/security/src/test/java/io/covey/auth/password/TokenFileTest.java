@@ -3,7 +3,8 @@ package io.covey.auth.password;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.auth.password.ApiTokenFile.AccessLevel;
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.config.UnusableFileException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,8 +22,8 @@ class TokenFileTest {
         return Files.writeString(directory.resolve("tokens"), content);
     }
 
-    private static AccessLevel right(ApiTokenFile tokens, String token) {
-        return tokens.accessLevelOf(token.getBytes(StandardCharsets.UTF_8));
+    private static Grant right(ApiTokenFile tokens, String token) {
+        return tokens.grantOf(token.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
@@ -32,10 +33,10 @@ class TokenFileTest {
                 + "Operate\tsha256:379ed9e93d15339e176334c2941321428513a1646d19705da0732955e5221ac2\r\n"));
 
         assertThat(tokens).hasToString("tokens=2");
-        assertThat(right(tokens, TOKEN)).isEqualTo(AccessLevel.READ);
-        assertThat(right(tokens, "the-hook-of-the-cluster")).isEqualTo(AccessLevel.OPERATE);
-        assertThat(right(tokens, TOKEN + "x")).isEqualTo(AccessLevel.NONE);
-        assertThat(right(tokens, "")).isEqualTo(AccessLevel.NONE);
+        assertThat(right(tokens, TOKEN)).isEqualTo(Grant.of(ManagementRole.READ));
+        assertThat(right(tokens, "the-hook-of-the-cluster")).isEqualTo(Grant.of(ManagementRole.OPERATE));
+        assertThat(right(tokens, TOKEN + "x")).isNull();
+        assertThat(right(tokens, "")).isNull();
     }
 
     @Test

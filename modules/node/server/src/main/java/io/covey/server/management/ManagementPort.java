@@ -2,11 +2,13 @@ package io.covey.server.management;
 
 import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.PluginStatus;
+import io.covey.auth.oidc.OidcProvider;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ManagementKeys;
+import io.covey.config.NodeKeys;
 import io.covey.config.StorageKeys;
 import io.covey.control.FormatStatus;
 import io.covey.management.ManagementServer;
@@ -31,6 +33,7 @@ import io.covey.management.cluster.Drain;
 import io.covey.management.cluster.ListenerRoutes;
 import io.covey.management.cluster.NodeRemovalRoutes;
 import io.covey.management.dashboard.DashboardRoutes;
+import io.covey.management.dashboard.ManualRoutes;
 import io.covey.management.diagnosis.ExplainRoutes;
 import io.covey.management.history.HistoryRoutes;
 import io.covey.management.history.LoadHistory;
@@ -41,6 +44,7 @@ import io.covey.management.integration.MissingSinks;
 import io.covey.management.integration.RuleRoutes;
 import io.covey.management.integration.SinkRoutes;
 import io.covey.management.integration.SinkTestRoutes;
+import io.covey.management.messages.PublishRoutes;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.SubscriptionRoutes;
@@ -48,6 +52,8 @@ import io.covey.management.topics.TopicRoutes;
 import io.covey.management.topics.TopicTreeRoutes;
 import io.covey.management.topics.TrafficRoutes;
 import io.covey.management.trace.TraceRoutes;
+import io.covey.management.validation.ValidationReports;
+import io.covey.management.validation.ValidationRoutes;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.SpillUsage;
@@ -98,6 +104,7 @@ public final class ManagementPort {
     private volatile @Nullable RunningSettings changeable;
     private volatile @Nullable NextStartCheck nextStart;
     private volatile @Nullable HistoryRoutes history;
+    private volatile @Nullable OidcProvider oidc;
     private volatile int port;
 
     /**
@@ -169,7 +176,9 @@ public final class ManagementPort {
         ManagementSettings management = settings.management();
         ManagementUsers opened = ManagementUsers.open(
                 management, localToken, administration.state().tokens());
-        ManagementAccess access = management.access(opened);
+        OidcProvider provider = management.oidc() == null ? null : new OidcProvider(management.oidc());
+        oidc = provider;
+        ManagementAccess access = management.access(opened, provider);
         warnOfLocalTrust(access);
         users = opened;
         management.registerMetrics(metrics);
@@ -179,6 +188,9 @@ public final class ManagementPort {
                     opened.refresh();
                     management.refreshCertificate();
                     digests.refresh();
+                    if (provider != null) {
+                        provider.refresh();
+                    }
                     return null;
                 }));
         watchNextStart();
@@ -245,6 +257,10 @@ public final class ManagementPort {
      */
     public void close() {
         localToken.delete();
+        OidcProvider provider = oidc;
+        if (provider != null) {
+            provider.close();
+        }
         HistoryRoutes recorded = history;
         if (recorded != null) {
             recorded.save();
@@ -264,10 +280,17 @@ public final class ManagementPort {
         LoadHistory load = new LoadHistory(metrics);
         Supplier<SpillUsage> spill = () -> NodeStorage.usage(backend.spill());
         ExpectedNodes roster = roster(rpc, node);
+        ValidationReports reports = new ValidationReports(rpc, validations, node::clusterMillis);
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
-                new TraceRoutes(vertx, rpc, node, settings.nodeName()),
-                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, validations),
+                new ManualRoutes(),
+                new TraceRoutes(
+                        vertx,
+                        rpc,
+                        node,
+                        settings.nodeName(),
+                        settings.configuration().get(NodeKeys.LOG_HIDE_USER_NAMES)),
+                new ExplainRoutes(vertx, rpc, histories, node, node, metrics, sinks, reports, load),
                 new OpenApiRoutes(settings.nodeName(), cluster),
                 new ClusterRoutes(
                         cluster,
@@ -288,6 +311,8 @@ public final class ManagementPort {
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
+                new PublishRoutes(node),
+                new ValidationRoutes(reports),
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),

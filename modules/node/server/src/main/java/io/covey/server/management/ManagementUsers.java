@@ -2,6 +2,8 @@ package io.covey.server.management;
 
 import io.covey.admin.ApiTokens;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.auth.password.ApiTokenFile;
 import io.covey.broker.spi.Peer;
 import io.covey.config.ConfigurationException;
@@ -31,20 +33,22 @@ final class ManagementUsers implements ManagementAuthenticator {
 
     private final @Nullable AuthenticatorChain users;
     private final Set<String> operators;
+    private final Set<String> monitors;
     private final @Nullable WatchedFile<ApiTokenFile> tokens;
     private final LocalToken localToken;
     private final ApiTokens storedTokens;
 
     private ManagementUsers(
             @Nullable AuthenticatorChain users,
-            Set<String> operators,
+            ManagementSettings settings,
             @Nullable WatchedFile<ApiTokenFile> tokens,
             LocalToken localToken,
             ApiTokens storedTokens) {
         this.storedTokens = storedTokens;
         this.localToken = localToken;
         this.users = users;
-        this.operators = operators;
+        this.operators = settings.operators();
+        this.monitors = settings.monitors();
         this.tokens = tokens;
     }
 
@@ -53,7 +57,7 @@ final class ManagementUsers implements ManagementAuthenticator {
         try {
             return new ManagementUsers(
                     settings.usersFile() == null ? null : AuthenticatorChain.ofUsers(settings.usersFile(), WAITING_MAX),
-                    settings.operators(),
+                    settings,
                     settings.tokensFile() == null ? null : ApiTokenFile.watch(settings.tokensFile()),
                     localToken,
                     storedTokens);
@@ -89,7 +93,10 @@ final class ManagementUsers implements ManagementAuthenticator {
 
     private Result ofUser(String user, ReasonCode reason) {
         if (reason == ReasonCode.SUCCESS) {
-            return operators.contains(user) ? Result.OPERATE : Result.READ;
+            if (operators.contains(user)) {
+                return Result.OPERATE;
+            }
+            return monitors.contains(user) ? Result.of(Grant.of(ManagementRole.MONITOR)) : Result.READ;
         }
         return reason == ReasonCode.SERVER_BUSY ? Result.BUSY : Result.WRONG;
     }
@@ -103,16 +110,9 @@ final class ManagementUsers implements ManagementAuthenticator {
     private Result ofToken(byte[] token) {
         ApiTokens.Token stored = storedTokens.find(token);
         if (stored != null) {
-            return stored.operates() ? Result.OPERATE : Result.READ;
+            return Result.of(stored.grant());
         }
-        if (tokens == null) {
-            return Result.WRONG;
-        }
-        return switch (tokens.content().accessLevelOf(token)) {
-            case NONE -> Result.WRONG;
-            case READ -> Result.READ;
-            case OPERATE -> Result.OPERATE;
-        };
+        return Result.of(tokens == null ? null : tokens.content().grantOf(token));
     }
 
     /** Reloads the files if they have changed. Blocks on disk I/O. */

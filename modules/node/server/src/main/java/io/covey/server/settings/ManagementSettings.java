@@ -1,9 +1,12 @@
 package io.covey.server.settings;
 
+import io.covey.auth.oidc.OidcProvider;
+import io.covey.auth.oidc.OidcSettings;
 import io.covey.auth.password.ApiTokenFile;
 import io.covey.auth.password.PasswordFile;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.Key;
 import io.covey.config.ManagementKeys;
 import io.covey.config.UnusableFileException;
 import io.covey.management.access.ManagementAccess;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param usersFile the password file, or null
  * @param operators the users with write access
+ * @param monitors the users who see no payloads
+ * @param oidc the OpenID Connect provider, or null
  * @param tokensFile the API token file, or null
  * @param metricsOpen whether the metrics can be read without credentials
  * @param localTrust whether requests from this host need credentials
@@ -34,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public record ManagementSettings(
         @Nullable Path usersFile,
         Set<String> operators,
+        Set<String> monitors,
+        @Nullable OidcSettings oidc,
         @Nullable Path tokensFile,
         boolean metricsOpen,
         LocalTrust localTrust,
@@ -44,23 +51,37 @@ public record ManagementSettings(
     static ManagementSettings of(Configuration configuration) {
         String users = configuration.get(ManagementKeys.USERS_FILE);
         String tokens = configuration.get(ManagementKeys.TOKENS_FILE);
-        List<String> operators = configuration.get(ManagementKeys.OPERATORS);
-        if (!operators.isEmpty() && users.isEmpty()) {
-            throw new ConfigurationException("management.operators: '" + configuration.text(ManagementKeys.OPERATORS)
-                    + "' (from " + configuration.source(ManagementKeys.OPERATORS)
-                    + ") is not allowed without management.users-file, which defines the users");
+        Set<String> monitors = users(configuration, ManagementKeys.MONITORS);
+        if (configuration.get(ManagementKeys.OPERATORS).stream().anyMatch(monitors::contains)) {
+            throw configuration.notAllowed(
+                    ManagementKeys.MONITORS,
+                    configuration.text(ManagementKeys.MONITORS),
+                    "users who are not in management.operators");
         }
+        OidcSettings oidc = OidcSettings.of(configuration);
         boolean metricsOpen = configuration.get(ManagementKeys.METRICS_OPEN);
         Set<String> hosts = new HashSet<>(hostName());
         configuration.get(ManagementKeys.ALLOWED_HOSTS).forEach(host -> hosts.add(host.toLowerCase(Locale.ROOT)));
         return new ManagementSettings(
                 users.isEmpty() ? null : Path.of(users),
-                Set.copyOf(operators),
+                users(configuration, ManagementKeys.OPERATORS),
+                monitors,
+                oidc,
                 tokens.isEmpty() ? null : Path.of(tokens),
                 metricsOpen,
-                localTrust(configuration),
+                oidc == null ? localTrust(configuration) : LocalTrust.UNTRUSTED,
                 hosts,
                 ManagementEndpoint.certificate(configuration));
+    }
+
+    private static Set<String> users(Configuration configuration, Key<List<String>> key) {
+        if (!configuration.get(key).isEmpty()
+                && configuration.get(ManagementKeys.USERS_FILE).isEmpty()) {
+            throw new ConfigurationException(
+                    key + ": '" + configuration.text(key) + "' (from " + configuration.source(key)
+                            + ") is not allowed without management.users-file, which defines the users");
+        }
+        return Set.copyOf(configuration.get(key));
     }
 
     private static LocalTrust localTrust(Configuration configuration) {
@@ -81,8 +102,8 @@ public record ManagementSettings(
         }
     }
 
-    public ManagementAccess access(ManagementAuthenticator users) {
-        return new ManagementAccess(users, hosts, metricsOpen, localTrust, certificate);
+    public ManagementAccess access(ManagementAuthenticator users, @Nullable OidcProvider provider) {
+        return new ManagementAccess(users, hosts, metricsOpen, localTrust, certificate, provider);
     }
 
     /** Reloads the certificate if it has changed. Blocks on disk I/O. */
@@ -114,7 +135,7 @@ public record ManagementSettings(
     /** Describes what remote clients can access, for the log. */
     public String describeRemoteAccess(ManagementAuthenticator users) {
         String withoutCredentials = metricsOpen ? "health and metrics" : "health";
-        return users.hasCredentials()
+        return users.hasCredentials() || oidc != null
                 ? withoutCredentials + ", the rest with credentials"
                 : withoutCredentials + " only, until management.users-file or management.tokens-file is set";
     }
@@ -124,10 +145,12 @@ public record ManagementSettings(
         try {
             if (usersFile != null) {
                 PasswordFile users = PasswordFile.read(usersFile);
-                for (String operator : operators) {
-                    if (!users.has(operator)) {
-                        throw new ConfigurationException("management.operators: '" + operator + "' (from "
-                                + configuration.source(ManagementKeys.OPERATORS) + ") is not a user in " + usersFile);
+                for (Key<List<String>> key : List.of(ManagementKeys.OPERATORS, ManagementKeys.MONITORS)) {
+                    for (String user : configuration.get(key)) {
+                        if (!users.has(user)) {
+                            throw new ConfigurationException(key + ": '" + user + "' (from " + configuration.source(key)
+                                    + ") is not a user in " + usersFile);
+                        }
                     }
                 }
             }

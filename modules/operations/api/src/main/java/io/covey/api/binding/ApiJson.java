@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.jackson.VertxModule;
@@ -24,6 +25,9 @@ public final class ApiJson {
             .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE) // a method such as isEmpty() is not a field
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+    private static final ObjectMapper WITHOUT_PAYLOADS =
+            MAPPER.copy().registerModule(new SimpleModule().setSerializerModifier(new PayloadFilter()));
+
     private ApiJson() {}
 
     /** Converts a record to a JSON object. */
@@ -33,8 +37,17 @@ public final class ApiJson {
 
     /** Returns the indented JSON text of a record or a JSON object. */
     public static String format(Object value) {
+        return format(value, MAPPER);
+    }
+
+    /** Like {@link #format}, without the content of the fields that have {@link PayloadData}. */
+    public static String formatWithoutPayloads(Object value) {
+        return format(value, WITHOUT_PAYLOADS);
+    }
+
+    private static String format(Object value, ObjectMapper mapper) {
         try {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+            return mapper.writerWithDefaultPrettyPrinter().writeValueAsString(value);
         } catch (JsonProcessingException unsupportedType) {
             throw new IllegalArgumentException(unsupportedType);
         }

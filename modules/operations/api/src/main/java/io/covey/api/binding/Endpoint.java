@@ -40,6 +40,7 @@ public record Endpoint<Q, R>(
             String summary,
             String description,
             boolean requiresOperateRole,
+            boolean returnsEntityTag,
             Map<Integer, String> responses,
             Map<String, String> streams) {}
 
@@ -135,6 +136,7 @@ public record Endpoint<Q, R>(
         private final Map<String, String> streams = new HashMap<>();
         private int status = 200;
         private boolean requiresOperateRole;
+        private boolean returnsEntityTag;
         private boolean allowsSlashes;
 
         private Builder(String method, String path) {
@@ -164,6 +166,12 @@ public record Endpoint<Q, R>(
             return this;
         }
 
+        /** Documents the ETag header of the response. A route with the error 412 takes it as If-Match. */
+        public Builder returnsEntityTag() {
+            returnsEntityTag = true;
+            return this;
+        }
+
         public Builder allowsSlashes() {
             allowsSlashes = true;
             return this;
@@ -188,7 +196,13 @@ public record Endpoint<Q, R>(
         public <Q, R> Endpoint<Q, R> build(Class<Q> request, Class<R> response) {
             responses.put(status, "Success");
             Documentation documentation = new Documentation(
-                    id, summary, description, requiresOperateRole, Map.copyOf(responses), Map.copyOf(streams));
+                    id,
+                    summary,
+                    description,
+                    requiresOperateRole,
+                    returnsEntityTag,
+                    Map.copyOf(responses),
+                    Map.copyOf(streams));
             return new Endpoint<>(method, path, allowsSlashes, request, response, status, documentation);
         }
     }

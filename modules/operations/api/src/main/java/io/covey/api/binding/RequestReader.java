@@ -57,7 +57,8 @@ public final class RequestReader<Q> {
     private void readBody(String text) {
         Type type = endpoint.bodyType();
         if (type != null) {
-            JsonObject body = object(text.isEmpty() ? new JsonObject() : parse(text), type, "");
+            JsonObject body =
+                    object(text.isEmpty() ? new JsonObject() : parse(JsonSource.quoteFields(text, type)), type, "");
             endpoint.bodyField().ifPresentOrElse(field -> values.put(field.name(), body), () -> values.mergeIn(body));
         } else if (!text.isEmpty() && !text.equals("{}")) {
             throw new InvalidRequestException("this request takes no body; put its parameters into the URL");

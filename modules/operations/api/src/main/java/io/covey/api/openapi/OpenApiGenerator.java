@@ -20,7 +20,9 @@ public final class OpenApiGenerator {
     private static final String DESCRIPTION = "The REST API of Covey. Any node responds for the whole cluster."
             + " Authenticate with a user name and password (Basic) or a token (Bearer). Requests from the node's own"
             + " host need no credentials unless management.trust-local is false. The read role allows only GET"
-            + " requests, which can return message payloads; a backup needs the operate role.";
+            + " requests, which can return message payloads; a backup needs the operate role. The monitor role"
+            + " gets the same responses without payloads, and the publish role can only publish. The token may be one of"
+            + " the OpenID Connect provider in management.oidc.issuer.";
 
     /** The errors that every route can return. */
     private static final List<CommonError> ERRORS = List.of(
@@ -30,6 +32,8 @@ public final class OpenApiGenerator {
             new CommonError(
                     "503", "Unavailable", "The node or a partition is not available; retry, or use another node"),
             new CommonError("default", "OtherError", "Error"));
+
+    private static final int PRECONDITION_FAILED = 412;
 
     private final ObjectMapper mapper = new ObjectMapper();
     private final SchemaGenerator generator = RecordSchemas.generator(mapper);
@@ -107,9 +111,34 @@ public final class OpenApiGenerator {
             ObjectNode response = status == endpoint.status() ? success(endpoint) : jsonContent(ErrorResponse.class);
             responses.set(status.toString(), response.put("description", meaning));
         });
+        addEntityTags(operation, endpoint);
         ERRORS.forEach(
                 error -> responses.putObject(error.status()).put("$ref", "#/components/responses/" + error.name()));
         return operation;
+    }
+
+    private static void addEntityTags(ObjectNode operation, Endpoint<?, ?> endpoint) {
+        if (endpoint.documentation().responses().containsKey(PRECONDITION_FAILED)) {
+            operation
+                    .withArrayProperty("parameters")
+                    .addObject()
+                    .put("name", "If-Match")
+                    .put("in", "header")
+                    .put("required", false)
+                    .put("description", "an ETag from an earlier read; nothing is changed unless it is still current")
+                    .putObject("schema")
+                    .put("type", "string");
+        }
+        if (endpoint.documentation().returnsEntityTag()) {
+            operation
+                    .withObjectProperty("responses")
+                    .withObjectProperty(String.valueOf(endpoint.status()))
+                    .putObject("headers")
+                    .putObject("ETag")
+                    .put("description", "the current version, for If-Match")
+                    .putObject("schema")
+                    .put("type", "string");
+        }
     }
 
     private ObjectNode parameter(ApiField field, boolean isInPath) {

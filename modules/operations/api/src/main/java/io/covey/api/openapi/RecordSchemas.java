@@ -13,6 +13,7 @@ import com.github.victools.jsonschema.generator.SchemaGenerator;
 import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
 import com.github.victools.jsonschema.module.jackson.JacksonModule;
+import io.covey.api.binding.AnyJson;
 import io.covey.api.binding.ApiField;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
@@ -110,6 +111,10 @@ final class RecordSchemas {
     /** Adds the description, the constraints and the default of a field to its schema. */
     static void constrain(ObjectNode schema, ApiField field) {
         describe(schema, field.component());
+        if (field.has(AnyJson.class)) {
+            List.of("string", "number", "boolean", "object", "array").forEach(schema.putArray("type")::add);
+            schema.put("additionalProperties", true).putObject("items");
+        }
         field.annotation(OneOf.class).ifPresent(words -> List.of(words.value()).forEach(schema.putArray("enum")::add));
         field.annotation(MaxLength.class).ifPresent(length -> schema.put("maxLength", length.value()));
         field.annotation(Range.class).ifPresent(range -> {

@@ -9,6 +9,7 @@ import io.covey.api.TokensApi.TokenRequest;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,10 +41,21 @@ public final class TokensCommand extends AdminCommand {
     @Option(names = "--operate", description = "with create: allow changes, not only reads")
     boolean operates;
 
+    @Option(names = "--monitor", description = "with create: allow reads, but hide all payloads")
+    boolean monitors;
+
+    @Option(
+            names = "--publish",
+            paramLabel = "FILTER",
+            description = "with create: allow nothing but publishing to this Topic Filter; repeat it for several")
+    @Nullable
+    List<String> topics;
+
     @Override
     public Integer call() throws InterruptedException {
-        if (operates && action != Action.CREATE) {
-            throw new ConfigurationException("--operate requires the action create");
+        String role = role();
+        if (!role.equals("read") && action != Action.CREATE) {
+            throw new ConfigurationException("--" + role + " requires the action create");
         }
         if (action == Action.LIST) {
             ApiResponse<TokenList> tokens = client().send(TokensApi.LIST);
@@ -52,6 +64,7 @@ public final class TokensCommand extends AdminCommand {
                     new Table<>(tokens.value().tokens())
                             .column("NAME", Token::name)
                             .column("ROLE", Token::role)
+                            .column("TOPICS", Token::topics)
                             .column("CREATED AT", Token::createdAt));
             return 0;
         }
@@ -59,8 +72,17 @@ public final class TokensCommand extends AdminCommand {
         if (action == Action.DELETE) {
             return report(client().send(TokensApi.REVOKE, new TokenPath(token)), "deleted the token " + token);
         }
-        ApiResponse<TokenCreated> response =
-                client().send(TokensApi.CREATE, new TokenRequest(token, operates ? "operate" : "read"));
+        ApiResponse<TokenCreated> response = client().send(TokensApi.CREATE, new TokenRequest(token, role, topics));
         return report(response, response.value().status(), response.value().token());
+    }
+
+    private String role() {
+        if ((operates && monitors) || (topics != null && (operates || monitors))) {
+            throw new ConfigurationException("--operate, --monitor and --publish cannot be combined");
+        }
+        if (operates || monitors) {
+            return operates ? "operate" : "monitor";
+        }
+        return topics == null ? "read" : "publish";
     }
 }

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Locale;
+import org.apache.commons.text.StringEscapeUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,30 @@ enum AccessDeniedPage {
             "请登录",
             "此控制台需要用户名和密码。请刷新页面重新输入。在节点上可以用 <code>covey passwd 文件 用户名</code> 设置密码，"
                     + "文件由 <code>management.users-file</code> 指定。"),
+    /** Single sign-on has failed. The page adds the cause. */
+    SIGN_IN_FAILED(
+            "You are not signed in",
+            "<a href=\"{root}auth/login\">Sign in again</a>, or <a href=\"{root}?login=password\">use a password</a>"
+                    + " of <code>management.users-file</code>. To use another account, sign out at the identity provider first.",
+            "尚未登录",
+            "请<a href=\"{root}auth/login\">重新登录</a>，或使用 <code>management.users-file</code> 中的"
+                    + "<a href=\"{root}?login=password\">密码登录</a>。如需更换账号，请先在身份提供方退出登录。"),
+
+    /** The session has ended, but not that at the identity provider. */
+    SIGNED_OUT(
+            "You have signed out",
+            "Your session at the identity provider continues. <a href=\"{root}auth/login\">Sign in again</a>",
+            "已退出登录",
+            "您在身份提供方的会话仍然有效。<a href=\"{root}auth/login\">重新登录</a>"),
+
+    /** A token of the identity provider is required, and browsers cannot sign in. */
+    TOKEN(
+            "Authentication required",
+            "This dashboard needs a token of the identity provider. Open it through your authenticating proxy, or set"
+                    + " <code>management.oidc.client-id</code> to sign in here.",
+            "请登录",
+            "此控制台需要身份提供方的令牌。请通过认证代理打开，或设置 <code>management.oidc.client-id</code> 以便在此登录。"),
+
     /** Authentication is rate-limited or overloaded. */
     LATER(
             "Please wait a moment",
@@ -85,12 +110,14 @@ enum AccessDeniedPage {
     static boolean isWanted(HttpServerRequest request) {
         String accepted = request.getHeader(HttpHeaders.ACCEPT);
         return ApiRouter.isRead(request)
-                && "/".equals(request.path())
+                && ("/".equals(request.path()) || String.valueOf(request.path()).startsWith("/auth/"))
                 && accepted != null
                 && accepted.contains("text/html");
     }
 
-    void send(RoutingContext context, int status) {
+    /** @param cause shown below the advice; may be empty */
+    void send(RoutingContext context, int status, String cause) {
+        String root = "/".equals(context.request().path()) ? "./" : "../";
         boolean chinese = prefersChinese(context.request().getHeader(HttpHeaders.ACCEPT_LANGUAGE));
         String heading = chinese ? chineseTitle : title;
         DashboardRoutes.secure(context.response(), POLICY)
@@ -99,8 +126,10 @@ enum AccessDeniedPage {
                 .end("<!doctype html><html lang=\"" + (chinese ? "zh-CN" : "en")
                         + "\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">"
                         + "<meta name=\"color-scheme\" content=\"light dark\"><title>Covey</title><style>" + STYLE
-                        + "</style></head><body><h1>" + heading + "</h1><p>" + (chinese ? chineseAdvice : advice)
-                        + "</p></body></html>\n");
+                        + "</style></head><body><h1>" + heading + "</h1><p>"
+                        + (chinese ? chineseAdvice : advice).replace("{root}", root)
+                        + "</p>" + (cause.isEmpty() ? "" : "<pre>" + StringEscapeUtils.escapeHtml4(cause) + "</pre>")
+                        + "</body></html>\n");
     }
 
     /** Returns whether Chinese precedes English in Accept-Language. Browsers list languages in order of preference. */

@@ -1,5 +1,11 @@
 package io.covey.management.access;
 
+import io.covey.api.ClusterApi;
+import io.covey.api.MessagesApi;
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
+import io.covey.auth.oidc.OidcException;
+import io.covey.auth.oidc.OidcUser;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Responses;
@@ -7,10 +13,15 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Metric;
 import io.covey.observability.RefusalLog;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +44,13 @@ public final class AccessGuard {
     private static final String USER = "covey.user";
     private static final String LOCAL_TRUST_WARNING = "covey.local-trust-warning";
     private static final String SENSITIVE_READ = "covey.sensitive-read";
-    private static final String READS_ONLY = "covey.reads-only";
+    private static final String GRANT = "covey.grant";
+    private static final String SIGNED_IN = "covey.signed-in";
+    private static final Grant ALL = Grant.of(ManagementRole.OPERATE);
+
+    /** The requests that the publish role may send. */
+    private static final Set<String> PUBLISHER_REQUESTS =
+            Set.of(MessagesApi.PUBLISH.toString(), MessagesApi.PUBLISH_BATCH.toString(), ClusterApi.ME.toString());
 
     private final ManagementAccess access;
     private final BrokerMetrics metrics;
@@ -47,6 +64,7 @@ public final class AccessGuard {
         ROLE,
         WAITS,
         BUSY,
+        PROVIDER_UNAVAILABLE,
         FOREIGN_PAGE,
         HOST
     }
@@ -66,7 +84,28 @@ public final class AccessGuard {
 
     /** Returns whether the authenticated caller has the operate role, which allows changes. */
     public static boolean mayOperate(RoutingContext context) {
-        return !Boolean.TRUE.equals(context.get(READS_ONLY));
+        return grant(context).role() == ManagementRole.OPERATE;
+    }
+
+    /** Returns the rights of the authenticated caller. */
+    public static Grant grant(RoutingContext context) {
+        return context.get(GRANT, ALL);
+    }
+
+    /** Returns whether the caller has signed in through the dashboard. */
+    public static boolean isSignedIn(RoutingContext context) {
+        return context.get(SIGNED_IN, false);
+    }
+
+    /** Adds the routes by which a browser signs in, if that is configured. They must precede {@link #check}. */
+    public void mountSignIn(Router router) {
+        if (allowsSignIn()) {
+            new SignInRoutes(Objects.requireNonNull(access.oidc()), this::refuse).mount(router);
+        }
+    }
+
+    private boolean allowsSignIn() {
+        return access.oidc() != null && access.oidc().settings().allowsSignIn();
     }
 
     /** Rejects a read of sensitive data unless the caller has the operate role. */
@@ -105,7 +144,8 @@ public final class AccessGuard {
         context.response().putHeader("cache-control", "no-store").putHeader("x-content-type-options", "nosniff");
         String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
         AuthorizationHeader given = authorization == null ? null : AuthorizationHeader.of(authorization);
-        boolean checksCredentials = authorization != null && access.operators().hasCredentials();
+        ProviderToken token = ProviderToken.of(request, given, access.oidc());
+        boolean checksCredentials = token != null || (authorization != null && access.hasCredentials());
         boolean local = LocalRequest.isFromThisHost(request);
         context.put(LOCAL_TRUST_WARNING, access.needsLocalTrustWarning());
         if (CsrfCheck.isCrossSite(request, access.hosts(), checksCredentials)) {
@@ -118,8 +158,12 @@ public final class AccessGuard {
         } else if (local && isLocalToken(given)) {
             context.put(USER, "the local token");
             context.next();
+        } else if (token != null) {
+            verify(context, token);
         } else if (checksCredentials) {
             authenticate(context, given);
+        } else if (access.oidc() != null) {
+            requireSignIn(context);
         } else if (!local) {
             requireCredentials(context);
         } else if (access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED) {
@@ -172,8 +216,106 @@ public final class AccessGuard {
         }
     }
 
-    private static void challenge(RoutingContext context) {
-        context.response().putHeader("www-authenticate", "Basic realm=\"covey\", charset=\"UTF-8\"");
+    /** With a provider, a browser prompts for a password only if the user has asked for that. */
+    private void challenge(RoutingContext context) {
+        boolean isBasic = access.oidc() == null || (access.operators().hasCredentials() && wantsPassword(context));
+        context.response()
+                .putHeader(
+                        "www-authenticate",
+                        isBasic ? "Basic realm=\"covey\", charset=\"UTF-8\"" : "Bearer realm=\"covey\"");
+    }
+
+    private static boolean wantsPassword(RoutingContext context) {
+        return "login=password".equals(context.request().query());
+    }
+
+    private void requireSignIn(RoutingContext context) {
+        if (SignInRoutes.SIGNED_IN.equals(context.request().query())) {
+            refuse(
+                    context,
+                    UNAUTHORIZED,
+                    DenialReason.NO_CREDENTIALS,
+                    "the browser has not kept the session cookie; allow cookies, and check management.oidc.redirect-url");
+        } else if (!redirectsToSignIn(context)) {
+            challenge(context);
+            refuse(
+                    context,
+                    UNAUTHORIZED,
+                    DenialReason.NO_CREDENTIALS,
+                    "credentials are required; send a token of management.oidc.issuer, an API token or a user");
+        }
+    }
+
+    /** Sends a browser that loads the dashboard to the provider, and returns whether it did. */
+    private boolean redirectsToSignIn(RoutingContext context) {
+        boolean redirects = allowsSignIn()
+                && "/".equals(context.request().path())
+                && AccessDeniedPage.isWanted(context.request())
+                && !wantsPassword(context)
+                && !SignInRoutes.SIGNED_IN.equals(context.request().query());
+        if (redirects) {
+            SignInRoutes.redirect(context, "auth/login");
+        }
+        return redirects;
+    }
+
+    private void verify(RoutingContext context, ProviderToken token) {
+        if (token.isSession()
+                && !ApiRouter.isRead(context.request())
+                && !CsrfCheck.isFromDashboard(context.request())) {
+            refuse(
+                    context,
+                    FORBIDDEN,
+                    DenialReason.FOREIGN_PAGE,
+                    "only the dashboard may make changes with its session");
+            return;
+        }
+        CompletableFuture<OidcUser> verified =
+                Objects.requireNonNull(access.oidc()).verify(token.text(), token.isSession());
+        Future.fromCompletionStage(verified, context.vertx().getOrCreateContext())
+                .onComplete(
+                        user -> authorize(
+                                context.put(SIGNED_IN, token.isSession()), user.name(), Grant.of(user.role())),
+                        failure -> {
+                            if (!(Responses.causeOf(failure) instanceof OidcException known)) {
+                                context.fail(failure);
+                            } else if (!token.isSession() || !redirectsToSignIn(context)) {
+                                refuse(context, known);
+                            }
+                        });
+    }
+
+    private void refuse(RoutingContext context, OidcException failure) {
+        String why = String.valueOf(failure.getMessage());
+        switch (failure.kind()) {
+            case INVALID -> refuseWrong(context, why);
+            case NO_ROLE -> refuse(context, FORBIDDEN, DenialReason.ROLE, why);
+            case UNAVAILABLE -> refuse(context, UNAVAILABLE, DenialReason.PROVIDER_UNAVAILABLE, why);
+        }
+    }
+
+    /** Passes an authenticated request on, if its role allows it. */
+    private void authorize(RoutingContext context, String user, Grant grant) {
+        context.put(USER, user).put(GRANT, grant);
+        String request = context.request().method() + " " + context.normalizedPath();
+        if (grant.role() == ManagementRole.MONITOR) {
+            Responses.hidePayloads(context);
+        }
+        if (grant.role() == ManagementRole.PUBLISH && !PUBLISHER_REQUESTS.contains(request)) {
+            refuse(context, FORBIDDEN, DenialReason.ROLE, "this token can only publish");
+        } else if (grant.role() == ManagementRole.PUBLISH
+                || mayOperate(context)
+                || ApiRouter.isRead(context.request())) {
+            context.next();
+        } else {
+            refuse(
+                    context,
+                    FORBIDDEN,
+                    DenialReason.ROLE,
+                    "these credentials are read-only; add the user to management.operators, or use a token"
+                            + " with the operate role in management.tokens-file"
+                            + (access.oidc() == null ? "" : " or management.oidc.operate"));
+        }
     }
 
     private void authenticate(RoutingContext context, @Nullable AuthorizationHeader given) {
@@ -208,38 +350,21 @@ public final class AccessGuard {
 
     private void authenticated(
             RoutingContext context, AuthorizationHeader given, String who, ManagementAuthenticator.Result answer) {
-        switch (answer) {
-            case OPERATE, READ -> {
-                failures.succeeded(who);
-                context.put(
-                        USER, given.user() == null ? access.operators().describeToken(given.secret()) : given.user());
-                context.put(READS_ONLY, answer == ManagementAuthenticator.Result.READ);
-                if (answer == ManagementAuthenticator.Result.OPERATE || ApiRouter.isRead(context.request())) {
-                    context.next();
-                } else {
-                    refuse(
-                            context,
-                            FORBIDDEN,
-                            DenialReason.ROLE,
-                            "these credentials are read-only; add the user to management.operators, or use a token"
-                                    + " with the operate role in management.tokens-file");
-                }
-            }
-            case WRONG -> {
-                String wrong = given.user() == null ? "wrong token" : "wrong user name or password";
-                if (given.user() == null) {
-                    context.vertx().setTimer(WRONG_TOKEN_MILLIS, late -> refuseWrong(context, wrong));
-                } else {
-                    failures.failed(who, nowMillis());
-                    refuseWrong(context, wrong);
-                }
-            }
-            case BUSY ->
-                refuse(
-                        context,
-                        UNAVAILABLE,
-                        DenialReason.BUSY,
-                        "too many password checks are in progress; try again in a second");
+        if (answer.grant() != null) {
+            failures.succeeded(who);
+            String user = given.user() == null ? access.operators().describeToken(given.secret()) : given.user();
+            authorize(context, user, answer.grant());
+        } else if (answer.isBusy()) {
+            refuse(
+                    context,
+                    UNAVAILABLE,
+                    DenialReason.BUSY,
+                    "too many password checks are in progress; try again in a second");
+        } else if (given.user() == null) {
+            context.vertx().setTimer(WRONG_TOKEN_MILLIS, late -> refuseWrong(context, "wrong token"));
+        } else {
+            failures.failed(who, nowMillis());
+            refuseWrong(context, "wrong user name or password");
         }
     }
 
@@ -262,7 +387,11 @@ public final class AccessGuard {
                         + reason.name().toLowerCase(Locale.ROOT) + ": " + why,
                 System.nanoTime());
         if (AccessDeniedPage.isWanted(context.request())) {
-            page(status, reason).send(context, status);
+            if (access.oidc() == null || reason == DenialReason.FOREIGN_PAGE) {
+                page(status, reason).send(context, status, "");
+            } else {
+                (allowsSignIn() ? AccessDeniedPage.SIGN_IN_FAILED : AccessDeniedPage.TOKEN).send(context, status, why);
+            }
         } else {
             Responses.error(context, status, why);
         }
@@ -277,7 +406,7 @@ public final class AccessGuard {
                                 ? AccessDeniedPage.NO_USERS
                                 : AccessDeniedPage.CLOSED;
             case WRONG_CREDENTIALS, ROLE -> AccessDeniedPage.CREDENTIALS;
-            case WAITS, BUSY -> AccessDeniedPage.LATER;
+            case WAITS, BUSY, PROVIDER_UNAVAILABLE -> AccessDeniedPage.LATER;
             case FOREIGN_PAGE -> AccessDeniedPage.FOREIGN;
             case HOST -> AccessDeniedPage.NAME;
         };

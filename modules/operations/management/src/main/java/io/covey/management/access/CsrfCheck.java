@@ -49,7 +49,12 @@ final class CsrfCheck {
     private static boolean isProxiedDashboard(HttpServerRequest request, boolean rebindingExcluded) {
         return ApiRouter.isRead(request)
                 ? STATIC_FILE.matcher(String.valueOf(request.path())).matches()
-                : rebindingExcluded && request.headers().contains(DASHBOARD_HEADER);
+                : rebindingExcluded && isFromDashboard(request);
+    }
+
+    /** Returns whether a request has the dashboard's header, which a page of another origin cannot send. */
+    static boolean isFromDashboard(HttpServerRequest request) {
+        return request.headers().contains(DASHBOARD_HEADER);
     }
 
     /** Returns host and port of an origin. The scheme is ignored, since a proxy may terminate TLS for this node. */

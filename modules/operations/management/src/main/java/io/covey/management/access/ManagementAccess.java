@@ -1,5 +1,6 @@
 package io.covey.management.access;
 
+import io.covey.auth.oidc.OidcProvider;
 import java.util.Set;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param metricsOpen whether {@code /metrics} is public
  * @param localTrust whether requests from the node's own host need credentials
  * @param certificate the server certificate for HTTPS, or null for plain HTTP
+ * @param oidc the OpenID Connect provider, or null
  */
 public record ManagementAccess(
         ManagementAuthenticator operators,
         Set<String> hosts,
         boolean metricsOpen,
         LocalTrust localTrust,
-        @Nullable X509KeyManager certificate) {
+        @Nullable X509KeyManager certificate,
+        @Nullable OidcProvider oidc) {
     /** The value of {@code management.trust-local}. */
     public enum LocalTrust {
         /** Trusted, since the key is unset. */
@@ -29,6 +32,11 @@ public record ManagementAccess(
 
     public ManagementAccess {
         hosts = Set.copyOf(hosts);
+    }
+
+    /** Returns whether any user, token or provider is configured. */
+    public boolean hasCredentials() {
+        return oidc != null || operators.hasCredentials();
     }
 
     /** Returns whether credentials are configured that a local proxy bypasses, probably without the operator knowing. */

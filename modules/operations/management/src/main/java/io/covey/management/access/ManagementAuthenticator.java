@@ -1,20 +1,27 @@
 package io.covey.management.access;
 
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates the users and tokens of the management port. */
 public interface ManagementAuthenticator {
-    /** The result of authentication: the caller's role, or a failure. */
-    enum Result {
-        /** The caller has read-only access. */
-        READ,
-        /** The caller may also make changes. */
-        OPERATE,
-        /** The credentials are invalid. */
-        WRONG,
-        /** Too many password checks are in progress. */
-        BUSY
+    /**
+     * The result of authentication.
+     *
+     * @param grant the caller's rights, or null if it is not authenticated
+     * @param isBusy whether too many password checks are in progress
+     */
+    record Result(@Nullable Grant grant, boolean isBusy) {
+        public static final Result READ = of(Grant.of(ManagementRole.READ));
+        public static final Result OPERATE = of(Grant.of(ManagementRole.OPERATE));
+        public static final Result WRONG = of(null);
+        public static final Result BUSY = new Result(null, true);
+
+        public static Result of(@Nullable Grant grant) {
+            return new Result(grant, false);
+        }
     }
 
     /**

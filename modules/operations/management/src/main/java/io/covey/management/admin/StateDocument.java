@@ -44,14 +44,16 @@ final class StateDocument {
                     || users.isRecreated(name)
                     || noPassword
                     || !user.rules().isEmpty()
-                    || !user.roles().isEmpty()) {
+                    || !user.roles().isEmpty()
+                    || !user.attributes().isEmpty()) {
                 withRules.add(new ExportedUser(
                         name,
                         user.isDeleted(),
                         users.isRecreated(name) ? true : null,
                         noPassword ? true : null,
                         user.roles(),
-                        user.rules()));
+                        user.rules(),
+                        user.attributes().isEmpty() ? null : user.attributes()));
             }
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
@@ -78,13 +80,19 @@ final class StateDocument {
         document.roles().forEach(records::addRole);
         List<StateImport.User> users = document.users().stream()
                 .map(user -> new StateImport.User(
-                        user.name(), user.deleted(), user.recreated(), user.noPassword(), user.rules(), user.roles()))
+                        user.name(),
+                        user.deleted(),
+                        user.recreated(),
+                        user.noPassword(),
+                        user.rules(),
+                        user.roles(),
+                        user.attributes()))
                 .toList();
         records.addUsers(document.passwordFile(), users, file);
         document.bans().forEach(ban -> addBan(records, ban, caller));
         for (ImportedToken token : document.tokens()) {
             Instant createdAt = Objects.requireNonNullElse(token.createdAt(), Instant.now());
-            records.addToken(TokenRoutes.stored(token.name(), token.role(), createdAt), token.sha256());
+            records.addToken(TokenRoutes.stored(token.name(), token.role(), token.topics(), createdAt), token.sha256());
         }
         return new Parsed(new TreeMap<>(document.settings()), records);
     }

@@ -8,6 +8,8 @@ import io.covey.api.TokensApi.TokenCreated;
 import io.covey.api.TokensApi.TokenList;
 import io.covey.api.TokensApi.TokenPath;
 import io.covey.api.TokensApi.TokenRequest;
+import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -15,12 +17,12 @@ import io.covey.management.http.Routes;
 import io.vertx.ext.web.Router;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
 
 /** The routes that list, create and revoke named API tokens. */
 public final class TokenRoutes implements Routes {
     private static final String ROLE = "role";
-    private static final String READ = "read";
-    private static final String OPERATE = "operate";
 
     private final AdminRequests requests;
     private final ApiTokens tokens;
@@ -43,23 +45,35 @@ public final class TokenRoutes implements Routes {
     }
 
     static Token view(ApiTokens.Token token) {
-        return new Token(token.name(), roleOf(token), Instant.parse(token.createdAt()));
+        List<String> topics = token.grant().topics();
+        return new Token(
+                token.name(),
+                token.grant().role().label(),
+                topics.isEmpty() ? null : topics,
+                Instant.parse(token.createdAt()));
     }
 
     private static String roleOf(ApiTokens.Token token) {
-        return token.operates() ? OPERATE : READ;
+        return (token.grant().role().label() + " "
+                        + String.join(" ", token.grant().topics()))
+                .strip();
     }
 
     /** Returns a token in the form in which it is stored. */
-    static ApiTokens.Token stored(String name, String role, Instant createdAt) {
-        return new ApiTokens.Token(
-                name,
-                role.equals(OPERATE),
-                createdAt.truncatedTo(ChronoUnit.SECONDS).toString());
+    static ApiTokens.Token stored(String name, String role, List<String> topics, Instant createdAt) {
+        try {
+            return new ApiTokens.Token(
+                    name,
+                    new Grant(ManagementRole.named(role).orElseThrow(), topics),
+                    createdAt.truncatedTo(ChronoUnit.SECONDS).toString());
+        } catch (IllegalArgumentException invalid) {
+            throw new ApiException("the token '" + name + "': " + invalid.getMessage());
+        }
     }
 
     private void create(TokenRequest request, Reply<TokenCreated> reply) {
-        ApiTokens.Token token = stored(request.name(), request.role(), Instant.now());
+        ApiTokens.Token token = stored(
+                request.name(), request.role(), Objects.requireNonNullElse(request.topics(), List.of()), Instant.now());
         String name = token.name();
         requests.change(
                 reply,

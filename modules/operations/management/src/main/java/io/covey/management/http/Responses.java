@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 public final class Responses {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
+    private static final String HIDES_PAYLOADS = "covey.hides-payloads";
     private static final String UNMET_CONDITIONS = "unmetConditions";
 
     /** How long a client may keep sending the body of a rejected request. */
@@ -24,6 +25,15 @@ public final class Responses {
     /** Returns a handler after which errors with status 503 say what the node is waiting for. */
     public static Handler<RoutingContext> explainUnavailable(Supplier<List<String>> unmetConditions) {
         return context -> context.put(UNMET_CONDITIONS, unmetConditions).next();
+    }
+
+    /** Removes the content of messages from the response to this request. */
+    public static void hidePayloads(RoutingContext context) {
+        context.put(HIDES_PAYLOADS, true);
+    }
+
+    public static boolean hidesPayloads(RoutingContext context) {
+        return context.get(HIDES_PAYLOADS, false);
     }
 
     public static void json(RoutingContext context, Object body) {
@@ -37,7 +47,8 @@ public final class Responses {
         if (!context.response().headWritten()) {
             context.response().setStatusCode(status).putHeader("content-type", "application/json");
         }
-        context.response().end(ApiJson.format(body) + "\n");
+        context.response()
+                .end((hidesPayloads(context) ? ApiJson.formatWithoutPayloads(body) : ApiJson.format(body)) + "\n");
     }
 
     /**

@@ -57,7 +57,8 @@ public final class MessageViews {
         return SparkplugTopics.hasProtobufPayload(topic) ? SparkplugPayload.decode(payload) : null;
     }
 
-    private static MessageProperties properties(Properties properties) {
+    /** Converts the MQTT 5 properties that the REST API shows. */
+    public static MessageProperties properties(Properties properties) {
         String contentType = null;
         String responseTopic = null;
         String correlationData = null;

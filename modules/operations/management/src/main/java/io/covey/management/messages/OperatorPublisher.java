@@ -13,10 +13,13 @@ import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import io.covey.protocol.packet.Publish;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /** Publishes messages on behalf of the REST API and reports the result of each. Confined to the event loop. */
@@ -25,21 +28,34 @@ public final class OperatorPublisher implements OperatorClient.Listener {
 
     private final Iterator<Publish> messages;
     private final Consumer<Outcome> done;
-    private final List<ReasonCode> reasons = new ArrayList<>();
+    private final Map<Integer, Result> results = new HashMap<>();
+
+    /** The index of each message in flight at QoS 1 or 2, by its Packet Identifier. */
+    private final Map<Integer, Integer> byPacketId = new HashMap<>();
+
+    /** The indexes of the messages in flight at QoS 0, which complete in order. */
+    private final Queue<Integer> atMostOnce = new ArrayDeque<>();
+
+    private int sent;
     private int inFlight;
     private int window;
     private int lastPacketId;
     private boolean completed;
-    private String rejection = "";
+
+    /**
+     * The broker's response to one message.
+     *
+     * @param detail the Reason String, or the empty string
+     */
+    public record Result(ReasonCode reason, String detail) {}
 
     /**
      * The result of publishing.
      *
-     * @param reasons the reason code of each completed message
+     * @param results the response to each completed message, by its index
      * @param failure why the remaining messages did not complete, or the empty string
-     * @param rejection the Reason String of the last rejected message, or the empty string
      */
-    public record Outcome(List<ReasonCode> reasons, String failure, String rejection) {}
+    public record Outcome(Map<Integer, Result> results, String failure) {}
 
     private OperatorPublisher(List<Publish> messages, Consumer<Outcome> done) {
         this.messages = messages.iterator();
@@ -68,9 +84,11 @@ public final class OperatorPublisher implements OperatorClient.Listener {
             Publish next = messages.next();
             inFlight++;
             if (next.qos() == QoS.AT_MOST_ONCE) {
+                atMostOnce.add(sent++);
                 client.packet(next);
             } else {
                 lastPacketId = lastPacketId % 65_535 + 1;
+                byPacketId.put(lastPacketId, sent++);
                 client.packet(new Publish(
                         false,
                         next.qos(),
@@ -90,12 +108,12 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     @Override
     public void answered(OperatorClient client, ControlPacket packet) {
         if (packet instanceof PubAck ack) {
-            finished(client, ack.reason(), ack.properties());
+            finished(client, ack.packetId(), ack.reason(), ack.properties());
         } else if (packet instanceof PubRec received) {
             if (received.reason().isError()) {
-                finished(client, received.reason(), received.properties());
+                finished(client, received.packetId(), received.reason(), received.properties());
             } else {
-                reasons.add(received.reason());
+                record(received.packetId(), received.reason(), received.properties());
                 client.packet(new PubRel(received.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
             }
         } else if (packet instanceof PubComp) {
@@ -104,11 +122,16 @@ public final class OperatorPublisher implements OperatorClient.Listener {
         }
     }
 
-    private void finished(OperatorClient client, ReasonCode reason, Properties properties) {
-        rejection = Objects.requireNonNullElse(properties.string(Property.REASON_STRING), rejection);
-        reasons.add(reason);
+    private void finished(OperatorClient client, int packetId, ReasonCode reason, Properties properties) {
+        record(packetId, reason, properties);
         inFlight--;
         proceed(client);
+    }
+
+    private void record(int packetId, ReasonCode reason, Properties properties) {
+        results.put(
+                packetId == 0 ? atMostOnce.remove() : Objects.requireNonNull(byPacketId.remove(packetId)),
+                new Result(reason, Objects.requireNonNullElse(properties.string(Property.REASON_STRING), "")));
     }
 
     @Override
@@ -124,7 +147,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private void complete(String failure) {
         if (!completed) {
             completed = true;
-            done.accept(new Outcome(reasons, failure, rejection));
+            done.accept(new Outcome(results, failure));
         }
     }
 }

@@ -46,7 +46,7 @@ class AccessGuardTest {
 
     private int listen(ManagementAuthenticator operators, boolean metricsOpen, LocalTrust trust) throws Exception {
         AccessGuard guard = new AccessGuard(
-                new ManagementAccess(operators, Set.of("box.example"), metricsOpen, trust, null), metrics);
+                new ManagementAccess(operators, Set.of("box.example"), metricsOpen, trust, null, null), metrics);
         Router router = Router.router(vertx);
         router.get("/metrics").handler(guard::checkMetrics).handler(context -> context.end("metrics"));
         router.route().handler(guard::check);

@@ -1,0 +1,28 @@
+package io.covey.auth.grant;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The roles of the management port. The lower-case names are part of the REST API and of token files. */
+public enum ManagementRole {
+    /** Only publishes, to the Topic Filters of its {@link Grant}. */
+    PUBLISH,
+    /** Reads everything except payloads. */
+    MONITOR,
+    /** Reads everything except secrets and backups. */
+    READ,
+    /** Does everything. */
+    OPERATE;
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the role with this label, ignoring case. */
+    public static Optional<ManagementRole> named(String label) {
+        return Arrays.stream(values())
+                .filter(role -> role.name().equalsIgnoreCase(label))
+                .findFirst();
+    }
+}

@@ -1,0 +1,252 @@
+package io.covey.auth.oidc;
+
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import io.covey.auth.grant.ManagementRole;
+import io.covey.auth.jwt.JwksKeySource;
+import io.covey.auth.jwt.JwtKeys;
+import io.covey.auth.oidc.OidcException.Kind;
+import io.covey.auth.provider.AuthThreadPool;
+import io.covey.config.OidcKeys;
+import io.covey.config.TextFile;
+import io.covey.outbound.HttpEndpoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jose4j.jwt.consumer.ErrorCodes;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies the tokens of an OpenID Connect provider. It keeps no sessions, so every node accepts every token. While the
+ * provider is down, the keys that it returned last stay active. Thread-safe; futures fail with an {@link OidcException}.
+ */
+public final class OidcProvider implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.auth.OidcProvider");
+
+    /** One per connection of the management port. */
+    private static final int WAITING_MAX = 256;
+
+    private static final int CACHED_MAX = 1_000;
+    private static final int TOKEN_CONNECTIONS = 8;
+
+    private final OidcSettings settings;
+    private final @Nullable Discovery discovery;
+
+    /** A signature can take a millisecond, which unauthenticated callers must not take from the health checks. */
+    private final ExecutorService verifier = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(WAITING_MAX), AuthThreadPool.named("covey-oidc"));
+
+    /** The dashboard presents the same token several times a second. */
+    private final Map<String, Signed> cache = new ConcurrentHashMap<>();
+
+    private volatile Map<String, String> credentials = Map.of();
+    private boolean hasTokenFileFailed;
+    private @Nullable JwksKeySource keys;
+    private @Nullable HttpEndpoint tokenEndpoint;
+
+    /** The claims of a token, and the keys that have verified its signature. */
+    private record Signed(Map<String, Object> claims, JwtKeys keys) {}
+
+    /** Starts fetching the discovery document and the keys. Blocks on disk I/O. */
+    public OidcProvider(OidcSettings settings) {
+        this.settings = settings;
+        if (settings.issuer.startsWith("http:")) {
+            LOG.warn("management.oidc.issuer does not use https, so anyone on the network path can forge tokens");
+        }
+        readCredentials();
+        this.discovery = settings.needsDiscovery() ? new Discovery(settings, () -> credentials) : null;
+        refresh();
+    }
+
+    public OidcSettings settings() {
+        return settings;
+    }
+
+    /** Fetches what is missing or due, in the background. Call it every few seconds. Blocks on disk I/O. */
+    public void refresh() {
+        readCredentials();
+        var unused = keys().thenAccept(JwksKeySource::refresh); // the discovery and the key source log their failures
+    }
+
+    private synchronized void readCredentials() {
+        try {
+            credentials = settings.credentials();
+            hasTokenFileFailed = false;
+        } catch (IOException unreadable) {
+            if (!hasTokenFileFailed) {
+                LOG.warn(
+                        "cannot read management.oidc.token-file, keeping its last token; reason={}",
+                        TextFile.reason(unreadable));
+            }
+            hasTokenFileFailed = true;
+        }
+    }
+
+    CompletableFuture<OIDCProviderMetadata> metadata() {
+        return Objects.requireNonNull(discovery, "only jwks-url is configured").metadata();
+    }
+
+    private CompletableFuture<JwksKeySource> keys() {
+        String url = settings.configuration.get(OidcKeys.JWKS_URL);
+        return url.isEmpty()
+                ? metadata().thenApply(found -> keysAt(found.getJWKSetURI().toString()))
+                : CompletableFuture.completedFuture(keysAt(url));
+    }
+
+    private synchronized JwksKeySource keysAt(String url) {
+        if (keys == null) {
+            keys = new JwksKeySource(settings.http(url), "the JWKS of management.oidc.issuer", () -> credentials);
+        }
+        return keys;
+    }
+
+    synchronized HttpEndpoint tokenEndpoint(OIDCProviderMetadata metadata) {
+        if (tokenEndpoint == null) {
+            tokenEndpoint = HttpEndpoint.open(
+                    settings.http(metadata.getTokenEndpointURI().toString()), TOKEN_CONNECTIONS);
+        }
+        return tokenEndpoint;
+    }
+
+    /**
+     * Verifies a token, and finds its user and role.
+     *
+     * @param isSession whether the token is from the dashboard's cookie, and may therefore be an ID token of its client
+     */
+    public CompletableFuture<OidcUser> verify(String token, boolean isSession) {
+        return claims(token).thenApply(claims -> user(claims, isSession));
+    }
+
+    /** Returns the claims of a token that the provider has signed. */
+    CompletableFuture<Map<String, Object>> claims(String token) {
+        return keys().thenCompose(source -> {
+            JwtKeys tried = source.keys();
+            return signedBy(token, tried)
+                    .thenCompose(found -> found != null
+                            ? CompletableFuture.completedFuture(found.claims())
+                            : source.renew(tried).thenCompose(renewed -> withRenewedKeys(token, source)));
+        });
+    }
+
+    private CompletableFuture<Map<String, Object>> withRenewedKeys(String token, JwksKeySource source) {
+        String missing = source.missing();
+        if (missing != null) {
+            throw new OidcException(Kind.UNAVAILABLE, missing);
+        }
+        return signedBy(token, source.keys()).thenApply(found -> {
+            if (found == null) {
+                throw new OidcException(Kind.INVALID, "the token is not signed with a key of management.oidc.issuer");
+            }
+            return found.claims();
+        });
+    }
+
+    /** Completes with null if none of the keys has signed the token. */
+    private CompletableFuture<@Nullable Signed> signedBy(String token, JwtKeys tried) {
+        Signed cached = cache.get(token);
+        if (cached != null && cached.keys().equals(tried)) {
+            return CompletableFuture.<@Nullable Signed>completedFuture(cached);
+        }
+        try {
+            return CompletableFuture.<@Nullable Signed>supplyAsync(() -> checkSignature(token, tried), verifier);
+        } catch (RejectedExecutionException full) {
+            throw new OidcException(Kind.UNAVAILABLE, "too many tokens are being verified; try again in a second");
+        }
+    }
+
+    private @Nullable Signed checkSignature(String token, JwtKeys tried) {
+        try {
+            Signed signed = new Signed(tried.verify(token).getClaimsMap(), tried);
+            if (cache.size() >= CACHED_MAX) {
+                cache.clear();
+            }
+            cache.put(token, signed);
+            return signed;
+        } catch (InvalidJwtException invalid) {
+            if (JwtKeys.isOfOtherKey(invalid)) {
+                return null;
+            }
+            if (invalid.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
+                throw new OidcException(
+                        Kind.INVALID, "the token is not valid yet; check the clocks of this node and the provider");
+            }
+            throw new OidcException(
+                    Kind.INVALID, invalid.hasExpired() ? "the token has expired" : "the token is malformed");
+        }
+    }
+
+    OidcUser user(Map<String, Object> claims, boolean isSession) {
+        long expiresAtMillis = expiry(claims);
+        requireClaim(claims, "iss", List.of(settings.issuer), "management.oidc.issuer");
+        List<String> audience = new ArrayList<>(settings.configuration.get(OidcKeys.AUDIENCE));
+        if (isSession) {
+            audience.add(settings.configuration.get(OidcKeys.CLIENT_ID));
+        }
+        requireClaim(claims, "aud", audience, "management.oidc.audience");
+        String name = settings.configuration.get(OidcKeys.USER_CLAIMS).stream()
+                .flatMap(claim -> Claims.values(claims, claim).stream())
+                .filter(value -> !value.isBlank())
+                .findFirst()
+                .orElseThrow(
+                        () -> new OidcException(Kind.INVALID, "the token has no claim of management.oidc.user-claims"))
+                .replaceAll("\\p{Cntrl}", "?");
+        String roleClaim = settings.configuration.get(OidcKeys.ROLE_CLAIM);
+        List<String> values = Claims.values(claims, roleClaim);
+        ManagementRole role = settings.roleOf(values);
+        if (role == null) {
+            throw new OidcException(
+                    Kind.NO_ROLE,
+                    name + " has no role: the token's claim " + roleClaim + " is "
+                            + (values.isEmpty() ? "missing or empty" : values)
+                            + "; list one of its values in management.oidc.operate, read or monitor");
+        }
+        return new OidcUser(name, role, expiresAtMillis);
+    }
+
+    /** Checks the expiry again, because the claims may come from the cache. */
+    private static long expiry(Map<String, Object> claims) {
+        if (!(claims.get("exp") instanceof Number seconds)) {
+            throw new OidcException(Kind.INVALID, "the token has no claim exp, so it would never expire");
+        }
+        long millis = TimeUnit.SECONDS.toMillis(seconds.longValue() + JwtKeys.CLOCK_SKEW_SECONDS);
+        if (millis <= System.currentTimeMillis()) {
+            throw new OidcException(Kind.INVALID, "the token has expired");
+        }
+        return millis;
+    }
+
+    static void requireClaim(Map<String, Object> claims, String claim, List<String> accepted, String source) {
+        List<String> values = Claims.values(claims, claim);
+        if (values.stream().noneMatch(accepted::contains)) {
+            throw new OidcException(
+                    Kind.INVALID,
+                    "the token's claim " + claim + " is " + (values.isEmpty() ? "missing" : values)
+                            + ", which does not match " + source);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        verifier.shutdownNow();
+        if (discovery != null) {
+            discovery.close();
+        }
+        if (keys != null) {
+            keys.close();
+        }
+        if (tokenEndpoint != null) {
+            tokenEndpoint.close();
+        }
+    }
+}

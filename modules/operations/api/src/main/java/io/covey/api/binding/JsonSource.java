@@ -1,0 +1,58 @@
+package io.covey.api.binding;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.vertx.core.json.Json;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Implements {@link AnyJson} on the text of a body, because parsing would round numbers and change their spelling. */
+final class JsonSource {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private JsonSource() {}
+
+    /** Returns the body with the values of its {@link AnyJson} fields as strings. Invalid JSON stays as it is. */
+    static String quoteFields(String body, Type type) {
+        Set<String> names = namesIn(type).collect(Collectors.toSet());
+        if (names.isEmpty()) {
+            return body;
+        }
+        StringBuilder quoted = new StringBuilder();
+        int copied = 0;
+        try (JsonParser parser = FACTORY.createParser(body.toCharArray())) {
+            while (parser.nextToken() != null) {
+                if (parser.hasToken(JsonToken.FIELD_NAME)
+                        && names.contains(parser.currentName())
+                        && nextIsQuoted(parser)) {
+                    int start = (int) parser.currentTokenLocation().getCharOffset();
+                    int end = parser.currentToken().isScalarValue()
+                            ? start + parser.getTextLength()
+                            : (int) parser.skipChildren().currentTokenLocation().getCharOffset() + 1;
+                    quoted.append(body, copied, start).append(Json.encode(body.substring(start, end)));
+                    copied = end;
+                }
+            }
+        } catch (IOException malformed) {
+            return body; // the caller's parser reports the position
+        }
+        return quoted.append(body, copied, body.length()).toString();
+    }
+
+    private static boolean nextIsQuoted(JsonParser parser) throws IOException {
+        JsonToken value = parser.nextToken();
+        return value != JsonToken.VALUE_STRING && value != JsonToken.VALUE_NULL;
+    }
+
+    private static Stream<String> namesIn(Type type) {
+        return ApiField.rawType(type) == List.class
+                ? namesIn(ApiField.elementType(type))
+                : ApiField.allOf(type).stream()
+                        .flatMap(field -> field.has(AnyJson.class) ? Stream.of(field.name()) : namesIn(field.type()));
+    }
+}

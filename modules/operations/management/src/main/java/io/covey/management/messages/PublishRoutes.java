@@ -1,0 +1,167 @@
+package io.covey.management.messages;
+
+import io.covey.api.MessagesApi;
+import io.covey.api.MessagesApi.BatchItem;
+import io.covey.api.MessagesApi.BatchResult;
+import io.covey.api.MessagesApi.PublishBatch;
+import io.covey.api.MessagesApi.PublishRequest;
+import io.covey.api.MessagesApi.PublishResult;
+import io.covey.auth.grant.Grant;
+import io.covey.broker.Node;
+import io.covey.broker.publish.Violation;
+import io.covey.connection.publish.DelayedTopic;
+import io.covey.management.access.AccessGuard;
+import io.covey.management.audit.AuditLog;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.ApiRouter;
+import io.covey.management.http.Reply;
+import io.covey.management.http.Routes;
+import io.covey.management.messages.OperatorPublisher.Outcome;
+import io.covey.management.messages.OperatorPublisher.Result;
+import io.covey.management.query.RunningBroker;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.Publish;
+import io.vertx.core.Context;
+import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that publish one message or a batch. */
+public final class PublishRoutes implements Routes {
+    /** A batch is checked in one turn of an event loop that also serves clients. */
+    static final int BATCH_MAX = 10_000;
+
+    private static final int BAD_REQUEST = 400;
+    private static final int FORBIDDEN = 403;
+    private static final int CONFLICT = 409;
+
+    private final RunningBroker broker;
+
+    public PublishRoutes(RunningBroker broker) {
+        this.broker = broker;
+    }
+
+    @Override
+    public void mount(Router router) {
+        new ApiRouter(router)
+                .on(MessagesApi.PUBLISH, this::publishOne)
+                .on(MessagesApi.PUBLISH_BATCH, this::publishBatch);
+    }
+
+    private void publishOne(PublishRequest request, Reply<PublishResult> reply) {
+        Publish message = read(request, reply);
+        AuditLog.setWhat(reply.context(), "publishes to " + message.topic());
+        publish(reply, List.of(message), index -> "", outcome -> {
+            Result result = outcome.results().get(0);
+            if (result == null) {
+                reply.error(RunningBroker.UNAVAILABLE, outcome.failure());
+            } else if (!result.detail().isEmpty()) {
+                boolean isTemporary = result.reason() == ReasonCode.QUOTA_EXCEEDED;
+                reply.error(isTemporary ? RunningBroker.UNAVAILABLE : BAD_REQUEST, rejection(result.detail()));
+            } else if (result.reason().isError()) {
+                reply.error(CONFLICT, rejection(result.reason().toString()));
+            } else {
+                boolean hasReceivers = result.reason() != ReasonCode.NO_MATCHING_SUBSCRIBERS;
+                reply.send(new PublishResult(label(result), message.qos() == QoS.AT_MOST_ONCE ? null : hasReceivers));
+            }
+        });
+    }
+
+    private void publishBatch(PublishBatch batch, Reply<BatchResult> reply) {
+        int count = batch.messages().size();
+        if (count > BATCH_MAX) {
+            throw new ApiException("messages must have at most " + BATCH_MAX + " elements, not " + count);
+        }
+        IntFunction<String> place = index -> "nothing was published; messages[" + index + "]: ";
+        List<Publish> messages = new ArrayList<>();
+        for (PublishRequest request : batch.messages()) {
+            try {
+                messages.add(read(request, reply));
+            } catch (ApiException invalid) {
+                throw new ApiException(invalid.status(), place.apply(messages.size()) + invalid.why());
+            }
+        }
+        AuditLog.setWhat(
+                reply.context(),
+                "publishes a batch of " + count
+                        + (count == 0 ? "" : ", first to " + messages.get(0).topic()));
+        publish(reply, messages, place, outcome -> respond(reply, count, outcome));
+    }
+
+    private static void respond(Reply<BatchResult> reply, int count, Outcome outcome) {
+        List<BatchItem> items = IntStream.range(0, count)
+                .mapToObj(index -> item(outcome.results().get(index), outcome.failure()))
+                .toList();
+        long accepted = items.stream().filter(item -> item.error() == null).count();
+        BatchResult result = new BatchResult(accepted, items);
+        if (accepted == count) {
+            reply.send(result);
+            return;
+        }
+        boolean isTemporary = outcome.results().size() < count
+                || outcome.results().values().stream().anyMatch(each -> each.reason() == ReasonCode.QUOTA_EXCEEDED);
+        reply.error(
+                isTemporary ? RunningBroker.UNAVAILABLE : CONFLICT,
+                (count - accepted) + " of " + count + " messages were not accepted; see results",
+                result);
+    }
+
+    private static BatchItem item(@Nullable Result result, String failure) {
+        if (result == null) {
+            return new BatchItem("unknown", failure);
+        }
+        String cause = result.detail().isEmpty() ? result.reason().toString() : result.detail();
+        return new BatchItem(label(result), result.reason().isError() ? cause : null);
+    }
+
+    private static String label(Result result) {
+        return result.reason().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String rejection(String cause) {
+        return "the broker rejected the message: " + cause;
+    }
+
+    /** Converts a message, and checks that the caller may publish it. A delayed one counts by its target topic. */
+    private static Publish read(PublishRequest request, Reply<?> reply) {
+        Publish message = MessageViews.read(request.message(), request.expirySeconds());
+        DelayedTopic delayed = message.topic().startsWith("$delayed/") ? DelayedTopic.parse(message.topic()) : null;
+        Grant grant = AccessGuard.grant(reply.context());
+        if (!grant.mayPublish(delayed == null ? message.topic() : delayed.target())) {
+            throw new ApiException(
+                    FORBIDDEN,
+                    "this token may not publish to '" + message.topic() + "', only to "
+                            + String.join(", ", grant.topics()));
+        }
+        return message;
+    }
+
+    /**
+     * Publishes the messages, unless the broker would reject one of them regardless of its content.
+     *
+     * @param place returns the start of the error about the message with an index
+     */
+    private void publish(Reply<?> reply, List<Publish> messages, IntFunction<String> place, Consumer<Outcome> done) {
+        Node node = broker.requireServing();
+        Context own = reply.context().vertx().getOrCreateContext();
+        var loop = broker.operatorLoop();
+        loop.submit(() -> {
+            for (int i = 0; i < messages.size(); i++) {
+                Violation violation = node.previewPublish(messages.get(i));
+                if (violation != null) {
+                    int status = violation.reason() == ReasonCode.NOT_AUTHORIZED ? CONFLICT : BAD_REQUEST;
+                    String error = place.apply(i) + rejection(violation.detail());
+                    own.runOnContext(back -> reply.error(status, error));
+                    return;
+                }
+            }
+            OperatorPublisher.begin(node, loop, messages, outcome -> own.runOnContext(back -> done.accept(outcome)));
+        });
+    }
+}
