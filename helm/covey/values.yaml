@@ -107,21 +107,23 @@ clusterTls:
 
 management:
   # A Secret with a password file under the key `users`, for the dashboard and the REST API. Health and metrics need no
-  # credentials. If this or tokensSecret is set, config.management.trust-local defaults to false.
+  # credentials. If this, tokensSecret or oidc is set, config.management.trust-local defaults to false.
   usersSecret: ""
   # The users with the operate role, who can make changes such as deleting sessions and draining nodes.
   operators: []
   # A Secret with API tokens under the key `tokens`, one per line as `read TOKEN` or `operate TOKEN`.
   tokensSecret: ""
+  # Single sign-on: issuer, audience, roleClaim, operate, read, monitor, clientId and more; see docs/single-sign-on.md.
+  oidc: {}
   service:
     # Whether to create a Service for the dashboard and the REST API. The Ingress and backups imply it.
     enabled: false
-    # ClusterIP, NodePort or LoadBalancer. The last two require usersSecret or tokensSecret.
+    # ClusterIP, NodePort or LoadBalancer. The last two require usersSecret, tokensSecret or oidc.
     type: ClusterIP
     # Annotations of that Service.
     annotations: {}
   ingress:
-    # Whether to create an Ingress for the dashboard and the REST API. Requires usersSecret or tokensSecret.
+    # Whether to create an Ingress for the dashboard and the REST API. Requires usersSecret, tokensSecret or oidc.
     enabled: false
     # The Ingress class. Empty uses the cluster's default.
     className: ""

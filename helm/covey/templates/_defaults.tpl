@@ -11,6 +11,7 @@ checkBeforeUpgrade: true
 replicaWatch: true
 zone: {enabled: true, label: topology.kubernetes.io/zone, lookupNodes: false}
 management:
+  oidc: {}
   service: {enabled: false, type: ClusterIP}
   ingress: {enabled: false}
 backup:

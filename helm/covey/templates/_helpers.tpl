@@ -177,6 +177,14 @@ that the chart reads, so that both get the same checks, ports and defaults.
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty if people or programs can authenticate at the management port. */}}
+{{- define "covey.hasManagementCredentials" -}}
+{{- include "covey.nestConfig" . -}}
+{{- $configured := default dict .Values.config.management -}}
+{{- $issuer := or (default dict .Values.management.oidc).issuer (get $configured "oidc.issuer") (default dict $configured.oidc).issuer -}}
+{{- if or .Values.management.usersSecret .Values.management.tokensSecret $issuer }}true{{ end -}}
+{{- end -}}
+
 {{/* The configuration keys that the chart manages, each with the chart value that controls it. */}}
 {{- define "covey.ownedKeys" -}}
 node.name: the pod's name
@@ -204,6 +212,9 @@ management.certificate-file: the probes, which speak HTTP
 management.users-file: management.usersSecret
 management.operators: management.operators
 management.tokens-file: management.tokensSecret
+{{- range $name, $_ := default dict .Values.management.oidc }}
+management.oidc.{{ eq $name "existingSecret" | ternary "client-secret" (kebabcase $name) }}: management.oidc.{{ $name }}
+{{- end }}
 cluster.secret: clusterSecret.existingSecret
 cluster.secret-required: clusterSecret.required
 cluster.former-secret: clusterSecret.formerSecret
@@ -265,6 +276,9 @@ the headless Service.
 {{- if include "covey.tokensSecretName" . -}}
 {{- $_ := set $management "tokens-file" "/etc/covey/management/tokens/tokens" -}}
 {{- end -}}
+{{- range $name, $value := omit (default dict .Values.management.oidc) "existingSecret" -}}
+{{- $_ := set $management (printf "oidc.%s" (kebabcase $name)) $value -}}
+{{- end -}}
 {{- $cluster := dict "enabled" false -}}
 {{- $defaults := dict "name" (include "covey.fullname" .) -}}
 {{- if include "covey.clustered" . -}}
@@ -286,7 +300,7 @@ the headless Service.
     "auth" (dict "password-file" "/etc/covey/auth/passwords" "allow-anonymous" .Values.auth.anonymous) -}}
 {{- $overridable := dict "cluster" $defaults -}}
 {{- /* A service-mesh sidecar forwards requests from other pods over loopback. */ -}}
-{{- if or .Values.management.usersSecret .Values.management.tokensSecret -}}
+{{- if include "covey.hasManagementCredentials" . -}}
 {{- $_ := set $overridable "management" (dict "trust-local" false) -}}
 {{- else if include "covey.tokensSecretName" . -}}
 {{- /* Only the backup has a token, so `kubectl port-forward` must keep working without one. */ -}}

@@ -53,6 +53,10 @@
   value: /etc/covey/cluster-former/secret
 {{- end }}
 {{- end }}
+{{- if (default dict .Values.management.oidc).existingSecret }}
+- name: COVEY_MANAGEMENT__OIDC__CLIENT_SECRET_FILE
+  value: /etc/covey/management/oidc/client-secret
+{{- end }}
 {{- range $sink, $keys := .Values.sinkSecrets }}
 {{- range $key, $secret := $keys }}
 - name: {{ printf "COVEY_SINKS__%s__%s_FILE" $sink (trimSuffix "-file" $key) | upper | replace "-" "_" }}
@@ -124,6 +128,7 @@ The Secrets other than the password file. Each is mounted as a directory, so tha
 {{- end -}}
 {{- with .Values.management.usersSecret }}{{- $volumes = append $volumes (dict "name" "management-users" "path" "management/users" "secret" .) }}{{- end -}}
 {{- with include "covey.tokensSecretName" . }}{{- $volumes = append $volumes (dict "name" "management-tokens" "path" "management/tokens" "secret" .) }}{{- end -}}
+{{- with (default dict .Values.management.oidc).existingSecret }}{{- $volumes = append $volumes (dict "name" "management-oidc" "path" "management/oidc" "secret" .) }}{{- end -}}
 {{- $sinkSecrets := list -}}
 {{- range .Values.sinkSecrets }}{{- range . }}{{- $sinkSecrets = append $sinkSecrets .name }}{{- end }}{{- end -}}
 {{- range $index, $name := uniq $sinkSecrets -}}

@@ -72,8 +72,13 @@
 {{- fail (printf "terminationGracePeriodSeconds: %d is too short for drain.deadlineSeconds=%d; it must be at least %d" $grace $deadline (add $deadline 30)) -}}
 {{- end -}}
 {{- $exposed := or .Values.management.ingress.enabled (ne .Values.management.service.type "ClusterIP") -}}
-{{- if and $exposed (not (or .Values.management.usersSecret .Values.management.tokensSecret)) -}}
-{{- fail "management.ingress, management.service.type: exposing the dashboard requires management.usersSecret or management.tokensSecret" -}}
+{{- with .Values.management.oidc -}}
+{{- if not (and .issuer .audience .roleClaim (or .operate .read .monitor)) -}}
+{{- fail "management.oidc: requires issuer, audience, roleClaim, and at least one of operate, read and monitor" -}}
+{{- end -}}
+{{- end -}}
+{{- if and $exposed (not (include "covey.hasManagementCredentials" .)) -}}
+{{- fail "management.ingress, management.service.type: exposing the dashboard requires management.usersSecret or management.tokensSecret, or management.oidc" -}}
 {{- end -}}
 {{- if and .Values.scaleDownGuard.enabled (semverCompare "<1.30-0" .Capabilities.KubeVersion.Version) -}}
 {{- fail (printf "scaleDownGuard.enabled: needs Kubernetes 1.30 or newer, but this is %s" .Capabilities.KubeVersion.Version) -}}

@@ -98,6 +98,20 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void singleSignOnBecomesKeysAndASecretFileAndAllowsAnIngress() {
+        String oidc = "management: {ingress: {enabled: true}, oidc: {issuer: 'https://login.example', audience: covey,"
+                + " roleClaim: realm.roles, operate: [ops], clientId: covey, existingSecret: sso}}\n";
+
+        assertThat(Chart.render(oidc + "config: {management: {oidc: {timeout: 2s}}}")
+                        .configuration())
+                .contains("oidc.role-claim: realm.roles", "oidc.client-id: covey", "timeout: 2s", "trust-local: false")
+                .doesNotContain("existing");
+        assertThat(Chart.refusal(oidc.replace(" operate: [ops],", ""))).contains("at least one of operate");
+        assertThat(Chart.refusal(oidc + "config: {management: {oidc: {issuer: other}}}"))
+                .contains("management.oidc.issuer");
+    }
+
+    @Test
     void numbersAndTextsArriveAsTheyWereGiven() {
         assertThat(Chart.render(ValueSets.of("everything")).configuration())
                 .contains("max-packet-size: 16777216\n")
