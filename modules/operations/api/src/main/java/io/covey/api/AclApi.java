@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class AclApi {
     public static final Endpoint<Void, Acl> SHOW = Endpoint.get("/api/v1/acl")
             .id("getAcl")
+            .returnsEntityTag()
             .summary("List the rules in `access.rules` and in the ACL files")
             .build(Void.class, Acl.class);
 

@@ -76,7 +76,8 @@ public final class ClusterApi {
     /** The response of {@link #ME}. */
     public record Caller(
             @Nullable String user,
-            @OneOf({"read", "operate"}) String role,
+            @OneOf({"monitor", "read", "operate", "publish"}) String role,
+            @Doc("whether the caller has signed in through the dashboard, and so can sign out") boolean signedIn,
             @Doc("the name of the responding node") String node,
             @Doc("the cluster name") String cluster,
             @Doc("credentials are configured and management.trust-local is unset") boolean localTrustWarning) {}
@@ -210,6 +211,10 @@ public final class ClusterApi {
                     Number receivedPerSecond,
             @OmitIfNull @Nullable Number sentPerSecond,
             @OmitIfNull @Nullable Number droppedPerSecond,
+            @Doc("the messages dropped in the last minute, by the reason of mqtt_messages_dropped_total")
+                    @OmitIfNull
+                    @Nullable
+                    Map<String, Long> recentDrops,
             @Doc("the 99th percentile of the publish acknowledgement latency; null if there were no " + "publishes")
                     @Default("null")
                     @Nullable

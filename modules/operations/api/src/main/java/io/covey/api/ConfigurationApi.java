@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigurationApi {
     public static final Endpoint<NodeQuery, NodeSettings> SHOW = Endpoint.get("/api/v1/configuration")
             .id("getConfiguration")
+            .returnsEntityTag()
             .summary("Get a node's effective configuration, with the source of each value")
             .build(NodeQuery.class, NodeSettings.class);
 
@@ -122,7 +123,14 @@ public final class ConfigurationApi {
             long status,
             String node,
             String id,
-            @Doc("the changed values, with secrets masked") List<ChangedValue> values) {}
+            @Doc("the changed values, with secrets masked") List<ChangedValue> values,
+            @Doc("the route of the request; absent if there is no such route") @OmitIfNull @Nullable
+                    AuditedOperation operation) {}
+
+    /** The value of {@link AuditEntry#operation}. */
+    public record AuditedOperation(
+            @Doc("the operationId in this document") String id,
+            @Doc("the decoded path parameter, such as a user name; empty if the route has none") String subject) {}
 
     /** An element of {@link AuditEntry#values}. */
     public record ChangedValue(

@@ -5,6 +5,7 @@ import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.PayloadData;
 import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class DeadLettersApi {
     public record DeadLetterView(
             @Doc("when the row became a dead letter (RFC 3339); absent for a bridge") @OmitIfNull @Nullable
                     Instant failedAt,
-            String reason,
+            @PayloadData(PayloadData.HIDDEN) String reason,
             @OmitIfNull @Nullable String clientId,
             @OmitIfNull @Nullable String topic,
             @Doc("the time of the source message (RFC 3339)") @OmitIfNull @Nullable Instant publishedAt,
@@ -79,6 +80,7 @@ public final class DeadLettersApi {
             @Doc("the rule's output as JSON, or the original payload if there is no rule or it failed")
                     @OmitIfNull
                     @Nullable
+                    @PayloadData
                     String payload,
             @OneOf({"text", "base64"}) @OmitIfNull @Nullable String encoding,
             @Doc("a message passes the sink's current rule in a replay; a row is a rule's output and stays as it is")

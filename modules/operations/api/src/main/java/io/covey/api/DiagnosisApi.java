@@ -28,7 +28,8 @@ public final class DiagnosisApi {
 
     public static final Endpoint<PayloadTrial, Explanation> EXPLAIN_PAYLOAD = Endpoint.post("/api/v1/explain")
             .id("postExplain")
-            .summary("Diagnose a client and a topic, and validate a payload without publishing it")
+            .summary(
+                    "Diagnose a publisher: its ACL, the validations of a payload, and the receivers; publishes nothing")
             .build(PayloadTrial.class, Explanation.class);
 
     public static final Endpoint<TraceQuery, TraceEvent> TRACE = Endpoint.get("/api/v1/trace")
@@ -69,7 +70,9 @@ public final class DiagnosisApi {
                     String messageId,
             @Doc("the values of the placeholders in these texts, by name") Map<String, String> messageValues,
             @Doc("may be empty") String clientId,
-            @Doc("may be empty") String user,
+            @Doc("the authenticated user, or the name that a refused client has tried; may be empty") String user,
+            @Doc("the User Name in CONNECT; may be empty") String claimedUser,
+            @Doc("the authentication method that accepted or refused the client; empty if none did") String authMethod,
             @Doc("address and port") String address,
             @Doc("the listener") String listener,
             @Doc("the MQTT version") @Nullable String protocol,

@@ -54,7 +54,8 @@ public final class ExportApi {
                     @Nullable
                     Boolean noPassword,
             List<String> roles,
-            @Doc("ACL rules in the syntax of access.rules") List<String> rules) {}
+            @Doc("ACL rules in the syntax of access.rules") List<String> rules,
+            @OmitIfNull @Nullable Map<String, String> attributes) {}
 
     /** An element of {@link ExportedState#tokens}. */
     public record ExportedToken(
@@ -82,7 +83,8 @@ public final class ExportApi {
                     @Default("false")
                     boolean noPassword,
             @Default("[]") List<String> roles,
-            @Doc("ACL rules in the syntax of access.rules") @Default("[]") List<String> rules) {}
+            @Doc("ACL rules in the syntax of access.rules") @Default("[]") List<String> rules,
+            @Default("{}") Map<String, String> attributes) {}
 
     /** An element of {@link ImportRequest#bans}. */
     public record ImportedBan(
@@ -96,7 +98,8 @@ public final class ExportApi {
     /** An element of {@link ImportRequest#tokens}. */
     public record ImportedToken(
             String name,
-            @OneOf({"read", "operate"}) @Default("read") String role,
+            @OneOf({"monitor", "read", "operate", "publish"}) @Default("read") String role,
+            @Default("[]") List<String> topics,
             @OmitIfNull @Nullable Instant createdAt,
             @Doc("the hexadecimal SHA-256 digest of the secret") String sha256) {}
 

@@ -33,7 +33,13 @@ public final class RestApi {
                     RetainedApi.class,
                     DelayedApi.class,
                     MessagesApi.class),
-            section("Integration", "Bridges, sinks and rules", BridgesApi.class, SinksApi.class, DeadLettersApi.class));
+            section(
+                    "Integration",
+                    "Bridges, sinks, rules and validations",
+                    BridgesApi.class,
+                    SinksApi.class,
+                    DeadLettersApi.class,
+                    ValidationsApi.class));
 
     /** The routes that share an OpenAPI tag. */
     public record ApiSection(String name, String description, List<Endpoint<?, ?>> endpoints) {}

@@ -13,6 +13,7 @@ import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.PayloadData;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ public final class SinksApi {
             boolean enabled,
             @Doc("whether every node that responded has paused the sink") boolean paused,
             @Doc("whether the sink accepts no new rows") boolean full,
-            @Doc("why a worker cannot deliver now, or empty") String problem,
+            @Doc("why a worker cannot deliver now, or empty") @PayloadData(PayloadData.HIDDEN) String problem,
             @JsonUnwrapped SinkCounts counts,
             Map<String, Long> failedByReason,
             @Doc("the nodes that lack this sink, so that it misses the messages published there")
@@ -151,15 +152,19 @@ public final class SinksApi {
             Missing missing) {}
 
     /** An element of {@link SinkDetails#nodes}. */
-    public record SinkNode(String node, boolean paused, String problem, @JsonUnwrapped SinkCounts counts) {}
+    public record SinkNode(
+            String node,
+            boolean paused,
+            @PayloadData(PayloadData.HIDDEN) String problem,
+            @JsonUnwrapped SinkCounts counts) {}
 
     /** The value of {@link SinkDetails#lastRuleFailure}. */
     public record RuleError(
             @Doc("the time of the message (RFC 3339)") Instant at,
             String clientId,
             String topic,
-            @Doc("the first 1,024 bytes, decoded as UTF-8") String payload,
-            String error) {}
+            @Doc("the first 1,024 bytes, decoded as UTF-8") @PayloadData String payload,
+            @PayloadData(PayloadData.HIDDEN) String error) {}
 
     /** The request of {@link #TEST_RULE}. */
     @Body
@@ -167,7 +172,9 @@ public final class SinksApi {
             @Doc("the SELECT or FOREACH statement") String sql,
             @JsonUnwrapped MessageInput message,
             @Doc("the publisher's client id") @Default("test") String clientId,
-            @Doc("the publisher's user name") @Default("") String user) {}
+            @Doc("the publisher's user name") @Default("") String user,
+            @Doc("the publisher's attributes, for the column client_attrs") @Default("{}")
+                    Map<String, String> attributes) {}
 
     /** The response of {@link #TEST_RULE}. */
     public record RuleOutcome(

@@ -1,12 +1,14 @@
 package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.covey.api.MessagesApi.MessageProperties;
 import io.covey.api.MessagesApi.SparkplugView;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.PayloadData;
 import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
@@ -98,7 +100,7 @@ public final class TopicsApi {
 
     /** A message on a live topic, as a node has recorded it. */
     public record ValueSample(
-            String payload,
+            @PayloadData String payload,
             @OneOf({"text", "base64"}) String encoding,
             @Doc("the size of the whole payload") long bytes,
             boolean truncated,
@@ -108,7 +110,8 @@ public final class TopicsApi {
                             + " for a value that only the retained store has")
                     String clientId,
             @Doc("the publish time on the cluster clock, which is the same in every response") long clusterMillis,
-            @OmitIfNull @Nullable SparkplugView sparkplug) {}
+            @Doc("the MQTT 5 properties; absent in a listing") @OmitIfNull @Nullable MessageProperties properties,
+            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug) {}
 
     /** The request of {@link #TRAFFIC}. */
     public record TrafficQuery(

@@ -21,6 +21,7 @@ import io.covey.cli.operator.StatusCommands;
 import io.covey.cli.operator.TokensCommand;
 import io.covey.cli.operator.TopicCommands;
 import io.covey.cli.operator.UsersCommand;
+import io.covey.cli.operator.ValidationsCommand;
 import io.covey.cli.storage.StorageCommands;
 import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
@@ -91,6 +92,7 @@ public final class Main {
             BanCommand.class,
             DelayedPublishCommand.class,
             TokensCommand.class,
+            ValidationsCommand.class,
             AuditCommand.class,
             StatusCommands.ExportCommand.class,
             PasswordCommand.class,

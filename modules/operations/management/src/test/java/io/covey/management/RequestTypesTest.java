@@ -125,6 +125,9 @@ class RequestTypesTest {
 
     private static List<Object> invalidValues(Slot slot, boolean isInBody) {
         JsonObject schema = slot.schema();
+        if (Boolean.TRUE.equals(schema.getValue("items"))) {
+            return List.of(); // a payload takes any JSON value; see JsonPayloadTest
+        }
         List<Object> values = new ArrayList<>();
         if (isInBody) {
             Stream.of(JsonArray.of(1), JsonObject.of("a", 1))
@@ -201,7 +204,7 @@ class RequestTypesTest {
                     """
                     {"topic": "a", "retain": "yes"}           | retain must be true or false, not 'yes'
                     {"topic": "a", "qos": 1.5}                | qos must be a number from 0 to 2, not the fraction 1.5
-                    {"topic": "a", "payload": {"on": true}}   | payload must be a string, not an object
+                    {"topic": {"on": true}}                   | topic must be a string, not an object
                     {"topic": "a", "properties": {"type": 1}} | unknown field 'properties.type' in the body; valid
                     {"topic": null}                           | the field topic is missing; expected a string
                     {"topik": "a"}                            | unknown field 'topik'

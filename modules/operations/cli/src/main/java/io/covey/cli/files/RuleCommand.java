@@ -8,6 +8,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.pluginhost.Plugins;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -161,7 +162,14 @@ public final class RuleCommand implements Callable<Integer> {
         Message message = new Message(topic, payload(), QoS.of(qos), retain, properties.build(), now, Message.NEVER);
         SplittableRandom random = new SplittableRandom();
         return new RuleInput(
-                message, clientId, user, "127.0.0.1:50000", "test", now, random.nextLong(), random::nextLong);
+                message,
+                clientId,
+                Identity.unverified(user == null ? "" : user),
+                "127.0.0.1:50000",
+                "test",
+                now,
+                random.nextLong(),
+                random::nextLong);
     }
 
     private byte[] payload() {

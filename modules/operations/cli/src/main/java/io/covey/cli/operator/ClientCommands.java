@@ -244,7 +244,8 @@ public final class ClientCommands {
         @Option(
                 names = "--payload",
                 paramLabel = "TEXT",
-                description = "validate this payload as if the client published it to TOPIC")
+                description =
+                        "diagnose the client as the publisher of this payload on TOPIC: ACL, validations, receivers")
         @Nullable
         String payload;
 

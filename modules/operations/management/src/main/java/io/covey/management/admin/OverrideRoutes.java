@@ -251,9 +251,11 @@ public final class OverrideRoutes implements Routes {
         requests.change(
                 reply,
                 notes -> {
+                    List<String> firstPasswords = records.firstPasswords();
                     List<String> widening = records.store();
                     notes.warn(warnings);
                     notes.warn(scope.ofImport(records.userNames()));
+                    notes.warn(scope.ofFirstPasswords(firstPasswords));
                     notes.warn(widening);
                     return counts;
                 },

@@ -206,7 +206,8 @@ public final class AuditLog implements Routes {
                 values.stream()
                         .limit(VALUES_MAX)
                         .map(value -> shortened(value, DIFF_CHARS_MAX))
-                        .toList());
+                        .toList(),
+                null);
         LOG.info(
                 "change by an operator; who={} address={} request={} what={} status={}{}",
                 change.who(),
@@ -220,7 +221,8 @@ public final class AuditLog implements Routes {
                                 + Json.encode(values.stream()
                                         .map(value -> ApiJson.toJson(shortened(value, Integer.MAX_VALUE)))
                                         .toList()));
-        Deque<AuditEntry> entries = MessagesApi.PUBLISH.path().equals(context.normalizedPath()) ? publishes : unstored;
+        Deque<AuditEntry> entries =
+                context.normalizedPath().startsWith(MessagesApi.PUBLISH.path()) ? publishes : unstored;
         entries.addFirst(change);
         if (entries.size() > KEPT) {
             entries.removeLast();
@@ -301,7 +303,7 @@ public final class AuditLog implements Routes {
                 .sorted(Comparator.comparing(AuditEntry::id).reversed())
                 .toList();
         return new AuditList(
-                newest.stream().limit(max).toList(),
+                newest.stream().limit(max).map(AuditedOperations::described).toList(),
                 newest.size() > max ? newest.get(max - 1).id() : null,
                 Missing.ofPartitions(isStale ? List.of(AdminRecords.PARTITION) : List.of())
                         .withNodes(answers.silent()));

@@ -169,7 +169,9 @@ public final class ClusterRoutes implements Routes {
                 (long) meters.sum(Metric.SESSIONS),
                 (long) meters.sum(Metric.QUEUE_MESSAGES),
                 (long) meters.sum(Metric.RETAINED_MESSAGES),
-                (long) (meters.sum(Metric.SUBSCRIPTIONS) + meters.sum(Metric.SUBSCRIPTIONS_TRANSIENT)),
+                (long) (meters.sum(Metric.SUBSCRIPTIONS)
+                        + meters.sum(Metric.SUBSCRIPTIONS_SHARED)
+                        + meters.sum(Metric.SUBSCRIPTIONS_TRANSIENT)),
                 (long) meters.sum(Metric.PARTITIONS_OWNED),
                 (long) meters.sum(Metric.PARTITIONS_UNDER_REPLICATED));
     }

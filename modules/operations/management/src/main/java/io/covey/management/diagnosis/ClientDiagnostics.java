@@ -2,8 +2,10 @@ package io.covey.management.diagnosis;
 
 import io.covey.api.DiagnosisApi.HistoryEvent;
 import io.covey.api.SubscriptionsApi.Subscriber;
+import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SessionReport;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.rpc.QueryDeadline;
 import io.covey.validation.Validations;
@@ -54,9 +56,26 @@ final class ClientDiagnostics {
     /** The names of the enabled sinks that select the topic. */
     List<String> sinks = List.of();
 
-    /** The authenticated user: empty for an anonymous client, null if no node reports a connection. */
+    /** The identity of the client's connection, or null if no node reports one. */
     @Nullable
-    String verifiedUser;
+    Identity identity;
+
+    /** The ACL rule that denies publishing to the topic; null if that is allowed or the client is offline. */
+    @Nullable
+    String publishForbidden;
+
+    /** Whether the caller must not see anything that quotes a payload. */
+    boolean hidesPayloads;
+
+    /** The recent failures of the client's own messages, and of those that it would have received. */
+    List<ValidationView> ownInvalid = List.of();
+
+    List<ValidationView> expectedInvalid = List.of();
+
+    /** The messages that the cluster has dropped in the last minute, by reason. */
+    final Map<String, Long> recentDrops = new TreeMap<>();
+
+    boolean receiversKnown;
 
     /** The payload to validate, or null. */
     @Nullable

@@ -2,7 +2,6 @@ package io.covey.management.diagnosis;
 
 import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.DiagnosisApi.HistoryEvent;
-import io.covey.api.Missing;
 import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SendState;
@@ -12,16 +11,11 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.SessionKind;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.observability.ClientMessage;
-import io.covey.observability.MessageId;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
-import io.covey.validation.Validations;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -33,26 +27,25 @@ final class Diagnosis {
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(5);
 
-    private static final String NO_REMEDY = "Fix the cause above";
-    private static final String NO_RULE = "no rule allows it";
-    private static final String NO_NODES = "none";
-
     private final ClientDiagnostics facts;
     private final LongFunction<String> time;
     private final String topic;
-    private final List<AppliedFinding> all = new ArrayList<>();
-
-    private record AppliedFinding(Finding finding, Map<String, String> values) {}
+    private final Findings findings;
 
     /** @param time formats a cluster timestamp for display */
     Diagnosis(ClientDiagnostics facts, LongFunction<String> time) {
         this.facts = facts;
         this.time = time;
+        this.findings = new Findings(facts);
         this.topic = Objects.requireNonNullElse(facts.topic, "");
     }
 
     /** Runs the diagnosis and returns the API response. */
     Explanation explain() {
+        if (facts.payload != null) {
+            return explainPublisher();
+        }
+        DropFindings.addInvalidMessages(facts, findings);
         SessionReport session = facts.session;
         if (session == null) {
             explainMissingSession();
@@ -68,27 +61,33 @@ final class Diagnosis {
         }
         if (facts.topic != null) {
             explainRetained();
-            explainValidations();
+            facts.validations.forEach(each -> add(
+                    each.enforced() ? Finding.VALIDATION_ENFORCED : Finding.VALIDATION_REPORTING,
+                    "validation",
+                    each.validation()));
         }
         if (!facts.sinks.isEmpty()) {
             add(Finding.SINKS, "sinks", String.join(", ", facts.sinks));
         }
-        if (!facts.silentNodes.isEmpty() || !facts.missingPartitions.isEmpty()) {
-            add(
-                    Finding.MISSING,
-                    "nodes",
-                    facts.silentNodes.isEmpty() ? NO_NODES : String.join(", ", facts.silentNodes),
-                    "partitions",
-                    Integer.toString(facts.missingPartitions.size()));
+        DropFindings.addRecentDrops(facts, findings);
+        return findings.conclude();
+    }
+
+    private Explanation explainPublisher() {
+        SessionReport session = facts.session;
+        LiveConnection live = session == null ? null : session.live();
+        if (live != null) {
+            explainConnection(Objects.requireNonNull(session));
+        } else {
+            addRefusal();
         }
-        AppliedFinding verdict = verdict();
-        return new Explanation(
-                facts.client,
-                facts.topic,
-                verdict.finding.step(verdict.values),
-                verdict.finding.advice(verdict.values),
-                all.stream().map(found -> found.finding.step(found.values)).toList(),
-                Missing.ofPartitions(List.copyOf(facts.missingPartitions)).withNodes(List.copyOf(facts.silentNodes)));
+        PublisherFindings.add(facts, findings);
+        DropFindings.addRecentDrops(facts, findings);
+        return findings.conclude();
+    }
+
+    private void add(Finding finding, String... values) {
+        findings.add(finding, values);
     }
 
     /**
@@ -103,55 +102,8 @@ final class Diagnosis {
 
     /** Adds the finding that all is well if the client is connected and no other finding is a verdict. */
     private void explainHealthy(SessionReport session) {
-        if (session.live() != null && all.stream().noneMatch(found -> found.finding.isVerdict())) {
+        if (session.live() != null && !findings.hasVerdict()) {
             add(facts.topic == null ? Finding.FINE_CLIENT : Finding.FINE);
-        }
-    }
-
-    private AppliedFinding verdict() {
-        AppliedFinding first = null;
-        for (AppliedFinding found : all) {
-            if (found.finding.isVerdict() && (first == null || found.finding.compareTo(first.finding) < 0)) {
-                first = found;
-            }
-        }
-        return Objects.requireNonNull(first, "every diagnosis has a verdict");
-    }
-
-    /**
-     * Adds a finding.
-     *
-     * @param values alternating placeholder names and values
-     */
-    private void add(Finding finding, String... values) {
-        Map<String, String> named = new LinkedHashMap<>();
-        named.put("client", facts.client);
-        if (!topic.isEmpty()) {
-            named.put("topic", topic);
-        }
-        for (int i = 0; i < values.length; i += 2) {
-            named.put(values[i], values[i + 1]);
-        }
-        addMessageIds(named);
-        all.add(new AppliedFinding(finding, named));
-    }
-
-    /** Adds the ids of those values that are English text, so that the dashboard can translate them. */
-    private static void addMessageIds(Map<String, String> values) {
-        String cause = values.get("why");
-        if (cause != null) {
-            MessageId message = MessageId.of(cause);
-            values.put("messageId", message.id());
-            message.values().forEach((name, value) -> values.put("message." + name, value));
-        }
-        if (NO_REMEDY.equals(values.get("remedy"))) {
-            values.put("remedyId", "no_remedy");
-        }
-        if (NO_RULE.equals(values.get("rule"))) {
-            values.put("ruleId", "no_rule");
-        }
-        if (NO_NODES.equals(values.get("nodes"))) {
-            values.put("nodesId", "no_nodes");
         }
     }
 
@@ -188,7 +140,7 @@ final class Diagnosis {
                 "why",
                 event.details().why(),
                 "remedy",
-                remedy.isEmpty() ? NO_REMEDY : remedy);
+                remedy.isEmpty() ? Findings.NO_REMEDY : remedy);
     }
 
     private void explainMissingSession() {
@@ -299,6 +251,9 @@ final class Diagnosis {
         addDrops(Finding.QUEUE_FULL, full);
         addDrops(Finding.EXPIRED, expired);
         addDrops(Finding.TOO_LARGE, drops(live, ConnectionEvent.DROPPED_TOO_LARGE));
+        if (facts.topic == null) { // with a topic, the ACL is checked for it
+            addDrops(Finding.DENIED, drops(live, ConnectionEvent.DROPPED_NOT_AUTHORIZED));
+        }
         addDrops(Finding.SLOW_READER, drops(live, ConnectionEvent.DROPPED_SLOW_READER));
         if (facts.topic == null && live != null && session.subscriptions().isEmpty()) {
             addRefusedSubscription();
@@ -348,11 +303,11 @@ final class Diagnosis {
                 add(
                         Finding.GROUP_FORBIDDEN,
                         "rule",
-                        rule(facts.receiveForbidden),
+                        Findings.rule(facts.receiveForbidden),
                         "filter",
                         matching.get(0).filter());
             } else if (facts.receiveForbidden != null) {
-                add(Finding.RECEIVE_FORBIDDEN, "rule", rule(facts.receiveForbidden));
+                add(Finding.RECEIVE_FORBIDDEN, "rule", Findings.rule(facts.receiveForbidden));
             } else {
                 add(Finding.MAY_RECEIVE);
             }
@@ -375,13 +330,9 @@ final class Diagnosis {
         }
     }
 
-    private static String rule(String rule) {
-        return rule.isEmpty() ? NO_RULE : rule;
-    }
-
     private void explainMismatch(List<Subscription> subscriptions) {
         if (facts.subscribeForbidden != null) {
-            add(Finding.SUBSCRIBE_FORBIDDEN, "rule", rule(facts.subscribeForbidden));
+            add(Finding.SUBSCRIBE_FORBIDDEN, "rule", Findings.rule(facts.subscribeForbidden));
         }
         addRefusedSubscription();
         if (subscriptions.isEmpty()) {
@@ -451,29 +402,6 @@ final class Diagnosis {
             add(Finding.RETAINED, "at", time.apply(facts.retained.publishedAtMillis()));
         } else if (facts.retainedKnown) {
             add(Finding.NOT_RETAINED);
-        }
-    }
-
-    private void explainValidations() {
-        if (facts.payload != null && facts.validations.isEmpty()) {
-            add(Finding.NO_VALIDATION);
-        }
-        if (facts.payload != null && facts.verifiedUser == null && !facts.validations.isEmpty()) {
-            add(Finding.VALIDATION_WITHOUT_USER);
-        }
-        for (Validations.Outcome outcome : facts.validations) {
-            String name = outcome.validation();
-            if (facts.payload == null) {
-                add(
-                        outcome.enforced() ? Finding.VALIDATION_ENFORCED : Finding.VALIDATION_REPORTING,
-                        "validation",
-                        name);
-            } else if (outcome.failure() == null) {
-                add(Finding.VALIDATION_PASSED, "validation", name);
-            } else {
-                Finding finding = outcome.enforced() ? Finding.VALIDATION_REJECTS : Finding.VALIDATION_WOULD_REJECT;
-                add(finding, "validation", name, "detail", outcome.failure());
-            }
         }
     }
 }

@@ -3,6 +3,7 @@ package io.covey.management.diagnosis;
 import io.covey.api.DiagnosisApi;
 import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
+import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.Node;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
@@ -13,15 +14,19 @@ import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.command.Result;
 import io.covey.management.clients.ClientHistories;
+import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
+import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.topics.TopicRoutes;
+import io.covey.management.validation.ValidationReports;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Sessions;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -40,6 +45,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -54,6 +60,9 @@ public final class ExplainRoutes implements Routes {
     private static final RpcMethod<ClueRequest, Clues> CLUES = new RpcMethod<>("clues", ClueRequest.class, Clues.class);
     private static final int RECEIVERS_MAX = 1_000;
 
+    /** How many filters of a client are compared with the recent failures of each validation. */
+    private static final int FILTERS_MAX = 100;
+
     /** How many groups of a client are examined. Each costs a query to 33 partitions. */
     private static final int GROUPS_MAX = 16;
 
@@ -64,7 +73,9 @@ public final class ExplainRoutes implements Routes {
     private final RunningBroker broker;
     private final BrokerMetrics metrics;
     private final Sinks sinks;
+    private final ValidationReports reports;
     private final Validations validations;
+    private final LoadHistory load;
     private final SimilarClientIds near;
 
     private record ClueRequest(String client, @Nullable String topic) {}
@@ -74,17 +85,23 @@ public final class ExplainRoutes implements Routes {
             int takeovers,
             boolean connected,
             @Nullable String verifiedUser,
+            @Nullable Identity identity,
+            @Nullable String publishForbidden,
+            Map<String, Long> recentDrops,
             @Nullable String subscribeForbidden,
             @Nullable String receiveForbidden,
             boolean published,
             List<String> alike) {
-        static Clues of(int takeovers, List<TopicDiagnostics> shards) {
+        static Clues of(int takeovers, Map<String, Long> recentDrops, List<TopicDiagnostics> shards) {
             Optional<TopicDiagnostics> connection =
                     shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
             return new Clues(
                     takeovers,
                     connection.isPresent(),
-                    connection.map(TopicDiagnostics::verifiedUser).orElse(null),
+                    connection.map(each -> each.identity().verifiedUser()).orElse(null),
+                    connection.map(TopicDiagnostics::identity).orElse(null),
+                    connection.map(TopicDiagnostics::publishForbidden).orElse(null),
+                    recentDrops,
                     connection.map(TopicDiagnostics::subscribeForbidden).orElse(null),
                     connection.map(TopicDiagnostics::receiveForbidden).orElse(null),
                     shards.stream().anyMatch(TopicDiagnostics::published),
@@ -103,7 +120,8 @@ public final class ExplainRoutes implements Routes {
             RunningBroker broker,
             BrokerMetrics metrics,
             Sinks sinks,
-            Validations validations) {
+            ValidationReports reports,
+            LoadHistory load) {
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.histories = histories;
@@ -111,7 +129,9 @@ public final class ExplainRoutes implements Routes {
         this.broker = broker;
         this.metrics = metrics;
         this.sinks = sinks;
-        this.validations = validations;
+        this.reports = reports;
+        this.validations = reports.own();
+        this.load = load;
         this.near = new SimilarClientIds(vertx, clusterRpc, sessions, metrics.history());
         clusterRpc.on(CLUES, this::respondWithDiagnostics);
     }
@@ -134,10 +154,15 @@ public final class ExplainRoutes implements Routes {
             throw new ApiException("topic must be a Topic Name without + and #, not '" + facts.topic + "'");
         }
         Node node = broker.requireServing();
+        facts.hidesPayloads = Responses.hidesPayloads(reply.context());
         FactCollector gathering = new FactCollector(facts, () -> validate(reply, facts));
         gathering.askSession(node.partitionOfClient(facts.client));
         gathering.askHistory();
         gathering.askClues();
+        gathering.askInvalid(
+                facts.client,
+                facts.topic == null ? List.of() : List.of(facts.topic),
+                found -> facts.ownInvalid = found);
         if (facts.topic != null) {
             facts.sinks = sinksOf(facts.topic);
             facts.validations = validations.of(facts.topic);
@@ -168,7 +193,7 @@ public final class ExplainRoutes implements Routes {
                 Properties.EMPTY,
                 broker.operatorLoop().clusterMillis(),
                 Message.NEVER);
-        String user = Objects.requireNonNullElse(facts.verifiedUser, "");
+        Identity user = Objects.requireNonNullElse(facts.identity, Identity.NONE);
         SinkInput input = facts.events.stream()
                 .map(DiagnosisApi.HistoryEvent::details)
                 .filter(event -> event.event().equals("connected"))
@@ -237,6 +262,7 @@ public final class ExplainRoutes implements Routes {
                 public void found(SessionReport report) {
                     answered(() -> {
                         facts.session = report;
+                        askExpectedInvalid(report);
                         if (report.live() != null) {
                             readGroups(report);
                         }
@@ -255,6 +281,33 @@ public final class ExplainRoutes implements Routes {
                         facts.missingPartitions.add(partition);
                     });
                 }
+            });
+        }
+
+        private void askExpectedInvalid(SessionReport session) {
+            List<String> filters = session.subscriptions().stream()
+                    .map(each -> TopicFilters.plainFilter(each.filter()))
+                    .filter(filter -> facts.topic == null || TopicFilters.matches(filter, facts.topic))
+                    .limit(FILTERS_MAX)
+                    .toList();
+            if (!filters.isEmpty()) {
+                askInvalid(
+                        null,
+                        facts.topic == null ? filters : List.of(facts.topic),
+                        found -> facts.expectedInvalid = found);
+            }
+        }
+
+        /** A node without validations has none to ask about, and a node of an earlier release would not respond. */
+        void askInvalid(@Nullable String publisher, List<String> filters, Consumer<List<ValidationView>> found) {
+            if (facts.payload != null || validations.isEmpty()) {
+                return;
+            }
+            open++;
+            reports.collect(new ValidationReports.Selection(publisher, filters, 1), facts.deadline, list -> {
+                facts.silentNodes.addAll(list.missing().nodes());
+                found.accept(list.validations());
+                asked();
             });
         }
 
@@ -304,10 +357,14 @@ public final class ExplainRoutes implements Routes {
         private void take(Clues clue) {
             facts.takeovers += clue.takeovers();
             if (clue.connected()) {
-                facts.verifiedUser = clue.verifiedUser();
+                String user = Objects.requireNonNullElse(clue.verifiedUser(), ""); // all that an earlier release sends
+                facts.identity =
+                        Objects.requireNonNullElse(clue.identity(), new Identity(user, user, Map.of(), "unknown"));
+                facts.publishForbidden = clue.publishForbidden();
                 facts.subscribeForbidden = clue.subscribeForbidden();
                 facts.receiveForbidden = clue.receiveForbidden();
             }
+            clue.recentDrops().forEach((reason, count) -> facts.recentDrops.merge(reason, count, Long::sum));
             facts.published |= clue.published();
             facts.publishedAlike.addAll(clue.alike());
         }
@@ -336,6 +393,7 @@ public final class ExplainRoutes implements Routes {
                     clusterRpc, new ReceiverQuery(topic, RECEIVERS_MAX), durable, facts.deadline, (all, answers) -> {
                         noteSilent(answers);
                         facts.receivers = all;
+                        facts.receiversKnown = true;
                         asked();
                     });
         }
@@ -366,7 +424,7 @@ public final class ExplainRoutes implements Routes {
         List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
         if (asked.topic() == null || node == null) {
-            answer.accept(Clues.of(takeovers, shards));
+            answer.accept(Clues.of(takeovers, load.recentDrops(), shards));
             return;
         }
         Context own = vertx.getOrCreateContext();
@@ -376,7 +434,7 @@ public final class ExplainRoutes implements Routes {
                 clue -> own.runOnContext(back -> {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
-                        answer.accept(Clues.of(takeovers, shards));
+                        answer.accept(Clues.of(takeovers, load.recentDrops(), shards));
                     }
                 }));
     }

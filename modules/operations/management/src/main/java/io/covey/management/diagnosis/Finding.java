@@ -10,6 +10,10 @@ import java.util.Map;
  */
 public enum Finding {
     // Only if the request has a payload, which is then its subject.
+    PUBLISH_FORBIDDEN(
+            Result.PROBLEM,
+            "The ACL denies {client} publishing to {topic}: {rule}.",
+            "Allow the client to publish to the topic in the ACL."),
     VALIDATION_REJECTS(
             Result.PROBLEM,
             "The validation {validation} rejects this payload: {detail}.",
@@ -45,6 +49,12 @@ public enum Finding {
             "Several clients use the client id {client} and keep taking over the session. The latest"
                     + " takeover, at {at}, disconnected {address}. Occurrences: {times}.",
             "Give each device a unique client id."),
+    PUBLISHES_INVALID(
+            Result.PROBLEM,
+            "The validation {validation} rejected a message of {client} on {invalidTopic} at {at}: {detail}. "
+                    + "Occurrences: {times}.",
+            "Correct the payload of the client, or change validations.{validation}. covey validations shows "
+                    + "the payload."),
     // Reasons why the client has no effective subscription to the topic.
     SUBSCRIBE_FORBIDDEN(
             Result.PROBLEM,
@@ -134,11 +144,21 @@ public enum Finding {
             Result.PROBLEM,
             "{client} has been offline since {at} ({why}). Queued messages: {waiting}.",
             "The client receives them when it reconnects. Check why it has not."),
+    INVALID_DROPPED(
+            Result.PROBLEM,
+            "The validation {validation} rejected a message of {publisher} on {invalidTopic} at {at}, so "
+                    + "{client} did not get it: {detail}. Occurrences: {times}.",
+            "Correct the payload of {publisher}, or change validations.{validation}. covey validations shows "
+                    + "the payload."),
     PUBLISHED_ALIKE(
             Result.PROBLEM,
             "There is no record of recent publishes to {topic}, but there is for {near}.",
             "Publish and subscribe to exactly the same topic, including letter case and leading or trailing"
                     + " slashes."),
+    NO_RECEIVERS(
+            Result.PROBLEM,
+            "No subscription or sink matches {topic}, so nobody would receive the message.",
+            "Compare the topic with the filters of the subscribers, including letter case and slashes."),
     // Messages dropped since the session or connection started. The drops may be old, so current problems rank higher.
     QUEUE_FULL(
             Result.PROBLEM,
@@ -174,6 +194,11 @@ public enum Finding {
             "{dropped} QoS 0 messages for {client} were dropped because it read too slowly.",
             "Subscribe and publish at QoS 1, or make the client read faster."),
     // Findings that are not errors but may explain the behavior.
+    DENIED(
+            Result.INFO,
+            "{dropped} messages that match the subscriptions of {client} were not sent, because the ACL "
+                    + "denies it their topics.",
+            "Specify a topic to see the rule that denies it."),
     GROUP_STANDBY(
             Result.INFO,
             "{filter} is sticky, and its QoS 1 and 2 messages go to {owner}. {client} is a standby member.",
@@ -218,6 +243,19 @@ public enum Finding {
             Result.UNKNOWN,
             "There is no record of a publish to {topic} since subscriptions last changed.",
             "Trace the topic and publish a test message."),
+    RECEIVERS_UNKNOWN(
+            Result.UNKNOWN,
+            "No subscriber of {topic} was found, but a part of the cluster did not respond.",
+            "Retry in a few seconds, and check the state of the nodes."),
+    PUBLISH_FINE(
+            Result.OK,
+            "{client} may publish this payload to {topic}, and it has receivers.",
+            "If a subscriber misses the message, diagnose that client with the topic."),
+    PAYLOAD_FINE(
+            Result.INFO,
+            "This payload would be accepted on {topic} and has receivers, if the ACL allows {client} to "
+                    + "publish it.",
+            "Repeat the diagnosis while the client is connected, or run covey acl publish."),
     FINE(
             Result.OK,
             "{client} is connected and receives messages published to {topic}.",
@@ -235,6 +273,8 @@ public enum Finding {
             ""),
     CONNECTED(Result.OK, "{client} is connected to node {node} from {address}."),
     SUBSCRIBED(Result.OK, "The subscription to {filter} (QoS {qos}) matches the topic."),
+    MAY_PUBLISH(Result.OK, "The ACL allows the client to publish to the topic."),
+    PUBLISH_ACL_UNKNOWN(Result.UNKNOWN, "{client} is not connected, so its ACL was not checked."),
     MAY_RECEIVE(Result.OK, "The ACL allows the client to receive the topic."),
     PUBLISHED(Result.OK, "Messages were recently published to {topic}."),
     RETAINED(
@@ -251,6 +291,11 @@ public enum Finding {
     VALIDATION_PASSED(Result.OK, "This payload passes the validation {validation}."),
     VALIDATION_WITHOUT_USER(Result.INFO, "The client is not connected, so conditions were tested without a username."),
     NO_VALIDATION(Result.INFO, "No validation applies to {topic}."),
+    RECEIVERS(Result.OK, "These clients are subscribed to {topic}: {receivers}."),
+    RECENT_DROPS(
+            Result.INFO,
+            "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "
+                    + "{dropRemedy}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(
             Result.UNKNOWN,

@@ -2,12 +2,19 @@ package io.covey.management.history;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.covey.api.ClusterApi.NodeLoad;
+import io.covey.broker.spi.DropReason;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.LatencyWindow;
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class LoadHistory {
     static final int SECONDS_PER_POINT = 5;
 
+    private static final int POINTS_PER_MINUTE = 60 / SECONDS_PER_POINT;
     private static final double P99 = 0.99;
 
     private final Meters meters;
     private final LatencyWindow acknowledgements;
     private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final float[] latest = new float[Series.values().length];
+
+    /** The totals of each drop reason at the samples of the last minute, oldest first. The node started with none. */
+    private final Deque<Map<String, Long>> dropTotals = new ArrayDeque<>(List.of(Map.of()));
+
     private long sampledNanos = System.nanoTime();
     private double received;
     private double sent;
@@ -65,6 +77,7 @@ public final class LoadHistory {
         received = meters.sum(Metric.MESSAGES_RECEIVED);
         sent = meters.sum(Metric.MESSAGES_SENT);
         dropped = meters.sum(Metric.MESSAGES_DROPPED);
+        sampleDrops();
         set(Series.CONNECTIONS, meters.sum(Metric.CONNECTIONS));
         set(Series.RECEIVED, (received - receivedBefore) / seconds);
         set(Series.SENT, (sent - sentBefore) / seconds);
@@ -74,6 +87,31 @@ public final class LoadHistory {
         set(Series.PROCESSOR, machine.getProcessCpuLoad());
         set(Series.HEAP, heapBytes());
         return latest.clone();
+    }
+
+    private void sampleDrops() {
+        dropTotals.addLast(dropTotals());
+        if (dropTotals.size() > POINTS_PER_MINUTE + 1) {
+            dropTotals.removeFirst();
+        }
+    }
+
+    private Map<String, Long> dropTotals() {
+        Map<String, Long> totals = new TreeMap<>();
+        for (DropReason reason : DropReason.values()) {
+            String label = reason.name().toLowerCase(Locale.ROOT);
+            totals.put(label, (long)
+                    meters.sum(Metric.MESSAGES_DROPPED, labels -> labels.get(0).equals(label)));
+        }
+        return totals;
+    }
+
+    /** Returns the number of messages that this node has dropped in about the last minute, by reason. */
+    public Map<String, Long> recentDrops() {
+        Map<String, Long> drops = dropTotals();
+        drops.replaceAll((reason, total) -> total - dropTotals.getFirst().getOrDefault(reason, 0L));
+        drops.values().removeIf(count -> count == 0);
+        return drops;
     }
 
     public static long heapBytes() {
@@ -92,6 +130,7 @@ public final class LoadHistory {
                 latest(Series.RECEIVED),
                 latest(Series.SENT),
                 latest(Series.DROPPED),
+                recentDrops().isEmpty() ? null : recentDrops(),
                 latest(Series.ACKNOWLEDGE));
     }
 

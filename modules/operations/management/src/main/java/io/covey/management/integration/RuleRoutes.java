@@ -8,6 +8,7 @@ import io.covey.management.http.ParameterCheck;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageViews;
+import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.packet.Publish;
 import io.covey.rules.FunctionTable;
@@ -60,12 +61,11 @@ public final class RuleRoutes implements Routes {
                 publish.properties(),
                 now,
                 Message.NEVER);
-        String user = trial.user();
         SplittableRandom random = new SplittableRandom();
         return new RuleInput(
                 message,
                 trial.clientId(),
-                user.isEmpty() ? null : user,
+                new Identity(trial.user(), trial.user(), trial.attributes(), ""),
                 "127.0.0.1:50000",
                 nodeName,
                 now,

@@ -2,8 +2,6 @@ package io.covey.management.topics;
 
 import io.covey.api.MessagesApi;
 import io.covey.api.MessagesApi.MessageView;
-import io.covey.api.MessagesApi.PublishRequest;
-import io.covey.api.MessagesApi.PublishResult;
 import io.covey.api.MessagesApi.SubscribeQuery;
 import io.covey.api.Missing;
 import io.covey.api.RetainedApi;
@@ -16,15 +14,14 @@ import io.covey.api.SubscriptionsApi.ReceiverList;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.broker.Node;
-import io.covey.broker.publish.Violation;
 import io.covey.broker.query.QueryCallback;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
-import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
+import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageStream;
 import io.covey.management.messages.MessageViews;
@@ -35,7 +32,6 @@ import io.covey.management.query.RunningBroker;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
-import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
@@ -44,7 +40,6 @@ import io.covey.rpc.RpcMethod;
 import io.covey.rpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -59,16 +54,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list a topic's subscribers, list and delete retained messages, publish and subscribe. */
+/** The routes that list a topic's subscribers, list and delete retained messages, and subscribe. */
 public final class TopicRoutes implements Routes {
     private static final int LISTED = 100;
 
     /** The maximum number of retained messages deleted per request. The response indicates whether more remain. */
     private static final int DELETED_MAX = 10_000;
 
+    private static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;
-    private static final int BAD_REQUEST = 400;
-    private static final int CONFLICT = 409;
     private static final RpcMethod<ReceiverSearch, NodeReceivers> RECEIVERS =
             new RpcMethod<>("receivers", ReceiverSearch.class, NodeReceivers.class);
     private static final byte[] NOTHING = {};
@@ -95,11 +89,13 @@ public final class TopicRoutes implements Routes {
                 .on(SubscriptionsApi.RECEIVERS, this::receivers)
                 .on(RetainedApi.LIST, this::retained)
                 .on(RetainedApi.DELETE, this::delete)
-                .on(MessagesApi.PUBLISH, this::publishOne)
                 .on(MessagesApi.SUBSCRIBE, this::subscribe);
     }
 
     private void subscribe(SubscribeQuery query, Reply<MessageView> reply) {
+        if (Responses.hidesPayloads(reply.context())) {
+            throw new ApiException(FORBIDDEN, "subscribing shows payloads, so it requires the read role");
+        }
         MessageStream.begin(query, reply.context(), broker.requireServing(), broker.operatorLoop());
     }
 
@@ -286,8 +282,8 @@ public final class TopicRoutes implements Routes {
                     .map(topic -> new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 0, Properties.EMPTY, NOTHING))
                     .toList();
             publish(reply, deletions, outcome -> {
-                long deleted = outcome.reasons().stream()
-                        .filter(reason -> !reason.isError())
+                long deleted = outcome.results().values().stream()
+                        .filter(result -> !result.reason().isError())
                         .count();
                 respondDeleted(reply, topics, (int) deleted, page, false);
             });
@@ -307,46 +303,6 @@ public final class TopicRoutes implements Routes {
 
     // Publishing.
 
-    private void publishOne(PublishRequest request, Reply<PublishResult> reply) {
-        Publish message = MessageViews.read(request.message(), request.expirySeconds());
-        AuditLog.setWhat(reply.context(), "publishes to " + message.topic());
-        Node node = broker.requireServing();
-        Context own = reply.context().vertx().getOrCreateContext();
-        Promise<@Nullable Violation> checked = Promise.promise();
-        checked.future()
-                .map(violation -> {
-                    if (violation != null) {
-                        throw new ApiException(
-                                violation.reason() == ReasonCode.NOT_AUTHORIZED ? CONFLICT : BAD_REQUEST,
-                                "the broker rejected the message: " + violation.detail());
-                    }
-                    publishValid(message, reply);
-                    return message;
-                })
-                .onFailure(reply::fail);
-        broker.operatorLoop().submit(() -> {
-            Violation violation = node.previewPublish(message);
-            own.runOnContext(back -> checked.complete(violation));
-        });
-    }
-
-    private void publishValid(Publish message, Reply<PublishResult> reply) {
-        publish(reply, List.of(message), outcome -> {
-            ReasonCode reason = outcome.reasons().get(0);
-            if (!outcome.rejection().isEmpty()) {
-                reply.error(
-                        reason == ReasonCode.QUOTA_EXCEEDED ? UNAVAILABLE : BAD_REQUEST,
-                        "the broker rejected the message: " + outcome.rejection());
-            } else if (reason.isError()) {
-                reply.error(CONFLICT, "the broker rejected the message: " + reason);
-            } else {
-                reply.send(new PublishResult(
-                        reason.name().toLowerCase(Locale.ROOT),
-                        message.qos() == QoS.AT_MOST_ONCE ? null : reason != ReasonCode.NO_MATCHING_SUBSCRIBERS));
-            }
-        });
-    }
-
     private void publish(Reply<?> reply, List<Publish> messages, Consumer<OperatorPublisher.Outcome> done) {
         Context own = reply.context().vertx().getOrCreateContext();
         OperatorPublisher.begin(
@@ -354,7 +310,7 @@ public final class TopicRoutes implements Routes {
                 broker.operatorLoop(),
                 new ArrayList<>(messages),
                 outcome -> own.runOnContext(back -> {
-                    if (outcome.reasons().isEmpty()) {
+                    if (outcome.results().isEmpty()) {
                         reply.error(UNAVAILABLE, outcome.failure());
                     } else {
                         done.accept(outcome);

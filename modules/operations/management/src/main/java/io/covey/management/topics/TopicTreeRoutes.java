@@ -157,7 +157,8 @@ public final class TopicTreeRoutes implements Routes {
                                     stored.publishedAtMillis(),
                                     stored.qos(),
                                     true,
-                                    STORE_PUBLISHER));
+                                    STORE_PUBLISHER,
+                                    stored.properties()));
                 } else if (stored == null
                         && last.retain()
                         && last.bytes() > 0
@@ -317,6 +318,9 @@ public final class TopicTreeRoutes implements Routes {
                 value.retain(),
                 TopicTraffic.displayedId(value.clientId()),
                 value.atMillis(),
+                payloadBytes == PREVIEW_BYTES || value.properties().isEmpty()
+                        ? null
+                        : MessageViews.properties(value.properties()),
                 sparkplug);
     }
 

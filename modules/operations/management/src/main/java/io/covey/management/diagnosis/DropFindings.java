@@ -1,0 +1,148 @@
+package io.covey.management.diagnosis;
+
+import io.covey.api.ValidationsApi.InvalidMessage;
+import io.covey.api.ValidationsApi.InvalidSample;
+import io.covey.api.ValidationsApi.ValidationView;
+import io.covey.api.binding.PayloadData;
+import io.covey.broker.spi.DropReason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/** Explains dropped messages by the reasons that the nodes have recorded. */
+public final class DropFindings {
+    /** Long enough for a device that reports every few minutes, and short enough for a fix to show. */
+    static final Duration RECENT = Duration.ofMinutes(15);
+
+    /** Why messages were dropped, and what to do about it. The dashboard has the same texts. */
+    public record Cause(String why, String remedy) {}
+
+    private DropFindings() {}
+
+    public static Cause causeOf(DropReason reason) {
+        return switch (reason) {
+            case QUEUE_FULL ->
+                new Cause(
+                        "the queue of a session was full",
+                        "Make the clients with dropped messages consume faster, or raise mqtt.queue.messages or mqtt.queue.bytes");
+            case ABSENT_SESSION ->
+                new Cause(
+                        "they were evicted from offline sessions to free space",
+                        "Delete abandoned sessions, or raise storage.max-size or mqtt.memory-limit");
+            case EXPIRED ->
+                new Cause(
+                        "they expired before they could be sent",
+                        "Raise the Message Expiry Interval, or make the clients connect more often");
+            case SLOW_READER ->
+                new Cause(
+                        "a subscriber read QoS 0 messages too slowly",
+                        "Subscribe and publish at QoS 1, or make the client read faster");
+            case TOO_LARGE ->
+                new Cause(
+                        "they exceed the Maximum Packet Size of a subscriber",
+                        "Raise that limit in the client, or publish smaller messages");
+            case NOT_AUTHORIZED ->
+                new Cause(
+                        "the ACL denies them to a subscriber, or denies a will",
+                        "Narrow the subscription, or allow the topic in the ACL");
+            case CHANNEL_FULL ->
+                new Cause(
+                        "another node or event loop could not keep up with QoS 0 messages",
+                        "Check the CPU and the network of the nodes, or publish at QoS 1");
+            case SHARED_NO_ROOM ->
+                new Cause(
+                        "no member of a Shared Subscription had capacity",
+                        "Add members, or subscribe and publish at QoS 1");
+            case BUCKET_FULL ->
+                new Cause("the partition of a will or a retained QoS 0 message was full", "Raise mqtt.bucket.bytes");
+            case NODE_FULL ->
+                new Cause(
+                        "the node of a will or a retained QoS 0 message was at its memory limit",
+                        "Raise mqtt.memory-limit, or add nodes");
+            case RETAINED_FULL ->
+                new Cause(
+                        "the limits of retained messages were reached",
+                        "Delete stale retained messages, or raise the limit that the log names");
+            case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
+            case OUTBOX_FULL ->
+                new Cause(
+                        "too many wills were pending",
+                        "Check the log for the subscribers or partitions that hold the wills up");
+            case PUBLISH_RATE ->
+                new Cause(
+                        "a publisher of QoS 0 messages exceeded its rate limit",
+                        "Slow the client down, or raise mqtt.client.message-rate or mqtt.client.byte-rate");
+            case BRIDGE_LOOP ->
+                new Cause(
+                        "they returned through the bridges of other brokers",
+                        "Change the topics of the bridges, so that they form no loop");
+            case DELAYED_REJECTED ->
+                new Cause(
+                        "a quota rejected delayed messages",
+                        "Cancel delayed messages, or raise the limit that the log names");
+            case INVALID ->
+                new Cause(
+                        "a validation rejected them, and the publisher could not be notified",
+                        "Correct the payloads; covey validations shows them");
+        };
+    }
+
+    /** Adds the drops of the whole cluster. They are no verdict, because they may concern other clients. */
+    static void addRecentDrops(ClientDiagnostics facts, Findings findings) {
+        for (DropReason reason : DropReason.values()) {
+            String label = reason.name().toLowerCase(Locale.ROOT);
+            Long count = facts.recentDrops.get(label);
+            if (count != null) {
+                Cause cause = causeOf(reason);
+                findings.add(
+                        Finding.RECENT_DROPS,
+                        "dropped",
+                        count.toString(),
+                        "dropReason",
+                        label,
+                        "dropCause",
+                        cause.why(),
+                        "dropRemedy",
+                        cause.remedy());
+            }
+        }
+    }
+
+    /** Adds the recently rejected messages that the client has published, or would have received. */
+    static void addInvalidMessages(ClientDiagnostics facts, Findings findings) {
+        addInvalid(facts.ownInvalid, Finding.PUBLISHES_INVALID, facts, findings);
+        addInvalid(facts.expectedInvalid, Finding.INVALID_DROPPED, facts, findings);
+    }
+
+    private static void addInvalid(
+            List<ValidationView> validations, Finding finding, ClientDiagnostics facts, Findings findings) {
+        Instant since = Instant.now().minus(RECENT);
+        for (ValidationView validation : validations) {
+            validation.failures().stream()
+                    .filter(failure ->
+                            failure.sample().rejected() && failure.at().isAfter(since))
+                    .findFirst()
+                    .ifPresent(latest -> add(finding, validation.name(), latest, facts.hidesPayloads, findings));
+        }
+    }
+
+    private static void add(
+            Finding finding, String validation, InvalidMessage latest, boolean hidesPayloads, Findings findings) {
+        InvalidSample sample = latest.sample();
+        findings.add(
+                finding,
+                "validation",
+                validation,
+                "publisher",
+                sample.clientId(),
+                "invalidTopic",
+                sample.topic(),
+                "times",
+                Long.toString(sample.count()),
+                "at",
+                latest.at().toString(),
+                "detail",
+                hidesPayloads ? PayloadData.HIDDEN : sample.detail());
+    }
+}
