@@ -23,10 +23,16 @@ import {Retained} from './messages/retained.js';
 import {Sinks} from './integration/sinks.js';
 import {SharedGroup} from './messages/group.js';
 import {SharedGroups, Subscriptions} from './messages/subscriptions.js';
-import {Tokens} from './access/tokens.js';
+import {ROLES, Tokens} from './access/tokens.js';
 import {Topics} from './messages/topics.js';
 import {BusiestTopics} from './messages/traffic.js';
 import {Users} from './access/users.js';
+import {Validations} from './integration/validations.js';
+import {setSignedIn, signOut} from './common/session.js';
+
+/** Polling renews a session also on a page that sends no requests. */
+const SESSION_SECONDS = 15;
+const sessionSeconds = (me) => (me?.signedIn === false ? 86_400 : SESSION_SECONDS);
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
 const PAGES = [
@@ -46,6 +52,7 @@ const PAGES = [
   ['messages', t('common.mqttClient'), Messages, 'M3 4h18v13H8l-5 4zm2 2v10.800L7.300 15H19V6z'],
   ['bridges', t('common.bridges'), Bridges, 'M2 6h20v2h-2v10h-2v-2a6 6 0 0 0-12 0v2H4V8H2z'],
   ['sinks', t('sinks.title'), Sinks, 'M11 2h2v9l3-3 1.400 1.400L12 14.800 6.600 9.400 8 8l3 3zM3 14h2v5h14v-5h2v7H3z'],
+  ['validations', t('validations.title'), Validations, 'M4 3h16v18H4zm2 2v14h12V5zm4.500 11L7 12.500l1.400-1.400 2.100 2.100 5.100-5.100L17 9.500z'],
   ['users', t('common.users'), Users, 'M12 3a4.500 4.500 0 1 1 0 9 4.500 4.500 0 0 1 0-9zM3 21c0-4 4-7 9-7s9 3 9 7z'],
   ['acl', t('acl.title'), AclRules, 'M12 2l8 3v6c0 5-3.400 9.400-8 11-4.600-1.600-8-6-8-11V5zm0 2.100L6 6.400V11c0 3.900 2.500 7.400 6 8.900z'],
   ['bans', t('bans.title'), Bans, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm-6 8h12v4H6z'],
@@ -78,7 +85,8 @@ function Language() {
 function Frame() {
   const [at, setAt] = useState(route());
   const [open, setOpen] = useState(false);
-  const me = useAnswer('me');
+  const me = useAnswer('me', sessionSeconds);
+  setSignedIn(Boolean(me.answer?.signedIn));
   useEffect(() => {
     function moved() {
       const next = route();
@@ -112,7 +120,9 @@ function Frame() {
         ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
-        ${me.answer && html`<div class="who">${caller(me.answer.user) ?? t('frame.localUser')} · ${me.answer.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')}</div>`}
+        ${me.answer && html`<div class="who">${caller(me.answer.user) ?? t('frame.localUser')} · ${ROLES[me.answer.role]}</div>`}
+        <div class="who"><a href="manual/docs/README.md" target="_blank" rel="noopener">${t('frame.manual')}</a>
+          ${me.answer?.signedIn && html` · <button class="quiet" onClick=${signOut}>${t('frame.signOut')}</button>`}</div>
         <${Language} />
       </div>
     </nav>
@@ -124,5 +134,8 @@ function Frame() {
     </main>`;
 }
 
+if (location.search === '?signed-in') {
+  history.replaceState(null, '', location.pathname + location.hash);
+}
 document.documentElement.lang = language;
 render(html`<${Frame} />`, document.getElementById('page'));

@@ -2,6 +2,9 @@ package io.covey.management.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.api.RestApi;
+import io.covey.broker.spi.DropReason;
+import io.covey.management.diagnosis.DropFindings;
 import io.covey.management.diagnosis.Finding;
 import io.covey.observability.ClientMessage;
 import io.covey.observability.ExternalCause;
@@ -17,6 +20,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The dashboard's English and Chinese catalogues agree with each other, with its scripts and with the server. */
 class DashboardTextsTest {
@@ -26,7 +31,8 @@ class DashboardTextsTest {
     private static final Pattern PLACE = Pattern.compile("\\{(\\w+)");
 
     /** The ids that scripts build from values in API responses. */
-    private static final Pattern FROM_SERVER = Pattern.compile("(sending|drop|step|explain|value|cause|remedy)\\.\\w+");
+    private static final Pattern FROM_SERVER =
+            Pattern.compile("(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|audit)\\.\\w+");
 
     /** Words between tags that no call translates. */
     private static final Pattern BARE = Pattern.compile(">\\s*([A-Za-z][a-z]+(?: [a-z]+)*)[^<>`$(){}=;]*<");
@@ -85,6 +91,32 @@ class DashboardTextsTest {
             assertThat(english.getOrDefault("explain.advice_" + id(finding), ""))
                     .isEqualTo(finding.advice(unfilled).text());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyDropReasonHasItsOwnFinding(DropReason reason) throws IOException {
+        DropFindings.Cause cause = DropFindings.causeOf(reason);
+
+        assertThat(catalogue("english.js"))
+                .containsEntry("dropCause." + id(reason), cause.why())
+                .containsEntry("dropRemedy." + id(reason), cause.remedy());
+        assertThat(DropReason.values())
+                .filteredOn(other -> DropFindings.causeOf(other).why().equals(cause.why()))
+                .containsExactly(reason);
+    }
+
+    @Test
+    void everyAuditedRouteHasASentence() throws IOException {
+        List<String> audited = RestApi.endpoints().stream()
+                .filter(route ->
+                        !route.method().equals("GET") || route.documentation().requiresOperateRole())
+                .map(route -> "audit." + route.documentation().id())
+                .toList();
+
+        assertThat(catalogue("english.js").keySet())
+                .filteredOn(id -> id.startsWith("audit."))
+                .hasSameElementsAs(audited);
     }
 
     @Test

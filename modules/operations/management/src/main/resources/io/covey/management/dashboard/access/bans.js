@@ -4,6 +4,7 @@ import {ask, useAnswer, withQuery} from '../common/api.js';
 import {caller, clock, duration, t} from '../i18n/text.js';
 import {Answered, Card, Field, Said, Table, Title} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
+import {ExportCsv} from '../common/csv.js';
 
 /** @typedef {{type: string, value: string, reason: string, by: string, until: string | null}} Ban */
 
@@ -44,7 +45,7 @@ export function Bans({mayChange}) {
     ['', (ban) => mayChange && html`<${Change} text=${t('bans.lift')} confirm=${t('bans.lift')} done=${found.reload}
       send=${() => ask(withQuery('bans', {type: ban.type, value: ban.value}), {method: 'DELETE'})}><p><b><${Said} text=${ban.value} /></b></p><//>`],
   ];
-  return html`<${Title} text=${t('bans.title')}>${mayChange && html`<${AddBan} kind="main" done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('bans.title')}><${ExportCsv} path="bans" list="bans" />${mayChange && html`<${AddBan} kind="main" done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(/** @type {{bans: Ban[]}} */ answer) => html`
       <${Table} label=${t('bans.title')} rows=${answer.bans} keyOf=${(/** @type {Ban} */ ban) => `${ban.type}/${ban.value}`}
         columns=${columns} empty=${t('bans.none')} />`}<//><//>`;

@@ -1,11 +1,28 @@
 // The named tokens of the REST API.
-import {html} from '../common/page.js';
+import {html, useState} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {t} from '../i18n/text.js';
-import {Answered, Card, Field, Table, Time, Title} from '../common/parts.js';
-import {Change, write} from '../common/change.js';
+import {Answered, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
+import {Change, linesOf, write} from '../common/change.js';
 
-/** @typedef {{name: string, role: string, createdAt: string}} Token */
+/** @typedef {{name: string, role: string, topics?: string[], createdAt: string}} Token */
+
+/** @type {Record<string, unknown>} */
+export const ROLES = {read: t('frame.readOnly'), monitor: t('tokens.monitor'), operate: t('frame.readWrite'), publish: t('tokens.publish')};
+
+function RoleFields() {
+  const [role, setRole] = useState('read');
+  return html`<${Field} label=${t('tokens.access')}>
+      <select name="role" onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setRole(event.target.value)}>
+        ${Object.entries(ROLES).map(([name, text]) => html`<option value=${name}>${text}</option>`)}</select><//>
+    ${role === 'publish' && html`<${Field} label=${t('bridges.topics')} hint=${t('tokens.topicsHint')}>
+      <textarea name="topics" required placeholder="commands/#" spellcheck=${false} /><//>`}`;
+}
+
+/** @param {Record<string, string>} fields */
+function create({name, role, topics}) {
+  return write('POST', 'tokens', {name, role, topics: topics && linesOf(topics)});
+}
 
 /** @param {{mayChange: boolean}} properties */
 export function Tokens({mayChange}) {
@@ -13,17 +30,17 @@ export function Tokens({mayChange}) {
   /** @type {[unknown, (token: Token) => unknown][]} */
   const columns = [
     [t('bridges.name'), (token) => token.name],
-    [t('tokens.access'), (token) => token.role === 'operate' ? t('frame.readWrite') : t('frame.readOnly')],
+    [t('tokens.access'), (token) => html`${ROLES[token.role] ?? token.role}
+      ${token.topics?.map((filter) => html`<div><code><${Said} text=${filter} /></code></div>`)}`],
     [t('tokens.created'), (token) => html`<${Time} at=${token.createdAt} />`],
     ['', (token) => mayChange && html`<${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
       send=${() => ask(`tokens/${encodeURIComponent(token.name)}`, {method: 'DELETE'})}><p><b>${token.name}</b></p><p>${t('tokens.deleteEffect')}</p><//>`],
   ];
   return html`<${Title} text=${t('tokens.title')}>${mayChange && html`
-    <${Change} text=${t('tokens.create')} kind="main" done=${found.reload} send=${(/** @type {object} */ body) => write('POST', 'tokens', body)}
+    <${Change} text=${t('tokens.create')} kind="main" done=${found.reload} send=${create}
       outcome=${(/** @type {{token: string}} */ result) => html`<p>${t('tokens.shownOnce')}</p><pre>${result.token}</pre>`}>
       <${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>
-      <${Field} label=${t('tokens.access')}><select name="role">
-        <option value="read">${t('frame.readOnly')}</option><option value="operate">${t('frame.readWrite')}</option></select><//>
+      <${RoleFields} />
     <//>`}<//>
     <${Card}><${Answered} from=${found}>${(/** @type {{tokens: Token[]}} */ answer) => html`
       <${Table} label=${t('tokens.title')} rows=${answer.tokens} keyOf=${(/** @type {Token} */ token) => token.name} columns=${columns} empty=${t('tokens.none')} />`}<//><//>`;

@@ -1,7 +1,8 @@
-// The dialog that imports users from a password, CSV or JSON file.
+// The dialog that imports users from a password, CSV, JSON or YAML file.
 import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
-import {Field} from '../common/parts.js';
+import {withQuery} from '../common/api.js';
+import {Field, Said} from '../common/parts.js';
 import {Change, write} from '../common/change.js';
 import {Choice} from '../common/controls.js';
 
@@ -24,6 +25,16 @@ function decode(bytes, encoding) {
   }
 }
 
+/** @type {Record<string, unknown>} */
+const CHANGES = {created: t('tokens.created'), changed: t('users.changed'), deleted: t('users.deleted')};
+
+/** @param {{imported: number, dryRun?: boolean, users?: object, changes?: {kind: string, name: string, change: string, fields: string[]}[]}} result */
+function outcome({imported, dryRun, users, changes = []}) {
+  return html`<p>${!dryRun && t('users.imported', {n: imported})} ${users && t('users.tally', users)}</p>
+    ${changes.length > 0 && html`<pre tabindex="0">${changes.map(({kind, name, change, fields}) => html`<div>
+      ${CHANGES[change]}: <${Said} text=${kind === 'role' ? t('users.roleNamed', {name}) : name} /> ${fields.length > 0 && `(${fields.join(', ')})`}</div>`)}</pre>`}`;
+}
+
 /** @param {{done: () => void}} properties */
 export function ImportUsers({done}) {
   const [hashAlgorithm, setAlgorithm] = useState('auto');
@@ -31,12 +42,10 @@ export function ImportUsers({done}) {
    * @param {Record<string, string>} fields
    * @param {FormData} form
    */
-  async function send({encoding, iterations}, form) {
+  async function send({encoding, iterations, dryRun, prune}, form) {
     const bytes = new Uint8Array(await /** @type {File} */ (form.get('file')).arrayBuffer());
-    return write('POST', `users/import`, {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
+    return write('POST', withQuery(`users/import`, {dryRun, prune}), {passwordFile: decode(bytes, encoding), hashAlgorithm, iterations}, {timeoutMillis: TIMEOUT_MILLIS});
   }
-  /** @param {{imported: number}} result */
-  const outcome = (result) => html`<p>${t('users.imported', {n: result.imported})}</p>`;
   return html`<${Change} text=${t('users.importUsers')} confirm=${t('users.importConfirm')} kind="" send=${send} outcome=${outcome} done=${done}>
     <${Field} label=${t('users.importFile')} hint=${t('users.importHint')}><input name="file" type="file" required /><//>
     <${Field} label=${t('users.encoding')}><select name="encoding">
@@ -45,5 +54,7 @@ export function ImportUsers({done}) {
       options=${[['auto', t('users.hashDetected')], ...ALGORITHMS.map((name) => [name, name])]} />
     ${hashAlgorithm.startsWith('pbkdf2') && html`<${Field} label=${t('users.iterations')}>
       <input name="iterations" type="number" min="1" required defaultValue="4096" /><//>`}
+    <label class="check"><input type="checkbox" name="prune" value="true" />${t('users.prune')}</label>
+    <label class="check"><input type="checkbox" name="dryRun" value="true" />${t('users.dryRun')}</label>
   <//>`;
 }

@@ -2,16 +2,24 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, useAnswer, withQuery} from '../common/api.js';
-import {t} from '../i18n/text.js';
+import {naturally, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Field, Notice, Said, Table, Title} from '../common/parts.js';
 import {Change, linesOf} from '../common/change.js';
 import {SetPassword} from './password.js';
 import {ImportUsers} from './user-import.js';
+import {ExportCsv} from '../common/csv.js';
+import {Attributes, AuthenticationChains, ShadowWarning} from './authentication.js';
 
 const PER_PAGE = 100;
 
 const pathOf = (user) => `users/${encodeURIComponent(user)}`;
 const rulesOf = (owner) => owner.rules.length === 0 ? '–' : owner.rules.map((rule) => html`<div><code><${Said} text=${rule} /></code></div>`);
+
+/** Leaves the field out where that means the same, because a node of an earlier release rejects it. */
+function attributesOf(text, user) {
+  const pairs = linesOf(text).map((line) => line.match(/^([^=]*)=?(.*)$/).slice(1).map((part) => part.trim()));
+  return pairs.length > 0 || Object.keys(user?.attributes ?? {}).length > 0 ? Object.fromEntries(pairs) : undefined;
+}
 
 function RulesField({rules = []}) {
   return html`<${Field} label=${t('acl.rules')} hint=${t('users.rulesHint')}>
@@ -22,15 +30,19 @@ function RulesField({rules = []}) {
 function EditUser({user, roles, done}) {
   const [noPassword, setNoPassword] = useState(false);
   function send(fields, form) {
-    const body = {password: fields.password, noPassword: noPassword || undefined, rules: linesOf(fields.rules), roles: form.getAll('role')};
+    const body = {password: fields.password, noPassword: noPassword || undefined, rules: linesOf(fields.rules), roles: form.getAll('role'),
+      attributes: attributesOf(fields.attributes, user)};
     return ask(pathOf(user?.name ?? fields.name), {method: 'PUT', body, version: user?.version});
   }
   return html`<${Change} text=${user ? t('acl.edit') : t('common.addUser')} kind=${user ? 'small' : 'main'} send=${send} done=${done}>
     ${user ? html`<p><b><${Said} text=${user.name} /></b></p><p>${t('users.clientsReconnect')}</p>` : html`
       <${Field} label=${t('common.user')} hint=${t('users.replacesUser')}><input name="name" required autocomplete="off" spellcheck=${false} /><//>
       <${Field} label=${t('password.newPassword')}><input name="password" type="password" required disabled=${noPassword} autocomplete="new-password" /><//>
-      <label class="check"><input type="checkbox" checked=${noPassword} onChange=${(event) => setNoPassword(event.target.checked)} />${t('users.withoutPassword')}</label>`}
+      <label class="check"><input type="checkbox" checked=${noPassword} onChange=${(event) => setNoPassword(event.target.checked)} />${t('users.withoutPassword')}</label>
+      ${!noPassword && html`<${ShadowWarning} />`}`}
     <${RulesField} rules=${user?.rules} />
+    <${Field} label=${t('users.attributes')} hint=${t('users.attributesHint')}><textarea name="attributes" rows="2" placeholder="site=oslo" spellcheck=${false}
+      defaultValue=${Object.entries(user?.attributes ?? {}).map((pair) => pair.join('=')).join('\n')} /><//>
     ${roles.map(({name}) => html`<label class="check">
       <input type="checkbox" name="role" value=${name} defaultChecked=${user?.roles.includes(name)} />${t('users.roleNamed', {name})}</label>`)}
   <//>`;
@@ -79,20 +91,22 @@ export function Users({mayChange}) {
   const found = useAnswer(withQuery('users', {contains, limit: PER_PAGE}));
   const foundRoles = useAnswer('roles');
   const roles = foundRoles.answer?.roles ?? [];
-  return html`<${Title} text=${t('common.users')}>${mayChange && html`<${ImportUsers} done=${found.reload} /><${EditUser} roles=${roles} done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('common.users')}><${ExportCsv} path="users" list="entries" query=${{contains}} paged />${mayChange && html`<${ImportUsers} done=${found.reload} /><${EditUser} roles=${roles} done=${found.reload} />`}<//>
     ${found.answer?.anonymousAllowed && html`<${Notice} kind="warning" title=${t('users.anonymousTitle')}>${t('users.anonymousDetail')}<//>`}
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('configuration.search')}><input type="search" value=${contains} onInput=${(event) => setContains(event.target.value)} /><//>
       </form>
       <${Answered} from=${found}>${(answer) => html`
-        <${Table} label=${t('common.users')} rows=${answer.entries} keyOf=${(user) => user.name} empty=${t('users.noUsers')} columns=${[
+        <${Table} label=${t('common.users')} rows=${answer.next ? answer.entries : naturally(answer.entries, (user) => user.name)} keyOf=${(user) => user.name} empty=${t('users.noUsers')} columns=${[
           [t('common.user'), (user) => html`<${Said} text=${user.name} />`],
           [t('configuration.source'), (user) => html`<${Source} user=${user} /> ${user.noPassword && html`<${Badge}>${t('users.noPassword')}<//>`}`],
           [t('users.roles'), (user) => user.roles.join(', ') || '–'],
           [t('acl.rules'), rulesOf],
+          [t('users.attributes'), (user) => Object.keys(user.attributes ?? {}).length > 0 ? html`<${Attributes} attributes=${user.attributes} />` : '–'],
           ['', (user) => mayChange && foundRoles.answer && html`<${UserActions} user=${user} roles=${roles} done=${found.reload} />`],
         ]} />
         ${answer.next && html`<p class="faint">${t('users.showing', {n: answer.entries.length, all: answer.total})}</p>`}`}<//><//>
-    <${Roles} found=${foundRoles} users=${found.answer?.entries ?? []} mayChange=${mayChange} />`;
+    <${Roles} found=${foundRoles} users=${found.answer?.entries ?? []} mayChange=${mayChange} />
+    <${AuthenticationChains} />`;
 }

@@ -11,6 +11,7 @@ import {State} from './clients.js';
 import {Timeline, Sharing} from './timeline.js';
 import {AddBan} from '../access/bans.js';
 import {Trace} from './trace.js';
+import {Attributes} from '../access/authentication.js';
 
 const ALIVE_SECONDS = 5;
 
@@ -29,6 +30,9 @@ function Connection({client}) {
       [client.state === 'away' ? t('client.offlineSince') : t('client.connectedSince'), html`<${Time} at=${client.disconnectedAt ?? client.connectedAt} />`],
       [t('frame.messages'), counters?.connected ? t('client.messageCounts', {published: counters.received, received: counters.sent}) : null],
       [t('common.user'), client.user && html`<${Said} text=${client.user} />`],
+      [t('client.claimedUser'), client.claimedUser && client.claimedUser !== client.user ? html`<${Said} text=${client.claimedUser} />` : null],
+      [t('client.authMethod'), client.authMethod ?? (client.user ? t('client.notVerified') : null)],
+      [t('users.attributes'), client.attributes && html`<${Attributes} attributes=${client.attributes} />`],
       [t('common.address'), client.contactKnown ? client.address : html`<span class="faint">${t('client.unknown')}</span>`],
       [t('common.listener'), client.listener],
       [t('common.mqttVersion'), client.protocol],
@@ -103,7 +107,7 @@ export function Client({parameters, mayChange}) {
   const lacking = found.failure?.lacking ? found.failure : null;
   return html`<${Title} text=${html`<${Said} text=${id} />`}>${mayChange && html`<${AddBan} clientId=${id} kind="danger" done=${found.reload} />`}
     <a class="button" href=${address('clients')}>${t('client.allClients')}</a><//>
-    <${Explain} key=${id} client=${id} />
+    <${Explain} key=${id} client=${id} mayChange=${mayChange} />
     ${mayChange && html`<${Actions} key=${`act on ${id}`} client=${id} names=${unknown ? [] : possible(found.answer)} done=${found.reload} />`}
     ${unknown ? html`<${Unknown} id=${id} failure=${lacking} />` : html`<${Answered} from=${found}>${(client) => html`
       <${Sharing} events=${client.history} />

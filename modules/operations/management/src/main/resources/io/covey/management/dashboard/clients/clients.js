@@ -2,12 +2,13 @@
 import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {useAnswer, withQuery} from '../common/api.js';
-import {bytes, number, t} from '../i18n/text.js';
+import {bytes, naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, ClientLink, Field, Said, Table, Time, Title, address} from '../common/parts.js';
 import {Actions} from './actions.js';
 import {Selection} from './client-selection.js';
 import {Choice, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
+import {ExportCsv} from '../common/csv.js';
 
 const PER_PAGE = 50;
 const ALIVE_SECONDS = 5;
@@ -86,6 +87,12 @@ function Found({clients, order, set, selected, select}) {
   ]} />`;
 }
 
+/** Only for a complete list. The server sorts by character, so a part of it has other clients than a natural order would. */
+function inNaturalOrder(clients, order) {
+  const sorted = order.endsWith('id') ? naturally(clients, (client) => client.clientId) : clients;
+  return order === '-id' ? sorted.reverse() : sorted;
+}
+
 function refreshSeconds(answer) {
   return answer?.total > MANY_SESSIONS || answer?.complete === false ? MANY_SECONDS : ALIVE_SECONDS;
 }
@@ -101,12 +108,12 @@ export function Clients({parameters, mayChange}) {
     select([]);
     location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
   };
-  return html`<${Title} text=${t('common.clients')} />
+  return html`<${Title} text=${t('common.clients')}><${ExportCsv} path="clients" list="clients" query=${chosen} paged /><//>
     <${Card}><${Filters} chosen=${chosen} order=${order} set=${set} /><//>
     <${Card}>
       <${Answered} from=${found}>${({clients, total, complete, next}) => html`
         ${total > 0 && html`<p>${complete ? t('clients.total', {n: total}) : t('clients.totalIncomplete', {n: total})}</p>`}
-        <${Found} clients=${clients} order=${order} set=${set} selected=${selected} select=${mayChange && select} />
+        <${Found} clients=${next || total > clients.length ? clients : inNaturalOrder(clients, order)} order=${order} set=${set} selected=${selected} select=${mayChange && select} />
         ${(next || total > clients.length) && more}`}<//>
       ${selected.length > 0 && html`<${Selection} clientIds=${selected} clear=${() => select([])} changed=${found.reload} />`}
       ${mayChange && html`<details class="bulk"><summary>${t('actions.actionsAllMatching')}</summary><${Actions} selection=${chosen} names=${found.answer?.clients.length === 0 ? [] : undefined} done=${found.reload} /></details>`}

@@ -3,7 +3,7 @@ import {html} from '../common/page.js';
 import {useState} from '../lib/hooks.js';
 import {ask, withQuery} from '../common/api.js';
 import {clock, t, localized} from '../i18n/text.js';
-import {Failure, Field, Missing, Notice, Said, useWork} from '../common/parts.js';
+import {Failure, Field, Missing, Notice, Said, address, useWork} from '../common/parts.js';
 
 const KINDS = {ok: 'good', problem: 'bad', unknown: 'warning', info: 'info'};
 const MARKS = {ok: '✓', problem: '✗', unknown: '?', info: '·'};
@@ -21,13 +21,15 @@ function Step({step}) {
   for (const name of SENTENCES) {
     values[name] = localized('value', values[`${name}Id`], values[name]);
   }
+  values.dropCause = localized('dropCause', values.dropReason, values.dropCause);
+  values.dropRemedy = localized('dropRemedy', values.dropReason, values.dropRemedy);
   if (values.at) {
     values.at = clock(values.at);
   }
   return html`<${Said} whole text=${localized('explain', step.code, step.text, values)} />`;
 }
 
-export function Explain({client}) {
+export function Explain({client, mayChange}) {
   const [topic, setTopic] = useState('');
   const [payload, setPayload] = useState('');
   const work = useWork(() => (payload ? ask('explain', {method: 'POST', body: {client, topic, payload}}) : ask(withQuery('explain', {client, topic}))));
@@ -38,11 +40,12 @@ export function Explain({client}) {
       work.run();
     }}>
       <${Field} label=${t('diagnosis.expectedTopicOptional')}><input required=${payload !== ''} value=${topic} placeholder="home/kitchen" onInput=${(event) => setTopic(event.target.value)} /><//>
-      <${Field} label=${t('diagnosis.payloadOptional')}><input value=${payload} onInput=${(event) => setPayload(event.target.value)} /><//>
+      ${mayChange && html`<${Field} label=${t('diagnosis.payloadOptional')}><input value=${payload} onInput=${(event) => setPayload(event.target.value)} /><//>`}
       <button class="main" disabled=${work.busy}>${t('diagnosis.diagnose')}</button>
     </form>
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
-    ${found && html`<${Notice} live kind=${KINDS[found.verdict.result] ?? 'info'} title=${html`<${Step} step=${found.verdict} />`}>${found.advice.text && html`<${Step} step=${found.advice} />`}<//>
+    ${found && html`<${Notice} live kind=${KINDS[found.verdict.result] ?? 'info'} title=${html`<${Step} step=${found.verdict} />`}>${found.advice.text && html`<${Step} step=${found.advice} />`}
+      ${found.verdict.values.invalidTopic && html` <a href=${address('validations', {id: found.verdict.values.validation, clientId: found.verdict.values.publisher})}>${t('validations.show')}</a>`}<//>
       <${Missing} missing=${found.missing} />
       <details><summary>${t('diagnosis.checksPerformed')}</summary>
         <ul class="steps">${found.steps.map((one) => html`<li class=${one.result}><span aria-hidden="true">${MARKS[one.result]}</span><${Step} step=${one} /></li>`)}</ul></details>`}

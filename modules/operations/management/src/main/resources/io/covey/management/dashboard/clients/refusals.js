@@ -7,18 +7,22 @@ import {Answered, Card, ClientLink, Field, Said, Table, Time, Title} from '../co
 import {SetPassword} from '../access/password.js';
 import {Event} from './timeline.js';
 import {remedy, why} from './reasons.js';
+import {ExportCsv} from '../common/csv.js';
+import {needsPassword} from '../access/authentication.js';
 
 const ALIVE_SECONDS = 5;
 
-function Why({event, mayChange}) {
+function Why({event, mayChange, shadowed}) {
   return html`<b>${why(event)}</b>${event.remedy && html`<div class="faint">${remedy(event)}</div>`}
-    ${mayChange && event.reason === 'bad_user_name_or_password' && event.user && html`<div class="below"><${SetPassword} user=${event.user} /></div>`}`;
+    ${event.authMethod && html`<div class="faint small">${t('authentication.decidedBy', {method: event.authMethod})}</div>`}
+    ${mayChange && needsPassword(event, shadowed) && html`<div class="below"><${SetPassword} user=${event.user} /></div>`}`;
 }
 
 export function Refusals({mayChange}) {
   const [part, setPart] = useState('');
+  const chains = useAnswer('authentication');
   const refusals = useAnswer(withQuery('refusals', {clientId: part, limit: 200}), ALIVE_SECONDS);
-  return html`<${Title} text=${t('common.refusedConnections')} />
+  return html`<${Title} text=${t('common.refusedConnections')}><${ExportCsv} path="refusals" list="refusals" query=${{clientId: part}} /><//>
     <${Card}>
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('common.clientId')}><input type="search" value=${part} placeholder=${t('refusals.partClientId')} onInput=${(event) => setPart(event.target.value)} /><//></form>
@@ -29,7 +33,7 @@ export function Refusals({mayChange}) {
           [t('common.clientId'), (event) => event.clientId ? html`<${ClientLink} id=${event.clientId} />` : '–'],
           [t('common.user'), (event) => event.user ? html`<${Said} text=${event.user} max=${24} />` : '–', 'short'],
           [t('common.address'), (event) => event.address, 'short'],
-          [t('refusals.causeFix'), (event) => html`<${Why} event=${event} mayChange=${mayChange} />`],
+          [t('refusals.causeFix'), (event) => html`<${Why} event=${event} mayChange=${mayChange} shadowed=${chains.answer?.shadowed} />`],
         ]} />`}<//>
     <//>`;
 }

@@ -25,7 +25,7 @@ export function Timeline({events}) {
   return html`<ol class="timeline">${events.map((event) => html`<li>
     <div class="row"><${Event} event=${event} /><${Time} at=${event.at} />${event.times > 1 && html`<span class="faint">${t('common.times', {n: event.times})}</span>`}</div>
     ${event.event !== 'connected' && html`<div>${why(event)}</div>${event.remedy && html`<div class="faint">${remedy(event)}</div>`}`}
-    <div class="faint small">${[event.address, event.listener, event.node].filter(Boolean).join(' · ')}</div>
+    <div class="faint small">${[event.address, event.listener, event.node, event.authMethod && t('authentication.decidedBy', {method: event.authMethod})].filter(Boolean).join(' · ')}</div>
   </li>`)}</ol>`;
 }
 

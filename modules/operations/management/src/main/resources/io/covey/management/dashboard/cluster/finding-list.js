@@ -3,6 +3,10 @@ import {html, useState} from '../common/page.js';
 import {t} from '../i18n/text.js';
 
 const STORAGE_KEY = 'covey.dismissed';
+
+/** More findings scroll within their list, so that the plots stay on the first screen. */
+const COLLAPSED_ROWS = 2;
+
 const DISMISSED_MILLIS = 24 * 3_600_000;
 
 /**
@@ -53,6 +57,7 @@ function Row({finding, dismiss}) {
 /** @param {{findings: Finding[], isComplete: boolean, children: unknown}} properties `children` is shown if there are none */
 export function FindingList({findings, isComplete, children}) {
   const [, render] = useState({});
+  const [isExpanded, expand] = useState(false);
   const dismissed = activeDismissals(findings, isComplete);
   /** @param {Record<string, number>} next */
   function store(next) {
@@ -65,8 +70,10 @@ export function FindingList({findings, isComplete, children}) {
   const shown = findings.filter((finding) => !(idOf(finding) in dismissed));
   const hidden = findings.length - shown.length;
   return html`<section aria-label=${t('overview.alerts')} class="findings">
-    ${shown.length > 0 && html`<ul>${shown.map((finding) => html`
+    ${shown.length > 0 && html`<ul class=${isExpanded ? '' : 'collapsed'}>${shown.map((finding) => html`
       <${Row} key=${finding.key} finding=${finding} dismiss=${() => store({...dismissed, [idOf(finding)]: Date.now()})} />`)}</ul>`}
+    ${shown.length > COLLAPSED_ROWS && html`<button type="button" class="small" aria-expanded=${isExpanded} onClick=${() => expand(!isExpanded)}>
+      ${isExpanded ? t('overview.collapse') : t('overview.expand', {n: shown.length})}</button>`}
     ${hidden > 0 && html`<button type="button" class="small" onClick=${() => store({})}>${t('overview.showDismissed', {n: hidden})}</button>`}
   </section>`;
 }

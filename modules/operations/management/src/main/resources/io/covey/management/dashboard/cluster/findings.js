@@ -1,8 +1,9 @@
 // What is wrong, in words, the worst first.
-import {bytes, duration, number, percent, t} from '../i18n/text.js';
+import {bytes, duration, percent, t} from '../i18n/text.js';
 import {ClientLink, Said, address} from '../common/parts.js';
 import {html} from '../common/page.js';
 import {why} from '../clients/reasons.js';
+import {ofDrops} from './drop-findings.js';
 
 const LATELY_MILLIS = 15 * 60_000;
 export const REFUSALS_MAX = 100;
@@ -232,7 +233,7 @@ function ofRefusals(refusals) {
   })];
 }
 
-export function findings(nodes, refusals, bridges, sinks) {
+export function findings(nodes, refusals, bridges, sinks, validations) {
   const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
     ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
     ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
@@ -241,10 +242,6 @@ export function findings(nodes, refusals, bridges, sinks) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),
       text: t('findings.readyNodesRequired', {n: ready, needed: nodes.nodesNeeded})});
   }
-  const dropped = nodes.nodes.reduce((all, node) => all + (node.droppedPerSecond ?? 0), 0);
-  if (dropped > 0) {
-    found.push({key: 'dropped', kind: 'warning', title: t('findings.messagesPerSecond', {rate: number(dropped)}),
-      text: t('findings.dropCauses'), link: t('findings.clientsDroppedMessages'), href: address('clients', {dropped: 'true'})});
-  }
+  found.push(...ofDrops(nodes.nodes, validations));
   return [...found, ...ofRefusals(refusals)].sort((one, other) => (one.kind === 'bad' ? 0 : 1) - (other.kind === 'bad' ? 0 : 1));
 }

@@ -2,7 +2,7 @@
 import {html} from '../common/page.js';
 import {useMemo, useRef, useState} from '../lib/hooks.js';
 import {useAnswer} from '../common/api.js';
-import {bytes, duration, number, percent, t} from '../i18n/text.js';
+import {bytes, duration, naturally, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from '../common/parts.js';
 import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
@@ -42,8 +42,10 @@ function Findings({nodes}) {
   const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
   const bridges = useAnswer('bridges', INTEGRATIONS_SECONDS);
   const sinks = useAnswer('sinks', INTEGRATIONS_SECONDS);
-  const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? []);
-  const isComplete = [refusals, bridges, sinks].every((request) => request.answer);
+  const validations = useAnswer('validations?limit=1', INTEGRATIONS_SECONDS);
+  const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? [],
+    validations.answer?.validations ?? []);
+  const isComplete = [refusals, bridges, sinks].every((request) => request.answer) && Boolean(validations.answer || validations.failure?.lacking);
   return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`
     <${Notice} kind="good" title=${t('overview.clusterHealthy')}>
       ${t('overview.healthyDetail', {n: nodes.nodes.filter((node) => node.state === 'ready').length, all: nodes.nodes.length})}<//>`}<//>`;
@@ -105,7 +107,7 @@ function Nodes({nodes, mayChange}) {
     [t('overview.sessionMemory'), (node) => node.memoryBytes === undefined ? '–' : t('overview.usedOfMax', {used: bytes(node.memoryBytes), max: bytes(node.memoryBytesMax)}), 'number'],
     [t('overview.queuesOnDisk'), ({queuesOnDisk: disk}) => disk ? t('overview.usedOfMax', {used: bytes(disk.bytes), max: bytes(disk.bytesMax)}) : '–', 'number'],
   ];
-  return html`<${Card} title=${t('overview.nodes')} actions=${mayChange && nodes.length > 1 && html`<${Rebalance} />`} className="node-summary"><${Table} label=${t('overview.nodes')} columns=${columns} rows=${nodes} keyOf=${(node) => node.name} /><//>`;
+  return html`<${Card} title=${t('overview.nodes')} actions=${mayChange && nodes.length > 1 && html`<${Rebalance} />`} className="node-summary"><${Table} label=${t('overview.nodes')} columns=${columns} rows=${naturally(nodes, (node) => node.name)} keyOf=${(node) => node.name} /><//>`;
 }
 
 export function Overview({mayChange}) {
@@ -118,10 +120,10 @@ export function Overview({mayChange}) {
         <${Figure} name=${t('overview.outgoingRate')} value=${number(sum(answer.nodes, 'sentPerSecond'))} />
         <${Figure} name=${t('overview.queued')} value=${number(sum(answer.nodes, 'queueMessages'))} href=${address('clients', {queued: 'true'})} />
         <${Figure} name=${t('common.retainedMessages')} value=${number(sum(answer.nodes, 'retainedMessages'))} href=${address('retained')} />
-        <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} />
+        <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} href=${address('subscriptions')} />
       </div>
       <${Nodes} nodes=${answer.nodes} mayChange=${mayChange} />
       <${Findings} nodes=${answer} />
-      <${Plugins} nodes=${answer.nodes} />
-      <${Plots} />`}<//>`;
+      <${Plots} />
+      <${Plugins} nodes=${answer.nodes} />`}<//>`;
 }

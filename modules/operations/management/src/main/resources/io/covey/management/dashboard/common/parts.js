@@ -21,9 +21,15 @@ export function Said({text, whole = false, max = SHOWN_MAX}) {
   return html`<bdi class="said">${pieces}${shown.length < text.length && html`<span class="faint"> ${t('common.characters', {length: text.length})}</span>`}</bdi>`;
 }
 
-/** Shows the parts of a text between backticks as code. */
+/** Turns references such as docs/sinks.md into links to the manual that the node serves. */
+function withLinks(text) {
+  return text.split(/(docs\/[\w/-]+\.md(?:#[\w-]+)?)/).map((piece, i) => i % 2 === 0 ? piece
+    : html`<a href=${`manual/${piece}`} target="_blank" rel="noopener">${piece}</a>`);
+}
+
+/** Shows the parts of a text between backticks as code, and links its references to the manual. */
 export function Prose({text}) {
-  return text.split(/`([^`]+)`/).map((piece, i) => i % 2 === 0 ? piece : html`<code>${piece}</code>`);
+  return text.split(/`([^`]+)`/).map((piece, i) => i % 2 === 0 ? withLinks(piece) : html`<code>${piece}</code>`);
 }
 
 export function ClientLink({id}) {
@@ -73,6 +79,9 @@ export function Applied(properties) {
 
 function AppliedOnNodes({result, title, children}) {
   const missing = result.missing.nodes;
+  if (result.dryRun) {
+    return html`<${Notice} live title=${t('common.dryRun')} />`;
+  }
   if (result.failed.length === 0 && missing.length === 0) {
     return html`<${Notice} kind="good" live title=${title}>${children}<//>`;
   }
@@ -111,7 +120,7 @@ export function Failure({failure, again}) {
     return html`<${Notice} title=${t('common.notSupported')} live>${failure.message}<//>`;
   }
   return html`<${Notice} kind="bad" title=${t('common.requestFailed')} live>
-    <div>${failure.message}</div>${again && html`<button class="small" onClick=${again}>${t('common.tryAgain')}</button>`}
+    <div>${withLinks(failure.message)}</div>${again && html`<button class="small" onClick=${again}>${t('common.tryAgain')}</button>`}
   <//>`;
 }
 

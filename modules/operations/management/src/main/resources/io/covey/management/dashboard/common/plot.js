@@ -25,7 +25,7 @@ function isolated(self, index) {
  * `series` are {label, values}; `times` are in seconds; `show` makes a text of a value.
  * With `samples`, the values may be fractional or negative, and only seconds apart.
  */
-export function Plot({label, times, series, show, samples = false}) {
+export function Plot({label, times, series, show, samples = false, fromZero = !samples}) {
   const place = useRef(null);
   const plot = useRef(null);
   const names = series.map((one) => one.label).join('\n');
@@ -43,7 +43,7 @@ export function Plot({label, times, series, show, samples = false}) {
         height: HEIGHT,
         cursor: {drag: {x: false, y: false}},
         padding: [8, 24, 0, 0],
-        scales: {y: samples ? {} : {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
+        scales: {y: !fromZero ? {} : {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
         axes: [
           {...axis, incrs: samples ? [1, 2, 5, 10, 30, ...TICK_SECONDS] : TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
           {...axis, ...!samples && {incrs: TICK_VALUES}, size: 56, values: (self, at) => at.map((value) => show(value))},

@@ -63,6 +63,19 @@ export function number(value, digits = value < 10 ? 1 : 0) {
   return new Intl.NumberFormat(language, {maximumFractionDigits: digits}).format(value);
 }
 
+const COLLATOR = new Intl.Collator('en', {numeric: true});
+
+/**
+ * Sorts a copy of a list by name, with meter-2 before meter-10.
+ *
+ * @template T
+ * @param {T[]} rows
+ * @param {(row: T) => string} nameOf
+ */
+export function naturally(rows, nameOf) {
+  return [...rows].sort((one, other) => COLLATOR.compare(nameOf(one), nameOf(other)));
+}
+
 export function percent(value) {
   return new Intl.NumberFormat(language, {style: 'percent', maximumFractionDigits: 0}).format(value);
 }

@@ -1,9 +1,10 @@
 // Bridges to other brokers.
 import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
-import {number, t} from '../i18n/text.js';
+import {naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Said, Table, Title, address} from '../common/parts.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
+import {Rates} from './rates.js';
 
 const INPUTS = [
   {key: 'address', label: t('bridges.remoteBroker'), required: true, example: 'broker.example:1883'},
@@ -18,7 +19,7 @@ export function Bridges({mayChange}) {
   const found = useAnswer('bridges', 5);
   return html`<${Title} text=${t('common.bridges')}>${mayChange && html`<${AddSection} kind="bridges" text=${t('bridges.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(answer) => html`
-      <${Table} label=${t('common.bridges')} rows=${answer.bridges} keyOf=${(bridge) => `${bridge.name}\n${bridge.node}`} empty=${t('bridges.noBridgesConfigured')} columns=${[
+      <${Table} label=${t('common.bridges')} rows=${naturally(answer.bridges, (bridge) => bridge.name)} keyOf=${(bridge) => `${bridge.name}\n${bridge.node}`} empty=${t('bridges.noBridgesConfigured')} columns=${[
         [t('bridges.name'), (bridge) => html`<b><${Said} text=${bridge.name} /></b>`, 'words'],
         [t('common.state'), (bridge) => html`<${Badge} kind=${!bridge.connected ? 'bad' : bridge.problem ? 'warning' : 'good'}>${bridge.connected ? t('common.connected') : t('bridges.notConnected')}<//><div>${bridge.connected ? bridge.problem : bridge.state}</div>`],
         [t('bridges.remoteBroker'), (bridge) => html`<${Said} text=${bridge.remote} />`, 'words'],
@@ -30,5 +31,7 @@ export function Bridges({mayChange}) {
         [t('common.deadLetters'), (bridge) => bridge.deadLetters > 0 ? html`<a href=${address('client', {id: `$bridge/${bridge.name}/dead-letters`})}>${number(bridge.deadLetters)}</a>` : 0, 'number'],
         ['', (bridge) => mayChange ? html`<div class="actions tight"><${EditSection} section=${`bridges.${bridge.name}`} inputs=${INPUTS} done=${found.reload} /></div>`
           : html`<a href=${address('configuration', {search: `bridges.${bridge.name}.`})}>${t('configuration.settings')}</a>`],
-      ]} />`}<//><//>`;
+      ]} />`}<//><//>
+    ${found.answer && html`<${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0} counters=${found.answer.bridges.flatMap((bridge) => [
+      [`${bridge.name}: ${t('bridges.forwardedOut')}`, bridge.copiedOut], [`${bridge.name}: ${t('bridges.forwardedIn')}`, bridge.copiedIn]])} />`}`;
 }

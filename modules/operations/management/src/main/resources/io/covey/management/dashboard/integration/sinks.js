@@ -1,12 +1,13 @@
 // The sinks of the cluster, the details and dead letters of one, and the rule tester.
 import {html} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
-import {bytes, duration, number, t} from '../i18n/text.js';
+import {bytes, duration, naturally, number, t} from '../i18n/text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
 import {Facts} from '../common/controls.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
+import {Rates} from './rates.js';
 
 /**
  * @typedef {{name: string, queued: number, bytes: number, lagSeconds: number, deadLetters: number}} Backlog
@@ -105,12 +106,14 @@ function SinkList({mayChange}) {
   const found = useAnswer('sinks', REFRESH_SECONDS);
   /** @param {{sinks: Sink[], removed: Backlog[]}} response */
   const show = (response) => html`
-    <${Table} label=${t('sinks.title')} rows=${response.sinks} empty=${t('sinks.none')} columns=${COLUMNS} />
+    <${Table} label=${t('sinks.title')} rows=${naturally(response.sinks, (sink) => sink.name)} empty=${t('sinks.none')} columns=${COLUMNS} />
     ${response.removed.length > 0 && html`<h2>${t('sinks.removed')}</h2>
       <${Table} label=${t('sinks.removed')} rows=${response.removed} columns=${REMOVED_COLUMNS} />`}`;
   return html`<${Title} text=${t('sinks.title')}>
       ${mayChange && html`<${AddSection} kind="sinks" text=${t('sinks.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
-    <${Card}><${Answered} from=${found}>${show}<//><//>`;
+    <${Card}><${Answered} from=${found}>${show}<//><//>
+    ${found.answer && html`<${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0}
+      counters=${found.answer.sinks.map((/** @type {Sink} */ sink) => [`${sink.name}: ${t('sinks.delivered')}`, sink.delivered])} />`}`;
 }
 
 /**
@@ -214,6 +217,8 @@ function SinkDetail({name, mayChange}) {
       <${Table} label=${name} rows=${[sink]} columns=${COLUMNS} />
       ${sink.type === 'plugin' && html`<${SinkPlugin} sink=${name} />`}
       <pre>${sink.sql || sink.topics.join('\n')}</pre><//>
+    <${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0}
+      counters=${[[t('sinks.matched'), sink.matched], [t('sinks.delivered'), sink.delivered], [t('sinks.failed'), sink.failed]]} />
     ${sink.blocked.length > 0 && html`<${BlockedRows} path=${path} rows=${sink.blocked} mayChange=${mayChange} done=${found.reload} />`}
     ${sink.lastRuleFailure && html`<${LastFailure} failure=${sink.lastRuleFailure} />`}
     <${DeadLetters} path=${`${path}/dead-letters`} count=${sink.deadLetters} mayChange=${mayChange} />

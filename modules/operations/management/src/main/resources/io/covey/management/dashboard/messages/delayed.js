@@ -5,6 +5,7 @@ import {bytes, clock, t} from '../i18n/text.js';
 import {Answered, Card, ClientLink, Dialog, Failure, Field, Said, Table, Title, address, useWork} from '../common/parts.js';
 import {FilterForm, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
+import {ExportCsv} from '../common/csv.js';
 
 /** @typedef {{id: string, topic: string, clientId: string, qos: number, payloadBytes: number, dueAt: string}} DelayedMessage */
 
@@ -53,7 +54,7 @@ export function DelayedMessages({page, parameters, mayChange}) {
     choose(null);
     found.reload();
   }
-  return html`<${Title} text=${t('delayed.title')} />
+  return html`<${Title} text=${t('delayed.title')}><${ExportCsv} path="delayed" list="messages" query=${query} /><//>
     <${Card}><${FilterForm}>${filter('filter', t('common.topicFilter'))}${filter('clientId', t('common.clientId'))}<//>
       <${Answered} from=${found}>${show}<//><//>
     ${chosen && html`<${CancelDialog} message=${chosen} close=${close} />`}`;

@@ -7,11 +7,12 @@ import {Badge, Card, Field, Notice, Said, Title} from '../common/parts.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
 import {time, useStream} from '../clients/trace.js';
+import {MessageProperties} from './properties.js';
 
 function Message({message}) {
   return html`<li>
     <div class="row"><b><${Said} text=${message.topic} /></b><span class="faint small">${time.format(message.receivedAt)} · QoS ${message.qos}</span>${message.retain && html`<${Badge} kind="info">${t('messages.retained')}<//>`}</div>
-    <${Payload} message=${message} /></li>`;
+    <${Payload} message=${message} /><${MessageProperties} properties=${message.properties} /></li>`;
 }
 
 function Subscribe() {
@@ -33,8 +34,8 @@ function Subscribe() {
   <//>`;
 }
 
-export function Messages({mayChange}) {
+export function Messages({me, mayChange}) {
   return html`<${Title} text=${t('common.mqttClient')} />
-    <div class="cards"><${Subscribe} />
+    <div class="cards">${me.role === 'monitor' ? html`<${Notice} title=${t('messages.hidden')} />` : html`<${Subscribe} />`}
       ${mayChange && html`<${Card} title=${t('common.publish')}><${PublishForm} /><//>`}</div>`;
 }

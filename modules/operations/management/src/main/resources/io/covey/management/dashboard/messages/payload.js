@@ -4,7 +4,15 @@ import {bytes, t} from '../i18n/text.js';
 import {Badge, Said} from '../common/parts.js';
 import {readable} from './payload-format.js';
 
+/** Returns whether the node has removed the payload for the monitor role. */
+export function isHidden(message) {
+  return message.payload === '' && message.bytes > 0;
+}
+
 export function Payload({message, whole = false}) {
+  if (isHidden(message)) {
+    return html`<span class="faint">${t('payload.hidden', {size: bytes(message.bytes)})}</span>`;
+  }
   if (message.bytes === 0) {
     return html`<span class="faint">${t('common.empty')}</span>`;
   }

@@ -4,6 +4,7 @@ import {useState} from '../lib/hooks.js';
 import {ask} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Failure, Field, Notice, useWork} from '../common/parts.js';
+import {PropertyFields} from './properties.js';
 
 /** @param original a message whose payload, QoS and properties the form starts with */
 export function PublishForm({topic = '', original = {}, retained = false, done}) {
@@ -27,6 +28,7 @@ export function PublishForm({topic = '', original = {}, retained = false, done})
       <${Field} label=${t('publish.expiresAfterSeconds')}><input type="number" min="1" value=${message.expirySeconds} placeholder=${t('publish.never')} onInput=${(event) => set({expirySeconds: event.target.value})} /><//>
     </div>
     ${!retained && html`<label class="check"><input type="checkbox" checked=${message.retain} onChange=${(event) => set({retain: event.target.checked})} />${t('publish.retainDeliverFuture')}</label>`}
+    <${PropertyFields} properties=${message.properties} initial=${properties} set=${(changed) => set({properties: changed})} />
     ${work.failure && html`<${Failure} failure=${work.failure} />`}
     ${work.result && html`<${Notice} live kind=${work.result.receivers || message.retain ? 'good' : 'warning'} title=${t('common.published')}>
       ${work.result.receivers ? t('publish.topicSubscribers') : t('publish.topicNoSubscribers')}<//>`}

@@ -8,6 +8,8 @@ import {TopicName, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
 import {Payload} from './payload.js';
 import {PublishForm} from './publish.js';
+import {ExportCsv} from '../common/csv.js';
+import {MessageProperties} from './properties.js';
 
 const PER_PAGE = 100;
 const TOTAL_SECONDS = 5;
@@ -56,6 +58,7 @@ function Whole({topic, close}) {
       <pre><${Said} text=${answer.messages[0].topic} whole /></pre>
       <p class="faint">QoS ${answer.messages[0].qos} · ${bytes(answer.messages[0].bytes)} · <${Time} at=${answer.messages[0].publishedAt} />
         ${answer.messages[0].expiresAt && html` · ${t('retained.expires')} ${new Date(answer.messages[0].expiresAt).toLocaleString()}`}</p>
+      <${MessageProperties} properties=${answer.messages[0].properties} />
       <pre><${Payload} message=${answer.messages[0]} whole /></pre>`}<//>
   <//>`;
 }
@@ -99,7 +102,7 @@ export function Retained({parameters, mayChange}) {
   const [limit, more] = useLimit(PER_PAGE, JSON.stringify([selection, order]));
   const found = useAnswer(withQuery('retained', {...selection, order, limit, payloadBytes: PAYLOAD_BYTES}));
   const close = () => open(null);
-  return html`<${Title} text=${t('common.retainedMessages')}>${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
+  return html`<${Title} text=${t('common.retainedMessages')}><${ExportCsv} path="retained" list="messages" query=${{...selection, order: 'topic'}} paged />${mayChange && html`<button class="main" onClick=${() => open({show: 'set'})}>${t('retained.addRetainedMessage')}</button>`}<//>
     <${Card} className="retained">
       <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
         <${Field} label=${t('retained.topicContains')}><${Search} value=${contains} set=${setContains} /><//>

@@ -6,6 +6,7 @@ import {Answered, Card, ClientLink, Field, Said, Table, Time, Title, address} fr
 import {State} from '../clients/clients.js';
 import {FilterForm, Tabs, useLimit} from '../common/controls.js';
 import {Search} from '../common/search.js';
+import {ExportCsv} from '../common/csv.js';
 
 /**
  * @typedef {{clientId: string, state: string, filter: string, qos: number, share: string | null}} Subscription
@@ -59,7 +60,8 @@ export function Subscriptions(at) {
   const show = ({subscriptions, total}) => html`${total > 0 && html`<p>${t('receivers.matchingSubscriptions', {n: total})}</p>`}
     <${Table} label=${t('common.subscriptions')} rows=${subscriptions} columns=${SUBSCRIPTION_COLUMNS} empty=${t('subscriptions.none')} />
     ${total > subscriptions.length && more}`;
-  return html`<${Title} text=${t('common.subscriptions')} /><${Tabs} current="subscriptions" pages=${SUBSCRIPTION_TABS} />
+  return html`<${Title} text=${t('common.subscriptions')}><${ExportCsv} path="subscriptions/all" list="subscriptions" query=${query} /><//>
+    <${Tabs} current="subscriptions" pages=${SUBSCRIPTION_TABS} />
     <${Card}><${FilterForm}><${Filter} ...${at} name="contains" label=${t('subscriptions.filterContains')} />
       <${Filter} ...${at} name="clientId" label=${t('common.clientId')} /><//>
       <${Answered} from=${found}>${show}<//><//>`;
@@ -73,7 +75,8 @@ export function SharedGroups(at) {
   const show = ({groups, total}) => html`
     <${Table} label=${t('subscriptions.groups')} rows=${groups} columns=${GROUP_COLUMNS} empty=${t('subscriptions.noGroups')} />
     ${total > groups.length && more}`;
-  return html`<${Title} text=${t('common.subscriptions')} /><${Tabs} current="groups" pages=${SUBSCRIPTION_TABS} />
+  return html`<${Title} text=${t('common.subscriptions')}><${ExportCsv} path="subscriptions/groups" list="groups" query=${{contains: at.parameters.contains}} /><//>
+    <${Tabs} current="groups" pages=${SUBSCRIPTION_TABS} />
     <${Card}><${FilterForm}><${Filter} ...${at} name="contains" label=${t('configuration.search')} /><//>
       <${Answered} from=${found}>${show}<//><//>`;
 }

@@ -10,10 +10,12 @@ import {PublishForm} from './publish.js';
 import {DeleteRetained, isReserved} from './retained.js';
 import {TopicPayload} from './topic-payload.js';
 import {time} from '../clients/trace.js';
+import {MessageProperties} from './properties.js';
+import {Payload, isHidden} from './payload.js';
 
 /**
  * @typedef {{payload: string, encoding: string, bytes: number, qos: number, publishedAt: string, truncated?: boolean,
- *     clientId?: string, clusterMillis?: number, sparkplug?: any}} Value
+ *     clientId?: string, clusterMillis?: number, sparkplug?: any, properties?: object}} Value
  */
 
 const LIVE_SECONDS = 1;
@@ -66,7 +68,9 @@ function Messages({values, retained}) {
   })).reverse();
   const {key, value, previous} = pinned ?? entries[0] ?? {value: retained};
   return html`<${Origin} value=${value} retained=${retained} />
-    <${TopicPayload} value=${value} previous=${previous} /><${NumberPlot} values=${values.map(readable)} />
+    <${MessageProperties} properties=${value.properties} />
+    ${isHidden(value) ? html`<p><${Payload} message=${value} /></p>` : html`<${TopicPayload} value=${value} previous=${previous} />`}
+    <${NumberPlot} values=${values.map(readable)} />
     ${(values.length > 1 || pinned) && html`<div class="card-head"><h3>${t('topics.recent')}</h3>
         ${pinned && html`<button class="small" onClick=${() => pin(null)}>${t('topics.showLatest')}</button>`}</div>
       <ol class="recent">${entries.map((entry) => html`<li key=${entry.key}>

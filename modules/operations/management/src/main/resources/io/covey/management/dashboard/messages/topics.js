@@ -1,11 +1,12 @@
 // The topic tree: what is being published, merged with the retained messages. Each open level polls for itself.
 import {html, useEffect, useState} from '../common/page.js';
 import {useAnswer, withQuery} from '../common/api.js';
-import {clock, number, t} from '../i18n/text.js';
+import {clock, naturally, number, t} from '../i18n/text.js';
 import {Badge, Card, Failure, Field, Missing, Notice, Said, Title, address} from '../common/parts.js';
 import {Tabs, TopicName} from '../common/controls.js';
 import {Search} from '../common/search.js';
 import {TopicValue} from './topic-value.js';
+import {isHidden} from './payload.js';
 
 /**
  * @typedef {{payload: string, encoding: string, bytes: number}} Preview
@@ -37,7 +38,7 @@ function merge(live, stored) {
   stored?.topics.forEach((each) => byName.set(each.name, {...byName.get(each.name), name: each.name, stored: each}));
   const [next] = [live?.next, stored?.next].filter((name) => typeof name === 'string').sort();
   const branches = [...byName.values()].filter(({name}) => next === undefined || name < next);
-  return {branches: branches.sort((one, other) => (one.name < other.name ? -1 : 1)), next};
+  return {branches: naturally(branches, ({name}) => name), next};
 }
 
 /**
@@ -76,7 +77,7 @@ function Row({prefix, branch, view}) {
         onClick=${() => view.toggle(topic)}>${open ? '▾' : '▸'}</button>` : html`<span class="twisty"></span>`}
       ${topic ? html`<a class="name" href=${address('topics', {topic})}>${name}</a>`
         : html`<span class="name" onClick=${() => view.toggle(topic)}>${name}</span>`}
-      <code class="preview">${value && html`<${Said} text=${value.payload} max=${200} />`}</code>
+      <code class="preview">${value && !isHidden(value) && html`<${Said} text=${value.payload} max=${200} />`}</code>
       ${branch.stored?.message && html`<${Badge} kind="info">${t('messages.retained')}<//>`}
       <${Counts} branch=${branch} /></div>
     ${open && html`<${Level} prefix=${`${topic}/`} view=${view} />`}</li>`;
