@@ -264,7 +264,9 @@ public final class Connection {
 
     private void refuseWill(WillRejection rejection) {
         String detail = rejection.detail();
-        effects.explainRefusal("the Will Message was rejected by " + detail);
+        // What follows the validation's name may quote the payload, which the role monitor must not see.
+        effects.explainRefusal("the Will Message was rejected by " + detail.replaceFirst("(?s): .*", "")
+                + "; covey validations shows the cause");
         ReasonCode reason = rejection.retryable() ? ReasonCode.SERVER_UNAVAILABLE : ReasonCode.PAYLOAD_FORMAT_INVALID;
         ConnectionParameters client = parameters();
         if (client.isV5()) { // [MQTT-3.2.2-19]

@@ -299,7 +299,9 @@ class MessageValidationTest {
                 Client successor = new Client(V3_1_1, "will3")) {
             assertThat(current.connAck).isEqualTo(new ConnAck(false, PAYLOAD_FORMAT_INVALID, EXPLAINED));
             assertThat(refused.connAck).isNull();
-            node.await("/api/v1/refusals", "the Will Message was rejected by " + REASON);
+            assertThat(node.await("/api/v1/refusals", "the Will Message was rejected by validation small"))
+                    .doesNotContain(REASON);
+            node.await("/api/v1/validations?topic=small/will", "must have a maximum value of 9");
             assertThat(without.connAck).isEqualTo(new ConnAck(false, SUCCESS, Properties.EMPTY));
             successor.exchange(publish(1, 1, "successor", "1")); // waits for the wills of earlier connections
             assertThat(node.await("/api/v1/retained", "successor")).doesNotContain("small/will");
