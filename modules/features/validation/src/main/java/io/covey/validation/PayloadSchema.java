@@ -30,7 +30,8 @@ final class PayloadSchema {
                     e.reason() == Reason.INVALID_JSON ? "; expected JSON without comments or trailing commas" : "";
             throw new IllegalArgumentException(e.getMessage() + expected, e);
         } catch (RuntimeException e) { // the library has no common type for an invalid schema
-            throw new IllegalArgumentException("invalid JSON Schema: " + e.getMessage(), e);
+            Throwable cause = e.getCause() instanceof IllegalArgumentException ofReference ? ofReference : e;
+            throw new IllegalArgumentException("invalid JSON Schema: " + cause.getMessage(), e);
         }
     }
 

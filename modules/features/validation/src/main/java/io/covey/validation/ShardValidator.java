@@ -4,6 +4,7 @@ import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ReasonCode;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
@@ -64,8 +65,11 @@ final class ShardValidator implements MessageValidator {
     @Override
     public @Nullable Violation validate(SinkInput source, @Nullable Tracer tracer) {
         RuleInput input = validations.inputOf(source);
+        List<String> sinks = source.republishedBy();
+        String publisher =
+                sinks.isEmpty() ? input.clientId() : SessionKind.SINK_QUEUE.clientId(sinks.get(sinks.size() - 1));
         for (int i = matched.nextSetBit(0); i >= 0; i = matched.nextSetBit(i + 1)) {
-            ValidationFailure failure = indexed.get(i).check(input);
+            ValidationFailure failure = indexed.get(i).check(input, publisher);
             if (failure == null) {
                 continue;
             }

@@ -32,9 +32,13 @@ final class ValidationMonitor {
         this.checks = meters.counter(Metric.VALIDATION_CHECKS, validation.name);
     }
 
-    /** Validates a message and records the result. Returns why it is invalid, or null. */
+    /**
+     * Validates a message and records the result. Returns why it is invalid, or null.
+     *
+     * @param publisher who must correct an invalid message
+     */
     @Nullable
-    ValidationFailure check(RuleInput input) {
+    ValidationFailure check(RuleInput input, String publisher) {
         checks.increment();
         ValidationFailure failure = backoff.check(validation, input);
         if (failure != null) {
@@ -44,7 +48,7 @@ final class ValidationMonitor {
                             validation.mode,
                             failure.reason().label())
                     .increment();
-            recent.add(input.clientId(), input.message(), failure, validation.isEnforced());
+            recent.add(publisher, input.message(), failure, validation.isEnforced());
             log(input, failure);
         }
         return failure;
