@@ -1,5 +1,7 @@
 package io.covey.cli.operator;
 
+import static io.covey.cli.terminal.Terminal.printable;
+
 import io.covey.admin.UserAttributes;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportChange;
@@ -203,18 +205,23 @@ public final class UsersCommand extends AdminCommand {
             UserImport request = new UserImport(read(file, encoding), hashAlgorithm, iterations);
             ApiResponse<UsersImported> response =
                     client().send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, request));
+            if (!json()) {
+                response.value().changes().forEach(change -> System.out.println(printable(describe(change, dryRun))));
+            }
             return report(response, response.value().status(), describe(response.value()));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
         }
     }
 
+    private static String describe(ImportChange change, boolean isDryRun) {
+        String verb = isDryRun ? "would " + change.change().replaceFirst("d$", "") : change.change();
+        String fields = change.fields().isEmpty() ? "" : ": " + String.join(", ", change.fields());
+        return verb + " " + change.kind() + " " + change.name() + fields;
+    }
+
     private static String describe(UsersImported result) {
         StringBuilder text = new StringBuilder();
-        for (ImportChange change : result.changes()) {
-            String fields = change.fields().isEmpty() ? "" : ": " + String.join(", ", change.fields());
-            text.append(change.change() + " " + change.kind() + " " + change.name() + fields + "\n");
-        }
         text.append(result.dryRun() ? "dry run, nothing was changed; would import " : "imported ");
         text.append(result.imported()).append(result.imported() == 1 ? " user" : " users");
         return text + describe(": ", result.users()) + describe("; roles: ", result.roles());
