@@ -76,7 +76,7 @@ public final class ClusterApi {
     /** The response of {@link #ME}. */
     public record Caller(
             @Nullable String user,
-            @OneOf({"monitor", "read", "operate", "publish"}) String role,
+            @OneOf({"read", "operate", "monitor", "publish"}) String role,
             @Doc("whether the caller has signed in through the dashboard, and so can sign out") boolean signedIn,
             @Doc("the name of the responding node") String node,
             @Doc("the cluster name") String cluster,

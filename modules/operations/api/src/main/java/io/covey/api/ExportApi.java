@@ -98,7 +98,7 @@ public final class ExportApi {
     /** An element of {@link ImportRequest#tokens}. */
     public record ImportedToken(
             String name,
-            @OneOf({"monitor", "read", "operate", "publish"}) @Default("read") String role,
+            @OneOf({"read", "operate", "monitor", "publish"}) @Default("read") String role,
             @Default("[]") List<String> topics,
             @OmitIfNull @Nullable Instant createdAt,
             @Doc("the hexadecimal SHA-256 digest of the secret") String sha256) {}

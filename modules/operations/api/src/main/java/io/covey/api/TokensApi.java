@@ -38,7 +38,7 @@ public final class TokensApi {
     /** An element of {@link TokenList#tokens}. */
     public record Token(
             String name,
-            @OneOf({"monitor", "read", "operate", "publish"}) String role,
+            @OneOf({"read", "operate", "monitor", "publish"}) String role,
             @Doc("the Topic Filters of the role publish") @OmitIfNull @Nullable List<String> topics,
             Instant createdAt) {}
 
@@ -47,7 +47,7 @@ public final class TokensApi {
     public record TokenRequest(
             String name,
             @Doc("monitor reads everything except payloads; publish only publishes")
-                    @OneOf({"monitor", "read", "operate", "publish"})
+                    @OneOf({"read", "operate", "monitor", "publish"})
                     @Default("read")
                     String role,
             @Doc("the Topic Filters to which the role publish may publish") @OmitIfNull @Nullable

@@ -425,6 +425,8 @@ class DashboardTest {
         assertThat(browser.focused().getText()).isEqualTo("Skip to content");
         browser.press(Keys.ENTER);
         browser.press(Keys.TAB);
+        assertThat(browser.focused().getText()).isEqualTo("Export CSV");
+        browser.press(Keys.TAB);
         assertThat(browser.focused().getText()).isEqualTo("Add a retained message");
         browser.press(Keys.ENTER);
         WebElement dialog = browser.find("dialog[open]");

@@ -208,8 +208,9 @@ public final class OidcProvider implements AutoCloseable {
             throw new OidcException(
                     Kind.NO_ROLE,
                     name + " has no role: the token's claim " + roleClaim + " is "
-                            + (values.isEmpty() ? "missing or empty" : values)
-                            + "; list one of its values in management.oidc.operate, read or monitor");
+                            + (values.isEmpty()
+                                    ? "missing or empty; assign a role at the identity provider"
+                                    : values + "; list one of its values in management.oidc.operate, read or monitor"));
         }
         return new OidcUser(name, role, expiresAtMillis);
     }

@@ -46,10 +46,10 @@ enum AccessDeniedPage {
                     + "文件由 <code>management.users-file</code> 指定。"),
     /** Single sign-on has failed. The page adds the cause. */
     SIGN_IN_FAILED(
-            "You are not signed in",
+            "Signing in has failed",
             "<a href=\"{root}auth/login\">Sign in again</a>, or <a href=\"{root}?login=password\">use a password</a>"
                     + " of <code>management.users-file</code>. To use another account, sign out at the identity provider first.",
-            "尚未登录",
+            "登录失败",
             "请<a href=\"{root}auth/login\">重新登录</a>，或使用 <code>management.users-file</code> 中的"
                     + "<a href=\"{root}?login=password\">密码登录</a>。如需更换账号，请先在身份提供方退出登录。"),
 

@@ -101,7 +101,8 @@ final class UserImports {
         List<String> written = Stream.concat(plan.users(Outcome.CREATED).stream(), plan.users(Outcome.CHANGED).stream())
                 .toList();
         int count = file.names().size();
-        notes.setWhat("imports " + count + (count == 1 ? " user" : " users"));
+        notes.setWhat("imports " + count + (count == 1 ? " user" : " users")
+                + (differences(plan).findAny().isEmpty() ? ", and changes nothing" : ""));
         audit(notes, "users", written);
         audit(notes, "deleted users", plan.users(Outcome.DELETED));
         audit(

@@ -55,8 +55,8 @@ public final class PublishRoutes implements Routes {
     }
 
     private void publishOne(PublishRequest request, Reply<PublishResult> reply) {
+        AuditLog.setWhat(reply.context(), "publishes to " + request.message().topic());
         Publish message = read(request, reply);
-        AuditLog.setWhat(reply.context(), "publishes to " + message.topic());
         publish(reply, List.of(message), index -> "", outcome -> {
             Result result = outcome.results().get(0);
             if (result == null) {
@@ -106,6 +106,7 @@ public final class PublishRoutes implements Routes {
         }
         boolean isTemporary = outcome.results().size() < count
                 || outcome.results().values().stream().anyMatch(each -> each.reason() == ReasonCode.QUOTA_EXCEEDED);
+        AuditLog.setWhat(reply.context(), "publishes " + accepted + " of a batch of " + count);
         reply.error(
                 isTemporary ? RunningBroker.UNAVAILABLE : CONFLICT,
                 (count - accepted) + " of " + count + " messages were not accepted; see results",

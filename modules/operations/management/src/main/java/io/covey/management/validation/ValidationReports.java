@@ -15,6 +15,7 @@ import io.covey.rpc.RpcMethod;
 import io.covey.validation.RecentFailures.Failure;
 import io.covey.validation.Validations;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +132,7 @@ public final class ValidationReports {
     private static ValidationView merge(List<NodeValidation> nodes, int max) {
         Map<String, Long> failed = new TreeMap<>();
         nodes.forEach(node -> node.failed().forEach((reason, count) -> failed.merge(reason, count, Long::sum)));
-        Instant now = Instant.now();
+        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         NodeValidation first = nodes.get(0);
         return new ValidationView(
                 first.name(),

@@ -3,6 +3,7 @@ import {html, useState} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {t} from '../i18n/text.js';
 import {Answered, Card, Field, Said, Table, Time, Title} from '../common/parts.js';
+import {ExportCsv} from '../common/csv.js';
 import {Change, linesOf, write} from '../common/change.js';
 
 /** @typedef {{name: string, role: string, topics?: string[], createdAt: string}} Token */
@@ -36,7 +37,7 @@ export function Tokens({mayChange}) {
     ['', (token) => mayChange && html`<${Change} text=${t('common.delete')} confirm=${t('common.delete')} kind="small danger" done=${found.reload}
       send=${() => ask(`tokens/${encodeURIComponent(token.name)}`, {method: 'DELETE'})}><p><b>${token.name}</b></p><p>${t('tokens.deleteEffect')}</p><//>`],
   ];
-  return html`<${Title} text=${t('tokens.title')}>${mayChange && html`
+  return html`<${Title} text=${t('tokens.title')}><${ExportCsv} path="tokens" list="tokens" />${mayChange && html`
     <${Change} text=${t('tokens.create')} kind="main" done=${found.reload} send=${create}
       outcome=${(/** @type {{token: string}} */ result) => html`<p>${t('tokens.shownOnce')}</p><pre>${result.token}</pre>`}>
       <${Field} label=${t('bridges.name')}><input name="name" required spellcheck=${false} /><//>

@@ -12,9 +12,12 @@ import {needsPassword} from '../access/authentication.js';
 
 const ALIVE_SECONDS = 5;
 
+/** With another reason, the method has accepted the client. */
+const AUTHENTICATION_REASONS = new Set(['bad_user_name_or_password', 'not_authorized', 'server_unavailable', 'server_busy']);
+
 function Why({event, mayChange, shadowed}) {
   return html`<b>${why(event)}</b>${event.remedy && html`<div class="faint">${remedy(event)}</div>`}
-    ${event.authMethod && html`<div class="faint small">${t('authentication.decidedBy', {method: event.authMethod})}</div>`}
+    ${event.authMethod && AUTHENTICATION_REASONS.has(event.reason) && html`<div class="faint small">${t('authentication.decidedBy', {method: event.authMethod})}</div>`}
     ${mayChange && needsPassword(event, shadowed) && html`<div class="below"><${SetPassword} user=${event.user} /></div>`}`;
 }
 

@@ -2,7 +2,7 @@
 import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
 import {number, t} from '../i18n/text.js';
-import {Answered, Card, Notice, Title} from '../common/parts.js';
+import {Answered, Card, Notice, Prose, Title} from '../common/parts.js';
 import {Facts} from '../common/controls.js';
 
 const BACKUP_COMMAND = 'covey backup --to covey.backup';
@@ -29,5 +29,5 @@ export function Backup({mayChange}) {
         : html`<${Notice} title=${t('backup.needsOperator')} />`}
       <p class="faint">${t('backup.scheduled')}</p><pre>${BACKUP_COMMAND}</pre><//>
     <${Card} title=${t('backup.restore')}><${Notice} kind="warning" title=${t('backup.restoreEffect')} />
-      <p>${t('backup.restoreSteps')}</p><pre>${RESTORE_COMMAND}</pre><//>`;
+      <p><${Prose} text=${t('backup.restoreSteps')} /></p><pre>${RESTORE_COMMAND}</pre><//>`;
 }

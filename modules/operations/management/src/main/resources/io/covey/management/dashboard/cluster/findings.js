@@ -234,7 +234,8 @@ function ofRefusals(refusals) {
 }
 
 export function findings(nodes, refusals, bridges, sinks, validations) {
-  const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
+  const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...ofDrops(nodes.nodes, validations),
+    ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
     ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
     ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;
@@ -242,6 +243,5 @@ export function findings(nodes, refusals, bridges, sinks, validations) {
     found.unshift({key: 'few', kind: 'bad', title: t('findings.clusterNoQuorum'),
       text: t('findings.readyNodesRequired', {n: ready, needed: nodes.nodesNeeded})});
   }
-  found.push(...ofDrops(nodes.nodes, validations));
   return [...found, ...ofRefusals(refusals)].sort((one, other) => (one.kind === 'bad' ? 0 : 1) - (other.kind === 'bad' ? 0 : 1));
 }

@@ -12,7 +12,7 @@ function Value({text}) {
 function Difference({value}) {
   return html`<div class="small"><${Said} text=${value.name} />: ${value.diff
     ? value.diff.map((line) => html`<div><code><${Said} text=${line} whole /></code></div>`)
-    : html`<${Value} text=${value.old} /> → <${Value} text=${value.new} />`}</div>`;
+    : html`${value.old !== null && html`<${Value} text=${value.old} /> → `}<${Value} text=${value.new} />`}</div>`;
 }
 
 /** Says what a request did. The server's own description has the details, but only in English. */
@@ -39,7 +39,7 @@ export function Changes() {
         [t('changes.who'), (change) => html`<${Said} text=${caller(change.who)} /><div class="faint small">${change.address}</div>`],
         [t('common.what'), (change) => html`<${Sentence} change=${change} /><code class="faint"><${Said} text=${change.request} /></code>
           ${change.values?.map((value) => html`<${Difference} value=${value} />`)}`],
-        [t('changes.result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('changes.succeeded') : t('common.refused')}<//>`],
+        [t('changes.result'), (change) => html`<${Badge} kind=${change.status < 400 ? 'good' : 'bad'}>${change.status < 400 ? t('changes.succeeded') : t('changes.failed', {status: String(change.status)})}<//>`],
         [t('common.node'), (change) => change.node],
       ]} />
       <div class="actions">

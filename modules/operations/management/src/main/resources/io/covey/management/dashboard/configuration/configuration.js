@@ -12,6 +12,7 @@ const SECTIONS = {
   listeners: t('configuration.listeners'),
   auth: t('configuration.authentication'),
   access: t('acl.title'),
+  validations: t('validations.title'),
   bridges: t('common.bridges'),
   sinks: t('sinks.title'),
   cluster: t('configuration.cluster'),

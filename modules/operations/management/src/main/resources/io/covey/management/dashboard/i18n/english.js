@@ -87,6 +87,7 @@ const messages = {
   'changes.succeeded': 'succeeded',
   'changes.until': 'Until',
   'changes.who': 'Who',
+  'changes.failed': 'failed ({status})',
 
   'client.allClients': 'All clients',
   'client.anotherConnectionSame': 'Another connection with the same client id took over the session and has since closed.',
@@ -143,7 +144,7 @@ const messages = {
   'clients.queuedMessages': 'has queued messages',
   'clients.showMore': 'Show more',
   'clients.since': 'Since',
-  'clients.substringOrPattern': 'substring, or pattern with *',
+  'clients.substringOrPattern': 'text or pattern*',
   'clients.filterLimitation': 'These filters do not match clients that have been offline since their node restarted, because their user and address are unknown.',
   'clients.select': 'Select',
   'clients.selectAll': 'Select all rows',
@@ -357,7 +358,7 @@ const messages = {
   'overview.notReady': 'not ready',
   'overview.outgoingRate': 'Outgoing msg/s',
   'overview.publishAcknowledgementLatency': 'Publish acknowledgement latency (p99)',
-  'overview.queued': 'Queued',
+  'overview.queued': 'Queued in total',
   'overview.queuedMessages': 'Queued messages',
   'overview.ready': 'ready',
   'overview.received': 'received',
@@ -412,7 +413,7 @@ const messages = {
 
   'refusals.causeFix': 'Cause and fix',
   'refusals.noConnectionsRefused': 'No connections were refused recently.',
-  'refusals.partClientId': 'part of the client id',
+  'refusals.partClientId': 'part of the id',
 
   'retained.addRetainedMessage': 'Add a retained message',
   'retained.anyTime': 'any time',
@@ -1086,7 +1087,7 @@ const messages = {
   'authentication.title': 'Authentication chain',
   'authentication.methods': 'Methods, in order',
   'authentication.anonymous': 'Without credentials',
-  'authentication.order': 'The first method that knows a client accepts or refuses it. See docs/authentication.md',
+  'authentication.order': 'The first method that recognizes a client accepts or refuses it. See docs/authentication.md',
   'authentication.decidedBy': 'decided by {method}',
   'authentication.shadowTitle': 'A stored password bypasses these methods: {methods}',
   'authentication.shadowDetail': 'They are no longer asked about this user, so their refusals and ACL rules do not apply. Give the user its own rules or roles.',

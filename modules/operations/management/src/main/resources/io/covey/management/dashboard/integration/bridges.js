@@ -3,6 +3,7 @@ import {html} from '../common/page.js';
 import {useAnswer} from '../common/api.js';
 import {naturally, number, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Said, Table, Title, address} from '../common/parts.js';
+import {ExportCsv} from '../common/csv.js';
 import {AddSection, CERTIFICATE_INPUTS, EditSection} from './section-form.js';
 import {Rates} from './rates.js';
 
@@ -17,7 +18,8 @@ const INPUTS = [
 
 export function Bridges({mayChange}) {
   const found = useAnswer('bridges', 5);
-  return html`<${Title} text=${t('common.bridges')}>${mayChange && html`<${AddSection} kind="bridges" text=${t('bridges.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
+  return html`<${Title} text=${t('common.bridges')}><${ExportCsv} path="bridges" list="bridges" />
+    ${mayChange && html`<${AddSection} kind="bridges" text=${t('bridges.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${(answer) => html`
       <${Table} label=${t('common.bridges')} rows=${naturally(answer.bridges, (bridge) => bridge.name)} keyOf=${(bridge) => `${bridge.name}\n${bridge.node}`} empty=${t('bridges.noBridgesConfigured')} columns=${[
         [t('bridges.name'), (bridge) => html`<b><${Said} text=${bridge.name} /></b>`, 'words'],

@@ -3,6 +3,7 @@ import {html} from '../common/page.js';
 import {ask, useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, t} from '../i18n/text.js';
 import {Answered, Applied, Badge, Card, ClientLink, Failure, Notice, Said, Table, Time, Title, address, useWork} from '../common/parts.js';
+import {ExportCsv} from '../common/csv.js';
 import {Facts} from '../common/controls.js';
 import {Payload} from '../messages/payload.js';
 import {RuleTester} from './rule-tester.js';
@@ -109,7 +110,7 @@ function SinkList({mayChange}) {
     <${Table} label=${t('sinks.title')} rows=${naturally(response.sinks, (sink) => sink.name)} empty=${t('sinks.none')} columns=${COLUMNS} />
     ${response.removed.length > 0 && html`<h2>${t('sinks.removed')}</h2>
       <${Table} label=${t('sinks.removed')} rows=${response.removed} columns=${REMOVED_COLUMNS} />`}`;
-  return html`<${Title} text=${t('sinks.title')}>
+  return html`<${Title} text=${t('sinks.title')}><${ExportCsv} path="sinks" list="sinks" />
       ${mayChange && html`<${AddSection} kind="sinks" text=${t('sinks.add')} inputs=${INPUTS} done=${found.reload} />`}<//>
     <${Card}><${Answered} from=${found}>${show}<//><//>
     ${found.answer && html`<${Rates} at=${found.at} isComplete=${found.answer.missing.nodes.length === 0}

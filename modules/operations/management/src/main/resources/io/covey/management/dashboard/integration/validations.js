@@ -21,7 +21,7 @@ const COLUMNS = [
   [t('common.when'), (failure) => html`<${Time} at=${failure.at} />
     ${failure.count > 1 && html`<div class="faint small">${t('common.times', {n: failure.count})}</div>`}`, 'short'],
   [t('topics.publisher'), (failure) => html`<${ClientLink} id=${failure.clientId} />`],
-  [t('common.topic'), (failure) => html`<${Said} text=${failure.topic} />`],
+  [t('common.topic'), (failure) => html`<${Said} text=${failure.topic} />`, 'words'],
   [t('sinks.reason'), (failure) => html`<${Said} text=${failure.detail} whole />`],
   [t('common.payload'), (failure) => html`<${Payload} message=${failure} whole />`],
 ];
