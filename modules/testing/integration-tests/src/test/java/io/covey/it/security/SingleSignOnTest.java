@@ -39,6 +39,7 @@ import org.openqa.selenium.Cookie;
  */
 @Timeout(180)
 @BesideOthers
+@SuppressWarnings("try") // the resources are only listed so that all are closed
 class SingleSignOnTest {
     private static final String SECRET = "a secret: with+signs";
     private static final String SPARE_TOKEN = "a-token-for-when-the-provider-is-down";
