@@ -371,6 +371,15 @@ groups:
           summary: "{{ or $labels.pod $labels.instance }} lacks sink {{ $labels.sink }}"
           description: "Other nodes have this sink, but it misses the messages that are published on this node. Configure it on every node, and keep its queues."
 
+      - alert: CoveyTenantNearQuota
+        expr: max by (namespace, job, tenant, quota) (covey_tenant_usage{job="covey"} / covey_tenant_quota{job="covey"}) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tenant {{ $labels.tenant }} uses {{ $value | humanizePercentage }} of its {{ $labels.quota }}"
+          description: "At the quota, its clients are rejected or slowed down. Other tenants are not affected. covey tenants shows the usage."
+
       - alert: CoveySinkLagging
         expr: max by (namespace, job, sink) (covey_sink_lag_seconds{job="covey"}) > 300 unless min by (namespace, job, sink) (covey_sink_paused{job="covey"}) == 1
         for: 5m

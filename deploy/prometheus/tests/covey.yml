@@ -129,6 +129,22 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: CoveyTenantNearQuota
+    interval: 1m
+    input_series:
+      - series: 'covey_tenant_usage{job="covey",instance="a:8080",tenant="acme",quota="sessions"}'
+        values: '95x10'
+      - series: 'covey_tenant_quota{job="covey",instance="a:8080",tenant="acme",quota="sessions"}'
+        values: '100x10'
+      - series: 'covey_tenant_usage{job="covey",instance="a:8080",tenant="unlimited",quota="sessions"}'
+        values: '500x10'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyTenantNearQuota", alertstate="firing"}'
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyTenantNearQuota", alertstate="firing", job="covey", tenant="acme", quota="sessions", severity="warning"}'
+            value: 1
+
   - name: CoveySinkRuleFails, a single burst
     interval: 1m
     input_series:

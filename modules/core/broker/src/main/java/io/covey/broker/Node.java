@@ -8,6 +8,7 @@ import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.operator.QueueMove;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionCallback;
+import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicDiagnostics;
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.Violation;
@@ -27,6 +28,9 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardHost;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
+import io.covey.broker.tenant.TenantMonitor;
+import io.covey.broker.tenant.TenantQuotas;
+import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -230,6 +234,23 @@ public final class Node {
     /** Sets the limits for new connections. Thread-safe. */
     public void limitSessions(SessionSettings changed) {
         eachShard(shard -> shard.limits.limitSessions(changed));
+    }
+
+    /** Sets the quotas of the tenants, which are measured from the first call on. Thread-safe. */
+    public void limitTenants(TenantQuotas quotas) {
+        shards.get(TenantMonitor.SHARD)
+                .tenantMonitor
+                .limit(shards.stream().map(shard -> shard.tenants).toList(), quotas);
+    }
+
+    /** Returns the latest measurement of the tenants, or null if there is none yet. Thread-safe. */
+    public @Nullable TenantReport tenants() {
+        return shards.get(TenantMonitor.SHARD).tenantMonitor.report();
+    }
+
+    /** Returns the operation that deletes the data of a tenant. Thread-safe. */
+    public TenantDeletion tenantDeletion() {
+        return shards.get(operatorShard()).tenantDeletion();
     }
 
     /** Sets the queue limits by which retained messages and moved messages are paced. Thread-safe. */
@@ -448,7 +469,7 @@ public final class Node {
     public void changeOfflineSubscription(
             String clientId, long epoch, SubscriptionChange change, Consumer<@Nullable ReasonCode> done) {
         Shard shard = shards.get(operatorShard());
-        shard.loop.submit(() -> shard.changes().offlineSubscription(clientId, epoch, change, done));
+        shard.loop.submit(() -> shard.changes().offlineSubscription(clientId, epoch, change.scopedTo(clientId), done));
     }
 
     /** Moves one session's queued messages to another session; see {@link QueueMove}. Thread-safe. */

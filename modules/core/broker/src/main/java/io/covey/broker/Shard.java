@@ -26,6 +26,7 @@ import io.covey.broker.operator.OperatorChanges;
 import io.covey.broker.operator.RankingPort;
 import io.covey.broker.operator.SessionLookup;
 import io.covey.broker.operator.SessionSearch;
+import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicSearch;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.DispatchedWills;
@@ -80,6 +81,8 @@ import io.covey.broker.subscribe.ShardSubscriptions;
 import io.covey.broker.subscribe.SubscribeFlows;
 import io.covey.broker.subscribe.SubscribingClient;
 import io.covey.broker.takeover.SessionOwnership;
+import io.covey.broker.tenant.ShardTenants;
+import io.covey.broker.tenant.TenantMonitor;
 import io.covey.broker.will.WillDelivery;
 import io.covey.broker.will.WillPublisher;
 import io.covey.broker.will.WillQueues;
@@ -119,6 +122,8 @@ final class Shard implements ShardLifecycle {
     final ShardShutdown shutdown;
     final Admission admission;
     final Lanes lanes;
+    final ShardTenants tenants;
+    final TenantMonitor tenantMonitor;
     final ActiveTracer tracing = new ActiveTracer();
 
     private final LocalSubscriptions<Receiver> subscriptions = new LocalSubscriptions<>();
@@ -180,6 +185,8 @@ final class Shard implements ShardLifecycle {
                 events,
                 new ForwardingOutbox(),
                 eventInterest::command);
+        this.tenants = new ShardTenants(loop);
+        this.tenantMonitor = new TenantMonitor(loop, status, state, link, lanes);
         this.channels = new Channels(self, loop, link, state, events, tracing);
         this.registry = new ConnectionRegistry<>(lanes.count());
 
@@ -191,7 +198,7 @@ final class Shard implements ShardLifecycle {
         this.reconciler = new Reconciler(
                 self, loop, status, lanes, registry, settings.maintenance().reconcileMillis());
         this.retainedReads = new RetainedReads(loop, lanes, new RetainedLocator(loop, status, state, lanes));
-        this.retainedWrites = new RetainedWrites(status, lanes);
+        this.retainedWrites = new RetainedWrites(status, lanes, tenants);
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);
@@ -220,7 +227,7 @@ final class Shard implements ShardLifecycle {
                 hints,
                 sinkAppends,
                 new DispatchedWills(loop, channels, recent));
-        this.admission = new Admission(state, limits, events, tracing);
+        this.admission = new Admission(state, limits, tenants, events, tracing);
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 
@@ -244,7 +251,16 @@ final class Shard implements ShardLifecycle {
         this.statistics = new StatisticsExchange(link, state);
         IncomingPublishes incoming = new IncomingPublishes(clock, channels, local, shared, legacy);
         this.inbox = new ShardInbox(
-                status, hints, consumers, incoming, channels, ownership, sessionLookup, scatterGather, statistics);
+                status,
+                hints,
+                consumers,
+                incoming,
+                channels,
+                ownership,
+                sessionLookup,
+                scatterGather,
+                statistics,
+                tenantMonitor);
         this.buckets = new ControlCommands(lanes, ports.gateway, outbox, status);
         this.shutdown = new ShardShutdown(loop, status, registry, lanes, channels, outbox, this::release);
         this.parts = new WiredParts(ports);
@@ -319,6 +335,10 @@ final class Shard implements ShardLifecycle {
 
     DelayedPort delayed() {
         return new DelayedPort(queries(), lanes);
+    }
+
+    TenantDeletion tenantDeletion() {
+        return new TenantDeletion(queries(), lanes);
     }
 
     SessionSearch search() {
@@ -401,6 +421,7 @@ final class Shard implements ShardLifecycle {
                     subscriptions,
                     local,
                     eventReports,
+                    tenants,
                     settings.subscriptionBytesMax());
             this.flows = new SubscribeFlows(clock, wheel, table, lanes, limits, retainedReads, systemTopics);
         }
@@ -459,7 +480,7 @@ final class Shard implements ShardLifecycle {
         @Override
         public SessionOpener opener(ShardConnection client, WireOutput output, Connection protocol) {
             return new SessionOpener(
-                    client, self, loop, clock, status, lanes, ownership, authenticator, output, protocol);
+                    client, self, loop, clock, status, lanes, ownership, tenants, authenticator, output, protocol);
         }
 
         @Override

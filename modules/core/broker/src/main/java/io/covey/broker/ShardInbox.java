@@ -10,6 +10,7 @@ import io.covey.broker.rpc.StatisticsExchange;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.shared.GroupConsumers;
 import io.covey.broker.takeover.SessionOwnership;
+import io.covey.broker.tenant.TenantMonitor;
 
 /** Dispatches the messages from other shards. Confined to the shard's event loop. */
 final class ShardInbox {
@@ -23,6 +24,7 @@ final class ShardInbox {
     private final SessionLookup sessionLookup;
     private final ScatterGather scatterGather;
     private final StatisticsExchange statistics;
+    private final TenantMonitor tenants;
 
     ShardInbox(
             ShardStatus status,
@@ -33,7 +35,8 @@ final class ShardInbox {
             SessionOwnership<?> ownership,
             SessionLookup sessionLookup,
             ScatterGather scatterGather,
-            StatisticsExchange statistics) {
+            StatisticsExchange statistics,
+            TenantMonitor tenants) {
         this.status = status;
         this.hints = hints;
         this.consumers = consumers;
@@ -43,6 +46,7 @@ final class ShardInbox {
         this.sessionLookup = sessionLookup;
         this.scatterGather = scatterGather;
         this.statistics = statistics;
+        this.tenants = tenants;
     }
 
     /** Handles a message from another shard. */
@@ -74,6 +78,8 @@ final class ShardInbox {
             scatterGather.answered(reply);
         } else if (message instanceof ShardMessage.NodeStatistics report) {
             statistics.received(report);
+        } else if (message instanceof ShardMessage.TenantLoads loads) {
+            tenants.received(loads);
         } else {
             throw new IllegalArgumentException("unexpected message for a shard: " + message);
         }

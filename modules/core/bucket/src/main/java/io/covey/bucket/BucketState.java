@@ -21,6 +21,7 @@ import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.eviction.OfflineQueueEviction;
 import io.covey.bucket.eviction.SessionMaintenance;
+import io.covey.bucket.eviction.TenantMaintenance;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.group.Groups;
 import io.covey.bucket.group.LegacyGroups;
@@ -60,7 +61,7 @@ public final class BucketState {
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex = new SpillIndex();
     private final BatchRetryCache senders;
-    private final SubscriptionIndex index = new SubscriptionIndex();
+    private final SubscriptionIndex index;
     private final Outbox outbox;
     private final EventLog eventLog;
     private final EventRecorder events;
@@ -80,6 +81,7 @@ public final class BucketState {
     private final QueueSpiller spiller;
     private final SinkQueues sinks;
     private final DelayedStore delayed;
+    private final TenantMaintenance tenants;
     private long batchOwner;
     private boolean routesRequested;
     private long snapshotPasses;
@@ -88,6 +90,7 @@ public final class BucketState {
     BucketState(BucketLimits limits, BatchRetryCache senders) {
         this.senders = senders;
         memoryAccount = new MemoryAccount(limits);
+        index = new SubscriptionIndex(memoryAccount.tenants());
         outbox = new Outbox(memoryAccount);
         // A retained publish arrives as a Retain and an Append with the same origin, so each needs its own
         // deduplication table.
@@ -114,6 +117,7 @@ public final class BucketState {
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
+        tenants = new TenantMaintenance(memoryAccount.tenants(), sessions, groups, retained, delayed, eviction);
     }
 
     /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */
@@ -226,6 +230,9 @@ public final class BucketState {
             case LOAD_SPILLED -> spiller.load((MaintenanceCommand.LoadSpilled) command, nowMillis);
             case RANK -> ranked.run((MaintenanceCommand.Rank) command, nowMillis);
             case RANK_SLICE -> sliced.run((MaintenanceCommand.RankSlice) command, nowMillis);
+            case READ_TENANTS -> tenants.read((MaintenanceCommand.ReadTenants) command);
+            case TRIM_TENANT -> tenants.trim((MaintenanceCommand.TrimTenant) command, nowMillis);
+            case DELETE_TENANT -> tenants.delete((MaintenanceCommand.DeleteTenant) command, nowMillis);
             case PIN_QUEUE -> spiller.pin((MaintenanceCommand.PinQueue) command, nowMillis);
         };
     }

@@ -11,6 +11,7 @@ import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.ConnectionEffects;
+import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.subscribe.SubscriptionRequests;
@@ -134,7 +135,12 @@ final class LiveSession {
             return Handshake.disconnected(step.reason()); // [MQTT-4.12.1-2]
         }
         if (step.reason() == ReasonCode.SUCCESS) {
-            setPermissions(step.permissions());
+            String tenant = deliveries.permissions().namespace().tenant();
+            if (!step.permissions().namespace().tenant().equals(tenant)) { // [tenant isolation]
+                effects.explainRefusal("re-authentication must not change the tenant");
+                return ReasonCode.NOT_AUTHORIZED;
+            }
+            setPermissions(IsolatedPermissions.of(step.permissions()));
             validUntilMillis = KeepAlive.after(step.validMillis(), nowMillis);
             scheduleAuthExpiry();
         }

@@ -2,6 +2,7 @@ package io.covey.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ public final class Message {
      * values.
      */
     private @Nullable PublishHead @Nullable [] heads;
+
+    /** A lazy cache like {@link #heads}. */
+    private @Nullable Message local;
 
     /**
      * Creates a message without copying the payload.
@@ -127,6 +131,21 @@ public final class Message {
     /** Returns a copy that uses the given equal topic string, so that many stored messages can share one instance. */
     public Message withEqualTopic(String sameTopic) {
         return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis);
+    }
+
+    /** Returns a copy with another topic and other properties. */
+    public Message withTopic(String otherTopic, Properties otherProperties) {
+        return new Message(otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis);
+    }
+
+    /** Returns a tenant's message as its clients see it. They share the cached result, and so its encoded headers. */
+    public Message local(UnaryOperator<Message> conversion) {
+        Message known = local;
+        if (known == null) {
+            known = conversion.apply(this);
+            local = known;
+        }
+        return known;
     }
 
     /** Returns this message, or a copy that expires at the given time if that is earlier. */

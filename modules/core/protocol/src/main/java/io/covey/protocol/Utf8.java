@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 /** Checks and decodes UTF-8 Encoded Strings by the rules of MQTT [MQTT 5.0, 1.5.4]. */
 public final class Utf8 {
     /** The most bytes that a UTF-8 Encoded String can have. */
-    static final int BYTES_MAX = 0xFFFF;
+    public static final int BYTES_MAX = 0xFFFF;
 
     private static final int ILL_FORMED = 0;
 
@@ -53,7 +53,7 @@ public final class Utf8 {
     }
 
     /** Returns whether a string has at most 65,535 bytes. */
-    static boolean fits(String value) {
+    public static boolean fits(String value) {
         // A char needs at most three bytes, so most strings are short enough to skip the exact count.
         return value.length() <= BYTES_MAX / 3 || length(value) <= BYTES_MAX;
     }

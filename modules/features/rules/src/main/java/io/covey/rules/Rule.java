@@ -2,6 +2,7 @@ package io.covey.rules;
 
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -131,7 +132,9 @@ public final class Rule {
      */
     public List<Row> evaluate(RuleInput input) {
         try {
-            return matches(input.message().topic()) ? statement.apply(input) : List.of();
+            String topic = input.message().topic();
+            boolean selected = matches(topic) || (Namespace.isScoped(topic) && matches(Namespace.local(topic)));
+            return selected ? statement.apply(input) : List.of();
         } catch (RuleException e) {
             throw e;
         } catch (RuntimeException e) {

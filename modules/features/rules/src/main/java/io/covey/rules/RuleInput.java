@@ -8,6 +8,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.topic.EventTopics;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -26,6 +27,7 @@ public final class RuleInput {
     /** The columns of {@code SELECT *}, in order. */
     static final List<String> COLUMNS = List.of(
             "id",
+            "tenant",
             "clientid",
             "username",
             "claimed_username",
@@ -86,7 +88,7 @@ public final class RuleInput {
         this.timestampMillis = timestampMillis;
         this.messageId = messageId;
         this.random = random;
-        this.isEvent = EventTopics.isUnderEvents(message.topic());
+        this.isEvent = EventTopics.isUnderEvents(Namespace.local(message.topic()));
     }
 
     public Message message() {
@@ -129,8 +131,9 @@ public final class RuleInput {
         }
         return switch (name) {
             case "payload" -> message.payload();
-            case "clientid" -> clientId;
-            case "topic" -> message.topic();
+            case "tenant" -> textOrMissing(Namespace.tenantOf(message.topic()));
+            case "clientid" -> Namespace.local(clientId);
+            case "topic" -> Namespace.local(message.topic());
             case "username" -> textOrMissing(identity.user());
             case "claimed_username" -> textOrMissing(identity.claimedUser());
             case "qos" -> (long) message.qos().value();
@@ -156,11 +159,19 @@ public final class RuleInput {
             return;
         }
         for (String name : COLUMNS) {
-            // Most rows would only repeat username, and targets with a fixed schema would reject them.
-            if (!name.equals("claimed_username") || !identity.claimedUser().equals(identity.user())) {
+            if (isInformative(name)) {
                 columns.put(name, column(name, budget));
             }
         }
+    }
+
+    /** Targets with a fixed schema reject unknown columns, so these two appear only in the rows that need them. */
+    private boolean isInformative(String column) {
+        return switch (column) {
+            case "claimed_username" -> !identity.claimedUser().equals(identity.user());
+            case "tenant" -> Namespace.isScoped(message.topic());
+            default -> true;
+        };
     }
 
     /** Returns the parsed payload. Every rule pays for the parse, so that its outcome does not depend on the others. */
@@ -219,7 +230,8 @@ public final class RuleInput {
         Map<String, Object> user = new LinkedHashMap<>();
         List<Object> pairs = new ArrayList<>();
         named.put("User-Property", user);
-        for (Properties.Entry entry : message.properties().entries()) {
+        Message local = Namespace.isScoped(message.topic()) ? Namespace.local(message) : message;
+        for (Properties.Entry entry : local.properties().entries()) {
             if (entry.value() instanceof UserProperty property) {
                 pairs.add(CollectionFunctions.entry(property.name(), property.value()));
                 user.put(property.name(), property.value());

@@ -8,6 +8,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.RuleException;
 import io.covey.rules.Template;
@@ -32,13 +33,14 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
     private static final int BATCH_RECORDS = 256;
     private static final int BATCH_BYTES = 1 << 20;
     private static final int EXCERPT_CHARS = 200;
+    private static final String NOT_RESERVED = "a topic that does not start with $";
 
     /** Returns why a sink must not publish to this topic, or null if it may. */
     static @Nullable String problemOf(String name) {
         if (!TopicFilters.isValidName(name)) {
             return "a Topic Name of 1 to 65535 bytes without +, # or U+0000";
         }
-        return name.startsWith("$") ? "a topic that does not start with $" : null;
+        return name.startsWith("$") && !Namespace.isScoped(name) ? NOT_RESERVED : null;
     }
 
     @Override
@@ -155,12 +157,15 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
             }
         }
         String name = out.toString();
-        String problem = problemOf(name);
+        // Only the configuration can name another tenant, never a value from the message [tenant isolation].
+        boolean namesTenant =
+                topic.parts().get(0) instanceof Template.Literal first && Namespace.isScoped(first.text());
+        String problem = Namespace.isScoped(name) && !namesTenant ? NOT_RESERVED : problemOf(name);
         if (problem != null) {
             String excerpt = name.substring(0, Math.min(name.length(), EXCERPT_CHARS));
             throw new IllegalArgumentException("cannot publish to '" + excerpt + "'; expected " + problem);
         }
-        return name;
+        return namesTenant ? name : Namespace.containing(record.topic()).topic(name);
     }
 
     private static byte[] render(Template template, SinkRecord record) {

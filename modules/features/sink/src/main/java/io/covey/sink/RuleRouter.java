@@ -12,6 +12,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventTopics;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
 import io.covey.rules.Row;
@@ -80,8 +81,8 @@ final class RuleRouter implements SinkRouter {
         for (Sink sink : sinks) {
             Target target = new Target(sink);
             monitors.put(sink.settings().name, sink.monitor());
-            for (String filter : sink.settings().selection.rule().topicFilters()) {
-                if (!filter.startsWith(SYSTEM_TOPICS)) { // rules see each event once, under $events
+            for (String filter : sink.settings().selection.filters()) {
+                if (!Namespace.local(filter).startsWith(SYSTEM_TOPICS)) { // rules see each event once, under $events
                     routes.add(new Route(filter, target));
                     interest |= EventTopics.interestOf(filter);
                 }

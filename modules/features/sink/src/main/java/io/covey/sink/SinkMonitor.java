@@ -213,7 +213,7 @@ final class SinkMonitor {
         return new SinkStatus(
                 name,
                 settings.type,
-                settings.selection.rule().topicFilters(),
+                settings.selection.filters(),
                 settings.selection.sql(),
                 settings.selection.enabled(),
                 settings.delivery.paused(),

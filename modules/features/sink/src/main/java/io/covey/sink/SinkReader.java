@@ -7,6 +7,7 @@ import io.covey.config.Key;
 import io.covey.config.SinkKeys;
 import io.covey.config.TargetKeys;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.rules.Rule;
 import io.covey.rules.RuleSyntaxException;
 import io.covey.rules.Template;
@@ -14,6 +15,7 @@ import io.covey.targets.SinkExtensions;
 import io.covey.targets.SinkRecord;
 import io.covey.targets.TargetFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +33,7 @@ final class SinkReader {
     private static final List<Key<?>> SELECTION_KEYS = List.of(
             SinkKeys.SQL,
             SinkKeys.TOPICS,
+            SinkKeys.TENANTS,
             SinkKeys.ENABLED,
             SinkKeys.QUEUES,
             SinkKeys.QUEUE_BYTES,
@@ -89,6 +92,7 @@ final class SinkReader {
         values.put("columns", rule.columns().toString()); // the templates are bound to them
         SinkSettings.Selection selection = new SinkSettings.Selection(
                 rule,
+                filtersOf(rule),
                 get(SinkKeys.SQL),
                 get(SinkKeys.ENABLED),
                 get(SinkKeys.QUEUES),
@@ -131,6 +135,25 @@ final class SinkReader {
         } catch (IllegalArgumentException invalid) {
             throw invalid(sql.isEmpty() ? SinkKeys.TOPICS : SinkKeys.SQL, invalid);
         }
+    }
+
+    private List<String> filtersOf(Rule rule) {
+        List<String> tenants = get(SinkKeys.TENANTS);
+        boolean all = tenants.equals(List.of("*"));
+        if (!all && !tenants.stream().allMatch(Namespace::isValidName)) {
+            throw notAllowed(SinkKeys.TENANTS, "either * or names of " + Namespace.NAME_SYNTAX);
+        }
+        List<String> filters = new ArrayList<>();
+        for (String filter : rule.topicFilters()) {
+            if (tenants.isEmpty() || Namespace.isScoped(filter)) {
+                filters.add(filter);
+            } else if (all) {
+                filters.addAll(List.of(filter, Namespace.inAllTenants(filter)));
+            } else {
+                tenants.forEach(tenant -> filters.add(Namespace.of(tenant).topic(filter)));
+            }
+        }
+        return List.copyOf(filters);
     }
 
     private boolean isDefault(String key) {

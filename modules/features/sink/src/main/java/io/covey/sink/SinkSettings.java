@@ -25,6 +25,7 @@ public final class SinkSettings {
     /**
      * What the sink queues.
      *
+     * @param filters the rule's Topic Filters, in each of the selected tenants
      * @param sql the text of the rule, or empty if the sink has only Topic Filters
      * @param bytesMax the backlog above which publishes are rejected, or 0 for a share of the common limit
      * @param deadLetterBytesMax the limit of the dead letters, or 0 for a share of the common limit
@@ -32,6 +33,7 @@ public final class SinkSettings {
      */
     record Selection(
             Rule rule,
+            List<String> filters,
             String sql,
             boolean enabled,
             int queues,
@@ -117,7 +119,7 @@ public final class SinkSettings {
     boolean equalsConfigured(SinkSettings other) {
         return delivery.values.equals(other.delivery.values)
                 && selection.sql.equals(other.selection.sql)
-                && selection.rule.topicFilters().equals(other.selection.rule.topicFilters())
+                && selection.filters.equals(other.selection.filters)
                 && selection.enabled == other.selection.enabled
                 && selection.queues == other.selection.queues
                 && selection.overflow == other.selection.overflow

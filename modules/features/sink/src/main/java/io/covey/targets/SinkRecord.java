@@ -1,6 +1,7 @@
 package io.covey.targets;
 
 import io.covey.protocol.Properties;
+import io.covey.protocol.topic.Namespace;
 import io.covey.rules.Row;
 import io.covey.rules.RuleException;
 import io.covey.rules.Template;
@@ -11,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  * One entry of a sink's queue: a rule's output, and the message that it came from.
  *
  * @param position not negative, and increasing within a queue, with gaps; a redelivered record keeps its position
+ * @param topic like the client id, it has the prefix of its tenant, which placeholders omit
  * @param timestamp when the broker received the message, in milliseconds since 1970
  * @param properties the message's MQTT properties
  */
 public record SinkRecord(long position, Row row, String topic, String clientId, long timestamp, Properties properties) {
-    private static final Set<String> BUILT_IN = Set.of("clientid", "topic", "timestamp", "timestamp_ns");
+    private static final Set<String> BUILT_IN = Set.of("tenant", "clientid", "topic", "timestamp", "timestamp_ns");
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** These bits of a position count the records of a queue. */
@@ -37,8 +39,9 @@ public record SinkRecord(long position, Row row, String topic, String clientId, 
             return value != null
                     ? value
                     : switch (placeholder.path()) {
-                        case "clientid" -> clientId;
-                        case "topic" -> topic;
+                        case "tenant" -> Namespace.isScoped(topic) ? Namespace.tenantOf(topic) : null;
+                        case "clientid" -> Namespace.local(clientId);
+                        case "topic" -> Namespace.local(topic);
                         case "timestamp" -> timestamp;
                         case "timestamp_ns" -> timestamp * NANOS_PER_MILLI + (position & SEQUENCE_MASK);
                         default -> null;

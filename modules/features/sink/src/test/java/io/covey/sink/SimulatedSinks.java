@@ -107,11 +107,13 @@ final class SimulatedSinks implements SimulationAddOn {
         }
 
         private SinkSettings settings(String sink, List<String> topics, Destination destination, boolean paused) {
+            Rule rule = sql().isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql());
             return new SinkSettings(
                     sink,
                     "simulated",
                     new SinkSettings.Selection(
-                            sql().isEmpty() ? Rule.ofTopics(topics) : Rule.parse(sql()),
+                            rule,
+                            rule.topicFilters(),
                             sql(),
                             true,
                             kind.isExactlyOnce() ? 4 : 1,

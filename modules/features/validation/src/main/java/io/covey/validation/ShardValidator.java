@@ -6,6 +6,7 @@ import io.covey.broker.publish.Violation;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
 import io.covey.rules.RuleInput;
@@ -44,7 +45,7 @@ final class ShardValidator implements MessageValidator {
             index(active);
         }
         matched.clear();
-        routes.match(topic, collector);
+        routes.match(Namespace.local(topic), collector);
         return !matched.isEmpty();
     }
 

@@ -7,6 +7,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ValidationKeys;
 import io.covey.observability.Meters;
 import io.covey.protocol.Identity;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.FunctionTable;
 import io.covey.rules.RuleInput;
@@ -132,7 +133,7 @@ public final class Validations {
 
     private Stream<Validation> matching(String topic) {
         return active.stream().map(monitor -> monitor.validation).filter(validation -> validation.topicFilters.stream()
-                .anyMatch(filter -> TopicFilters.matches(filter, topic)));
+                .anyMatch(filter -> TopicFilters.matches(filter, Namespace.local(topic))));
     }
 
     List<ValidationMonitor> active() {

@@ -342,6 +342,12 @@ public final class ConfigurationLoader {
         if (values.containsKey(key)) {
             return;
         }
+        String common = TenantKeys.COMMON + key.substring(key.lastIndexOf('.'));
+        Value inherited = key.startsWith(TenantKeys.SECTION + ".") ? values.get(common) : null;
+        if (inherited != null) {
+            values.put(key, new Value(inherited.text(), DEFAULT + " with " + common));
+            return;
+        }
         if (setting.defaultValue() == null) {
             if (isTurnedOff(key)) {
                 values.put(key, new Value("0", DEFAULT));

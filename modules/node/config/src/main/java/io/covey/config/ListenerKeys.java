@@ -58,6 +58,12 @@ public final class ListenerKeys {
             .knownAs("mqtt.use_username_as_clientid", "", "use_username_as_clientid")
             .bool(false);
 
+    public static final Key<String> TENANT = KEYS.define("listeners.*.tenant")
+            .describe("the tenant of all clients of this listener; see docs/tenants.md")
+            .knownAs("listeners.tcp.*.mountpoint", "", "mount_point")
+            .inVerneMq("listener.*.mountpoint")
+            .text("");
+
     public static final Key<String> CERTIFICATE_FILE = KEYS.define("listeners.*.certificate-file")
             .describe("server certificate of a TLS listener, as PEM with its intermediate certificates, or as"
                     + " PKCS#12; reloaded when it changes")

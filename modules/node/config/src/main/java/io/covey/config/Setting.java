@@ -33,6 +33,10 @@ record Setting(
         boolean reloadable) {
 
     private static final Pattern ENTRY_NAME = Pattern.compile("[a-z0-9][a-z0-9-]*");
+
+    /** Tenants are named by an identity provider, which may use capital letters and underscores. */
+    private static final Pattern TENANT_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
+
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]+");
 
     /** An IPv6 address has at least two colons, while a host name with a port has one. */
@@ -134,7 +138,10 @@ record Setting(
         return nameEnd > star
                 && concrete.regionMatches(nameEnd, key, star + 1, suffix)
                 && concrete.regionMatches(0, key, 0, star)
-                && ENTRY_NAME.matcher(concrete).region(star, nameEnd).matches();
+                && (key.startsWith(TenantKeys.SECTION + ".") ? TENANT_NAME : ENTRY_NAME)
+                        .matcher(concrete)
+                        .region(star, nameEnd)
+                        .matches();
     }
 
     /** Returns the normalized value, or throws a {@link ConfigurationException} if it is invalid. */

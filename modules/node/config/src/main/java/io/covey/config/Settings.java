@@ -29,6 +29,7 @@ final class Settings {
                     StorageKeys.KEYS,
                     AuthKeys.KEYS,
                     AccessKeys.KEYS,
+                    TenantKeys.KEYS,
                     MqttKeys.KEYS,
                     SharedSubscriptionKeys.KEYS,
                     DelayedPublishKeys.KEYS,

@@ -26,6 +26,12 @@ public final class SinkKeys {
             .reloadable()
             .list("");
 
+    public static final Key<List<String>> TENANTS = KEYS.define("sinks.*.tenants")
+            .describe("the tenants whose messages the sink selects; *: all, and messages without a tenant; empty: only"
+                    + " the latter; see docs/tenants.md")
+            .reloadable()
+            .list("");
+
     public static final Key<Boolean> ENABLED = KEYS.define("sinks.*.enabled")
             .describe("whether the sink queues new messages; a disabled sink still delivers those that are queued")
             .knownAs("rule_engine.rules.*.enable", "", "")

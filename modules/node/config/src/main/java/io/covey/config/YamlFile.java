@@ -2,7 +2,9 @@ package io.covey.config;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -109,7 +115,7 @@ final class YamlFile {
         LoadSettings settings = LoadSettings.builder().setLabel(file.toString()).build();
         String text = String.join("\n", lines);
         try {
-            YamlBounds bounds = new YamlBounds(2L * BYTES_MAX);
+            Bounds bounds = new Bounds(2L * BYTES_MAX);
             for (Event event : new Parse(settings).parseString(text)) {
                 String exceeded = bounds.exceededBy(event);
                 if (!exceeded.isEmpty()) {
@@ -224,5 +230,71 @@ final class YamlFile {
 
     private static int line(Node node) {
         return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
+    }
+
+    /**
+     * Guards against YAML bombs, in which a few nested aliases ({@code *name}) expand to gigabytes. Measures the depth and
+     * the expanded length of a document before it is loaded.
+     */
+    static final class Bounds {
+        /** The maximum nesting depth, which exceeds that of any valid key. */
+        static final int DEPTH_MAX = 20;
+
+        private final long lengthMax;
+        private final int depthMax;
+        private final Map<Anchor, Long> lengths = new HashMap<>();
+
+        /** The lengths of the currently open mappings and lists, innermost first. {@link #anchors} holds their anchors. */
+        private final Deque<Long> open = new ArrayDeque<>();
+
+        private final Deque<Anchor> anchors = new ArrayDeque<>();
+
+        private static final Anchor NONE = new Anchor("none");
+
+        /** @param lengthMax the maximum total length of all keys and values, counting one extra character for each */
+        Bounds(long lengthMax) {
+            this(lengthMax, DEPTH_MAX);
+        }
+
+        Bounds(long lengthMax, int depthMax) {
+            this.depthMax = depthMax;
+            this.lengthMax = lengthMax;
+            open.push(0L);
+        }
+
+        /** Accounts for the next parser event. Returns a description of the exceeded limit, or the empty string. */
+        String exceededBy(Event event) {
+            switch (event.getEventId()) {
+                case MappingStart, SequenceStart -> {
+                    open.push(1L);
+                    anchors.push(((NodeEvent) event).getAnchor().orElse(NONE));
+                }
+                case MappingEnd, SequenceEnd -> {
+                    long length = open.pop();
+                    lengths.put(anchors.pop(), length);
+                    add(length);
+                }
+                case Scalar -> {
+                    ScalarEvent scalar = (ScalarEvent) event;
+                    long length = 1L + scalar.getValue().length();
+                    scalar.getAnchor().ifPresent(anchor -> lengths.put(anchor, length));
+                    add(length);
+                }
+                case Alias -> add(lengths.getOrDefault(((AliasEvent) event).getAlias(), 0L));
+                default -> {
+                    // Other events have no content.
+                }
+            }
+            if (open.size() > depthMax) {
+                return "the document is nested more than " + depthMax + " levels deep";
+            }
+            return open.element() > lengthMax
+                    ? "with its aliases expanded, the document is longer than " + lengthMax + " characters"
+                    : "";
+        }
+
+        private void add(long length) {
+            open.push(open.pop() + length);
+        }
     }
 }

@@ -20,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** Converts YAML to JSON text. {@link YamlBounds} limits its size. */
+/** Converts YAML to JSON text. {@link YamlFile.Bounds} limits its size. */
 public final class YamlToJson {
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?(\\d{1,99}(\\.\\d{0,99})?|\\.\\d{1,99})([eE][-+]?\\d{1,4})?");
@@ -43,7 +43,7 @@ public final class YamlToJson {
                 .setMaxAliasesForCollections(Integer.MAX_VALUE)
                 .build();
         try {
-            YamlBounds bounds = new YamlBounds((yaml.length() + 1L) * EXPANSION_MAX, DOCUMENT_DEPTH_MAX);
+            YamlFile.Bounds bounds = new YamlFile.Bounds((yaml.length() + 1L) * EXPANSION_MAX, DOCUMENT_DEPTH_MAX);
             for (Event event : new Parse(settings).parseString(yaml)) {
                 String exceeded = bounds.exceededBy(event);
                 if (!exceeded.isEmpty()) {

@@ -249,6 +249,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         registry.getPrometheusRegistry().register(SinkMetrics.collector(source));
     }
 
+    /** Registers the metrics of the tenants. */
+    public void addTenants(TenantMetrics tenants) {
+        registry.getPrometheusRegistry().register(tenants);
+    }
+
     /** Registers the metrics of the plugins, which are loaded before this registry exists. */
     public void addPlugins(Meters ofPlugins) {
         registry.getPrometheusRegistry().register(ofPlugins);

@@ -2,6 +2,7 @@ package io.covey.observability;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SessionKind;
+import io.covey.protocol.topic.Namespace;
 import java.util.function.ToLongFunction;
 
 /**
@@ -43,6 +44,12 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case EVICTED_FOR_BUCKET -> new DropExplanation(reason, BUCKET, value, OFFLINE);
             case EVICTED_FOR_NODE -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), OFFLINE);
             case EVICTED_FOR_DISK -> new DropExplanation(reason, "storage.max-size", value, OFFLINE);
+            case TENANT_QUOTA ->
+                new DropExplanation(
+                        reason,
+                        "tenants." + Namespace.tenantOf(drop.receiver()) + ".queued-bytes",
+                        value,
+                        "Raise the tenant's quota; see `covey tenants`");
             case UNREADABLE ->
                 withoutLimit(reason, "No replica had them, and storage.recovery=salvage is set; check the disks");
             case BUCKET_FULL -> new DropExplanation(reason, BUCKET, value, RAISE);

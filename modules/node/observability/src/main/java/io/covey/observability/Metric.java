@@ -134,6 +134,27 @@ public enum Metric {
             "messages whose topic a sink selects",
             "Flat while messages are published: check the sink's topic filters.",
             "sink"),
+    TENANTS(Kind.GAUGE, "covey_tenants", "tenants that have clients or data, in the whole cluster", ""),
+    TENANT_USAGE(
+            Kind.GAUGE,
+            "covey_tenant_usage",
+            "what a tenant uses in the whole cluster; only for the `tenancy.metrics-tenants` nearest to a quota",
+            "Every node reports the same, so aggregate with `max`. `covey tenants` lists all tenants.",
+            "tenant",
+            "quota"),
+    TENANT_QUOTA(
+            Kind.GAUGE,
+            "covey_tenant_quota",
+            "the limit of `covey_tenant_usage`, where there is one",
+            "Raise it with `tenants.NAME.QUOTA`.",
+            "tenant",
+            "quota"),
+    TENANT_QUOTA_ENFORCED(
+            Kind.COUNTER,
+            "covey_tenant_quota_enforced_total",
+            "connections, subscriptions and messages that a tenant's quota has rejected or delayed on this node",
+            "The log and `covey tenants` name the tenant.",
+            "quota"),
     VALIDATION_CHECKS(
             Kind.COUNTER,
             "covey_validation_checks_total",

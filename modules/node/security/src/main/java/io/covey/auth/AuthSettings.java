@@ -49,6 +49,7 @@ public final class AuthSettings {
     private static final Logger LOG = LoggerFactory.getLogger(AuthSettings.class);
 
     private final Configuration configuration;
+    private final Tenancy tenancy;
     private final List<Method> chain;
     private final boolean allowAnonymous;
     private final List<ListenerAuthSettings> listeners;
@@ -81,6 +82,7 @@ public final class AuthSettings {
         this.plugins = Map.copyOf(plugins);
         this.configuration = configuration;
         this.passwords = Map.copyOf(passwords);
+        this.tenancy = Tenancy.of(configuration);
         this.chain = chain();
         boolean isDefault = "default".equals(configuration.source(AuthKeys.ALLOW_ANONYMOUS));
         this.allowAnonymous = configuration.get(AuthKeys.ALLOW_ANONYMOUS) && (passwords.isEmpty() || !isDefault);
@@ -266,6 +268,11 @@ public final class AuthSettings {
         return has(key) ? SqlQuery.of(configuration, key) : null;
     }
 
+    /** Returns the assignment of clients to tenants, which every chain of these settings uses. */
+    public Tenancy tenancy() {
+        return tenancy;
+    }
+
     /** Validates all files. Makes no network calls. */
     public void check() {
         check(AuthKeys.PASSWORD_FILE, () -> PasswordFile.read(path(AuthKeys.PASSWORD_FILE)));
@@ -349,6 +356,7 @@ public final class AuthSettings {
                 policies(nodeWide, ownMethods),
                 accounts,
                 configuration.get(AuthKeys.BIND_SESSIONS),
+                tenancy,
                 access,
                 threads);
     }

@@ -1,7 +1,6 @@
 package io.covey.auth;
 
 import io.covey.access.AccessControl;
-import io.covey.access.CertificateAttributes;
 import io.covey.access.ClientIdentity;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFile;
@@ -18,13 +17,10 @@ import io.covey.broker.spi.Peer;
 import io.covey.config.Configuration;
 import io.covey.config.UnusableFileException;
 import io.covey.connection.spi.AuthenticationStep;
-import io.covey.connection.spi.Credential;
-import io.covey.protocol.Identity;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,10 +48,8 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private final List<AuthProvider> providers;
 
     private final ClusterAccounts accounts;
-    private final boolean bindsSessions;
-
-    /** Whether no listener has an authentication method. */
-    private final boolean isOpen;
+    private final Tenancy tenancy;
+    private final ClientAdmission admission;
 
     private final AccessControl access;
     private final AuthThreadPool threads;
@@ -96,9 +90,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             Map<String, Policy> listeners,
             ClusterAccounts accounts,
             boolean bindsSessions,
+            Tenancy tenancy,
             AccessControl access,
             AuthThreadPool threads) {
-        this.bindsSessions = bindsSessions;
+        this.tenancy = tenancy;
         this.nodeWide = nodeWide;
         this.listeners = Map.copyOf(listeners);
         this.providers = Stream.concat(Stream.of(nodeWide), listeners.values().stream())
@@ -106,7 +101,8 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 .distinct()
                 .toList();
         this.accounts = accounts;
-        this.isOpen = listenerPolicies().stream().allMatch(policy -> policy.anonymous() == AnonymousAccess.ALL);
+        boolean isOpen = listenerPolicies().stream().allMatch(policy -> policy.anonymous() == AnonymousAccess.ALL);
+        this.admission = new ClientAdmission(accounts, tenancy, access, bindsSessions, isOpen);
         this.access = access;
         this.threads = threads;
         refreshLater();
@@ -127,13 +123,14 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                 Map.of(),
                 ClusterAccounts.NONE,
                 false,
+                Tenancy.off(),
                 AccessControl.OPEN,
                 threads);
     }
 
     @Override
     public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
-        AuthRequest client = new AuthRequest(connect, peer);
+        AuthRequest client = new AuthRequest(connect, peer, tenancy.ofListener(peer.listener()));
         String ban = accounts.ban(client.clientId(), client.userName(), client.host());
         if (ban == null) {
             ask(0, client, answer);
@@ -144,13 +141,13 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     @Override
     public @Nullable EnhancedAuthentication enhanced(Connect connect, String method, Peer peer) {
-        AuthRequest client = new AuthRequest(connect, peer);
+        AuthRequest client = new AuthRequest(connect, peer, tenancy.ofListener(peer.listener()));
         for (AuthProvider each : policy(client).methods()) {
             AuthExchange first = each.dialogue(method, client);
             if (first != null) {
                 return new EnhancedAuthSession(
                         () -> Objects.requireNonNullElse(each.dialogue(method, client), first),
-                        (reply, answer) -> answer(reply, each, client, answer));
+                        (reply, answer) -> admission.decide(reply, each, client, policy(client), answer));
             }
         }
         return null;
@@ -163,14 +160,14 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     private void ask(int next, AuthRequest client, Consumer<AuthenticationStep> answer) {
         List<AuthProvider> methods = policy(client).methods();
         if (next == methods.size()) {
-            answer(AuthExchange.Reply.end(ofNobody(client)), null, client, answer);
+            admission.decide(AuthExchange.Reply.end(ofNobody(client)), null, client, policy(client), answer);
             return;
         }
         methods.get(next).check(client, verdict -> {
             if (verdict instanceof AuthResult.Unknown) {
                 ask(next + 1, client, answer);
             } else {
-                answer(AuthExchange.Reply.end(verdict), methods.get(next), client, answer);
+                admission.decide(AuthExchange.Reply.end(verdict), methods.get(next), client, policy(client), answer);
             }
         });
     }
@@ -184,99 +181,6 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
                     : AuthResult.refused(ReasonCode.NOT_AUTHORIZED);
         }
         return anonymous == AnonymousAccess.ALL ? AuthResult.accepted(null) : AuthResult.refused("");
-    }
-
-    /** @param provider the one that has decided, or null if none knows the client */
-    private void answer(
-            AuthExchange.Reply reply,
-            @Nullable AuthProvider provider,
-            AuthRequest client,
-            Consumer<AuthenticationStep> answer) {
-        if (reply.verdict() instanceof AuthResult.Accepted accepted) {
-            ClusterAccounts.User stored = storedUser(accepted.userName());
-            ClientIdentity subject = withStored(subject(client, accepted), stored);
-            Identity identity = provider == null && isOpen
-                    ? ReportedIdentity.unchecked(subject, client)
-                    : ReportedIdentity.verified(
-                            subject, client, provider == null ? "" : provider.nameFor(subject.userName()));
-            admit(reply, accepted, subject, stored, client, step -> answer.accept(step.withIdentity(identity)));
-        } else if (reply.verdict() instanceof AuthResult.Refused refused) {
-            String method = provider == null ? "" : provider.nameFor(client.userName());
-            answer.accept(AuthenticationStep.refused(refused.reason(), refused.why())
-                    .withIdentity(ReportedIdentity.refused(client, method)));
-        }
-    }
-
-    /** Applies bans and gets the permissions of an authenticated client. */
-    private void admit(
-            AuthExchange.Reply reply,
-            AuthResult.Accepted accepted,
-            ClientIdentity subject,
-            ClusterAccounts.@Nullable User stored,
-            AuthRequest client,
-            Consumer<AuthenticationStep> answer) {
-        if (claimsOtherUsersId(client, accepted)) {
-            answer.accept(AuthenticationStep.refused(
-                    ReasonCode.NOT_AUTHORIZED,
-                    "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires"));
-            return;
-        }
-        String user = accepted.userName() == null ? client.userName() : accepted.userName();
-        String ban = accounts.ban(subject.clientId(), user, subject.address());
-        if (ban != null) {
-            answer.accept(AuthenticationStep.refused(ReasonCode.BANNED, ban));
-            return;
-        }
-        Credential revocable = untilRevoked(accepted.credential(), subject, user, attributesOf(stored));
-        Credential credential = client.connect().will() == null
-                ? revocable
-                : new WillAcl.Identified(revocable, client.peer().listener(), subject);
-        access.ofListener(client.peer().listener()).permit(subject, permissions -> {
-            if (permissions == null) {
-                answer.accept(AuthenticationStep.refused(
-                        ReasonCode.SERVER_UNAVAILABLE,
-                        "the authorization service (access.http.url) did not return the client's rules"));
-            } else {
-                answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
-                        .identifiedBy(credential, sessionUser(accepted)));
-            }
-        });
-    }
-
-    /**
-     * Returns whether the client id comes from a user name that the credentials do not prove. A token or a SCRAM
-     * exchange names its user independently of the User Name in CONNECT.
-     */
-    private boolean claimsOtherUsersId(AuthRequest client, AuthResult.Accepted accepted) {
-        Policy policy = policy(client);
-        boolean isUnchecked = accepted.userName() == null && policy.anonymous() == AnonymousAccess.ALL;
-        return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(accepted.userName());
-    }
-
-    /** Extends a provider's credential, so that a ban or a change of the user's rules or attributes also revokes it. */
-    private Credential untilRevoked(
-            Credential credential, ClientIdentity client, @Nullable String user, Map<String, String> storedAttributes) {
-        return () -> {
-            String ban = accounts.ban(client.clientId(), user, client.address());
-            String reason = ban == null ? credential.revocation() : ban;
-            if (reason != null) {
-                return reason;
-            }
-            ClusterAccounts.User stored = storedUser(client.userName());
-            if (!Objects.equals(
-                    stored == null ? null : stored.rules(), client.attributes().get(ClientIdentity.RULES))) {
-                return "the user's ACL rules have changed";
-            }
-            return attributesOf(stored).equals(storedAttributes) ? null : "the user's attributes have changed";
-        };
-    }
-
-    private ClusterAccounts.@Nullable User storedUser(@Nullable String name) {
-        return name == null ? null : accounts.user(name);
-    }
-
-    private static Map<String, String> attributesOf(ClusterAccounts.@Nullable User stored) {
-        return stored == null ? Map.of() : stored.attributes();
     }
 
     /** Returns whether a client can connect to any listener without credentials. */
@@ -340,32 +244,12 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return access;
     }
 
-    private @Nullable String sessionUser(AuthResult.Accepted accepted) {
-        return bindsSessions ? Objects.requireNonNullElse(accepted.userName(), "") : null;
-    }
-
-    private static ClientIdentity subject(AuthRequest client, AuthResult.Accepted accepted) {
-        Map<String, String> attributes =
-                new HashMap<>(CertificateAttributes.of(client.peer().certificate()));
-        attributes.putAll(accepted.attributes());
-        return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
-    }
-
-    /** Returns the client with the current rules and attributes of its stored user, whichever method has accepted it. */
+    /**
+     * Returns the client with the current rules and attributes of its stored user, whichever method has accepted it. If
+     * its client id or user name has a tenant's prefix, the result is the identity within that tenant.
+     */
     public ClientIdentity withStoredRules(ClientIdentity client) {
-        return withStored(client, storedUser(client.userName()));
-    }
-
-    private static ClientIdentity withStored(ClientIdentity client, ClusterAccounts.@Nullable User stored) {
-        String rules = stored == null ? null : stored.rules();
-        if (Objects.equals(rules, client.attributes().get(ClientIdentity.RULES))
-                && attributesOf(stored).isEmpty()) {
-            return client;
-        }
-        Map<String, String> attributes = new HashMap<>(client.attributes());
-        attributes.putAll(attributesOf(stored));
-        attributes.compute(ClientIdentity.RULES, (name, previous) -> rules);
-        return new ClientIdentity(client.clientId(), client.userName(), client.address(), attributes);
+        return admission.withStoredRules(client);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures
@@ -386,7 +270,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     /** Returns a number that grows whenever credentials may have been revoked. */
     public int revision() {
-        return providers.stream().mapToInt(AuthProvider::revision).sum();
+        return providers.stream().mapToInt(AuthProvider::revision).sum() + tenancy.revision();
     }
 
     /** Reloads changed files. Thread-safe. */

@@ -6,6 +6,7 @@ import io.covey.auth.provider.AclAttribute;
 import io.covey.broker.spi.WillAuthorizer;
 import io.covey.connection.spi.Credential;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import io.vertx.core.json.JsonArray;
 import java.util.HashMap;
 import java.util.List;
@@ -53,19 +54,20 @@ public final class WillAcl implements WillAuthorizer {
         for (int i = FIRST_ATTRIBUTE; i < fields.size(); i += 2) {
             attributes.put(fields.getString(i), fields.getString(i + 1));
         }
+        String topic = Namespace.local(will.topic());
         AccessControl access = chain.access().ofListener(fields.getString(0));
         ClientIdentity client = new ClientIdentity(clientId, fields.getString(1), fields.getString(2), attributes);
         if (access.asksService(client)) {
             // A will must not depend on the service being up, so its decision at CONNECT stands.
-            Object rule = Map.of("permission", "allow", "action", "publish", "topic", "eq " + will.topic());
+            Object rule = Map.of("permission", "allow", "action", "publish", "topic", "eq " + topic);
             attributes.put(ClientIdentity.ACL, AclAttribute.object(List.of(rule)));
             client = new ClientIdentity(clientId, client.userName(), client.address(), attributes);
         }
         AtomicBoolean allowed = new AtomicBoolean();
         access.permit(
                 chain.withStoredRules(client),
-                permissions -> allowed.set(
-                        permissions != null && permissions.mayPublish(will.topic(), will.qos(), will.retain())));
+                permissions ->
+                        allowed.set(permissions != null && permissions.mayPublish(topic, will.qos(), will.retain())));
         return allowed.get();
     }
 }

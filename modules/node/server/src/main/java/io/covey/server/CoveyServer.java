@@ -4,9 +4,12 @@ import io.covey.access.AccessRules;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
 import io.covey.broker.spi.Authenticator;
+import io.covey.broker.tenant.TenantReport;
 import io.covey.config.MqttKeys;
+import io.covey.config.TenantKeys;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.cluster.Drain;
+import io.covey.observability.TenantMetrics;
 import io.covey.server.backend.ClockSkewMonitor;
 import io.covey.server.backend.NodeBackup;
 import io.covey.server.health.NodeHealth;
@@ -154,6 +157,7 @@ final class CoveyServer {
         });
         CertificateWatch.start(node.settings, opened, node.metrics, node.managementVertx);
         watchRevocations(chain);
+        watchTenants();
         node.managementVertx.setPeriodic(
                 Validations.POLL_MILLIS,
                 timer -> node.managementVertx.executeBlocking(Executors.callable(node.validations::poll)));
@@ -180,6 +184,7 @@ final class CoveyServer {
                 ? authenticator
                 : new FlappingThrottle(
                         takeovers,
+                        node.settings.auth().tenancy().isEnabled(),
                         node.metrics::recentTakeovers,
                         (seconds, task) ->
                                 node.managementVertx.setTimer(TimeUnit.SECONDS.toMillis(seconds), timer -> task.run()),
@@ -196,6 +201,20 @@ final class CoveyServer {
                     }
                 });
         node.managementVertx.setPeriodic(RevocationWatch.POLL_MILLIS, timer -> watch.poll());
+    }
+
+    private void watchTenants() {
+        if (node.settings.auth().tenancy().isEnabled()) {
+            TenantMetrics tenants = new TenantMetrics(
+                    this::tenantReport, () -> (int) node.limits.value(TenantKeys.METRICS_TENANTS.name()));
+            node.metrics.addTenants(tenants);
+            node.managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> tenants.logExhausted(System.nanoTime()));
+        }
+    }
+
+    private @Nullable TenantReport tenantReport() {
+        Node current = node.running.serving();
+        return current == null ? null : current.tenants();
     }
 
     private void watchClock() {

@@ -17,6 +17,7 @@ final class FlappingThrottle implements Authenticator {
     private static final int WAIT_SECONDS_MAX = 10;
 
     private final int perMinuteMax;
+    private final boolean hasTenants;
     private final ToIntFunction<String> takeovers;
     private final Timer timer;
     private final Consumer<Peer> onDelayed;
@@ -34,11 +35,13 @@ final class FlappingThrottle implements Authenticator {
      */
     FlappingThrottle(
             int perMinuteMax,
+            boolean hasTenants,
             ToIntFunction<String> takeovers,
             Timer timer,
             Consumer<Peer> onDelayed,
             Authenticator next) {
         this.perMinuteMax = perMinuteMax;
+        this.hasTenants = hasTenants;
         this.takeovers = takeovers;
         this.timer = timer;
         this.onDelayed = onDelayed;
@@ -47,12 +50,29 @@ final class FlappingThrottle implements Authenticator {
 
     @Override
     public void authenticate(Connect connect, Peer peer, Consumer<AuthenticationStep> answer) {
-        int excess = takeovers.applyAsInt(connect.clientId()) - perMinuteMax;
+        Runnable authenticate = () -> next.authenticate(connect, peer, answer);
+        if (!hasTenants) {
+            throttle(connect.clientId(), peer, authenticate, authenticate);
+            return;
+        }
+        // Only authentication reveals whose client id it is. It is repeated, since a ban may start during the delay.
+        next.authenticate(connect, peer, step -> {
+            if (step.reason().isError()) {
+                answer.accept(step);
+            } else {
+                String clientId = step.permissions().namespace().id(connect.clientId());
+                throttle(clientId, peer, () -> answer.accept(step), authenticate);
+            }
+        });
+    }
+
+    private void throttle(String clientId, Peer peer, Runnable immediately, Runnable delayed) {
+        int excess = takeovers.applyAsInt(clientId) - perMinuteMax;
         if (excess <= 0) {
-            next.authenticate(connect, peer, answer);
+            immediately.run();
         } else {
             onDelayed.accept(peer);
-            timer.after(Math.min(excess, WAIT_SECONDS_MAX), () -> next.authenticate(connect, peer, answer));
+            timer.after(Math.min(excess, WAIT_SECONDS_MAX), delayed);
         }
     }
 

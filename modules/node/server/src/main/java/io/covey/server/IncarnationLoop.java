@@ -100,6 +100,7 @@ final class IncarnationLoop implements Drain {
         current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));
         current.validateWith(node.validations::newValidator);
         node.running.use(current, loops.loops());
+        node.limits.limitTenants(current);
         node.sinks.sinks().attach(current);
         node.health.markJoining();
         node.backend.attach(current);

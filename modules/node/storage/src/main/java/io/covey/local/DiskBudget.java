@@ -1,14 +1,17 @@
 package io.covey.local;
 
+import io.covey.bucket.model.FairShare;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.protocol.pacing.LogThrottle;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -129,16 +132,38 @@ final class DiskBudget {
     }
 
     /**
-     * Selects what to evict. A queue that takes more than half of the limit goes first, so that it cannot push out the
-     * others. Then follow the sessions that have been offline longest, and last the largest connected queues.
+     * Selects what to evict, only from the tenants above their fair share. Within a tenant, a queue that takes more than
+     * half of the limit goes first, so that it cannot push out the others. Then follow the sessions that have been
+     * offline longest, and last the largest connected queues.
      *
      * @param allowedBytes the most that may be evicted
      */
     List<Victim> victims(long bytes, long allowedBytes, List<Queue> all) {
-        long bytesMax = bytesMax();
         // Sinks and dead letters have budgets of their own, which are below the limit.
         List<Queue> queues = all.stream().filter(Queue::isEvictable).toList();
-        long excess = Math.min(allowedBytes, bytes - bytesMax / 100 * EVICT_TO_PERCENT);
+        long excess = Math.min(allowedBytes, bytes - bytesMax() / 100 * EVICT_TO_PERCENT);
+        // The queues without a tenant together count as one tenant.
+        Collection<List<Queue>> tenants = queues.stream()
+                .collect(Collectors.groupingBy(
+                        queue -> Namespace.tenantOf(queue.summary.queue().name()), TreeMap::new, Collectors.toList()))
+                .values();
+        if (tenants.size() < 2) {
+            return victimsAmong(queues, excess);
+        }
+        long share = FairShare.of(tenants.stream().mapToLong(DiskBudget::storedBytes), storedBytes(queues) - excess);
+        return tenants.stream()
+                .filter(own -> storedBytes(own) > share)
+                .flatMap(own -> victimsAmong(own, storedBytes(own) - share).stream())
+                .limit(VICTIMS_MAX)
+                .toList();
+    }
+
+    private static long storedBytes(List<Queue> queues) {
+        return queues.stream().mapToLong(Queue::storedBytes).sum();
+    }
+
+    private List<Victim> victimsAmong(List<Queue> queues, long excess) {
+        long bytesMax = bytesMax();
         List<Victim> huge = byOwner(queues).stream() // several if they share their messages
                 .flatMap(parts -> victimsAbove(bytesMax / 2, excess, parts))
                 .limit(VICTIMS_MAX)

@@ -76,6 +76,19 @@ class DiskBudgetTest {
     }
 
     @Test
+    void onlyTenantsAboveTheirFairShareAreEvicted() { // [tenant isolation]
+        List<DiskBudget.Queue> queues = List.of(
+                queue("oldest", 1, 1_000),
+                queue("$tenants/modest/old", 2, 2_000),
+                queue("$tenants/greedy/a", 3, 3_600),
+                queue("$tenants/greedy/b", 4, 3_600));
+
+        assertThat(budget.victims(10_200, Long.MAX_VALUE, queues))
+                .extracting(victim -> victim.queue().name())
+                .containsExactly("$tenants/greedy/a");
+    }
+
+    @Test
     void theQueueOfASinkIsNeverEvicted() {
         List<DiskBudget.Queue> queues = List.of(queue("$sink/a/0", 1, 9_000), queue("session", 2, 1_100));
 

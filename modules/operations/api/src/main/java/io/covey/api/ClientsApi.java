@@ -73,7 +73,9 @@ public final class ClientsApi {
             @Doc("only clients that have been offline for at least this many seconds")
                     @Range(min = 0, max = 3_162_240_000L)
                     @Nullable
-                    Long awaySeconds) {}
+                    Long awaySeconds,
+            @Doc("only the clients of this tenant; clientId then applies to the id without its prefix") @Nullable
+                    String tenant) {}
 
     /** The request of {@link #LIST}. */
     public record ClientQuery(

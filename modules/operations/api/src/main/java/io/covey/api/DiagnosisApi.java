@@ -81,14 +81,16 @@ public final class DiagnosisApi {
     /** The request of {@link #EXPLAIN}. */
     public record ExplainQuery(
             @Doc("the client id") String client,
-            @Doc("a Topic Name that the client should receive") @Nullable String topic) {}
+            @Doc("a Topic Name that the client should receive") @Nullable String topic,
+            @Doc("the tenant, whose prefix is added to client and topic") @Nullable String tenant) {}
 
     /** The request of {@link #EXPLAIN_PAYLOAD}. */
     @Body
     public record PayloadTrial(
             @Doc("the client id, which conditions see as the publisher") String client,
             @Doc("a Topic Name") String topic,
-            @Doc("the payload as text; it is validated as a QoS 1 message without properties") String payload) {}
+            @Doc("the payload as text; it is validated as a QoS 1 message without properties") String payload,
+            @Doc("the tenant, whose prefix is added to client and topic") @Nullable String tenant) {}
 
     /** The response of {@link #EXPLAIN}. */
     public record Explanation(
@@ -113,6 +115,7 @@ public final class DiagnosisApi {
             @Doc("only this client id, as publisher or subscriber") @Nullable String client,
             @Doc("only topics that match this Topic Filter") @Nullable String topic,
             @Doc("only clients whose address has this prefix") @Nullable String address,
+            @Doc("only this tenant, whose prefix is added to client and topic") @Nullable String tenant,
             @Doc("the duration of the stream in seconds") @Range(min = 1, max = 3_600) @Default("60") int seconds,
             @Doc("events for server-sent events, or lines to download newline-delimited JSON")
                     @OneOf({"events", "lines"})

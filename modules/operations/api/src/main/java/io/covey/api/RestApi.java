@@ -21,10 +21,11 @@ public final class RestApi {
                     TokensApi.class),
             section(
                     "Clients",
-                    "Clients, sessions and diagnosis",
+                    "Clients, sessions, tenants and diagnosis",
                     ClientsApi.class,
                     DiagnosisApi.class,
-                    SessionsApi.class),
+                    SessionsApi.class,
+                    TenantsApi.class),
             section(
                     "Messages",
                     "Topics and messages",

@@ -18,6 +18,7 @@ import io.covey.cli.operator.RolesCommand;
 import io.covey.cli.operator.SessionsCommand;
 import io.covey.cli.operator.SinksCommand;
 import io.covey.cli.operator.StatusCommands;
+import io.covey.cli.operator.TenantsCommand;
 import io.covey.cli.operator.TokensCommand;
 import io.covey.cli.operator.TopicCommands;
 import io.covey.cli.operator.UsersCommand;
@@ -92,6 +93,7 @@ public final class Main {
             BanCommand.class,
             DelayedPublishCommand.class,
             TokensCommand.class,
+            TenantsCommand.class,
             ValidationsCommand.class,
             AuditCommand.class,
             StatusCommands.ExportCommand.class,

@@ -7,6 +7,7 @@ import io.covey.bucket.model.ClientEvent;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Utf8;
+import io.covey.protocol.topic.Namespace;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
@@ -19,14 +20,21 @@ final class EventJson {
 
     private final StringBuilder out = new StringBuilder(512);
 
-    private EventJson() {}
+    private final String tenant;
+
+    private EventJson(String tenant) {
+        this.tenant = tenant;
+    }
 
     /** @param system whether to add the fields that EMQX has only under {@code $SYS/} */
     static byte[] of(ClientEvent event, boolean system) {
-        EventJson json = new EventJson();
+        EventJson json = new EventJson(Namespace.tenantOf(event.clientId()));
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
-        json.text("clientid", event.clientId());
+        json.localName("clientid", event.clientId());
+        if (!json.tenant.isEmpty()) {
+            json.text("tenant", json.tenant);
+        }
         json.identity(client == null ? Identity.NONE : Identity.decode(client.identity()));
         json.text("peername", client == null ? null : client.peerAddress());
         json.text("peerhost", client == null ? null : host(client.peerAddress()));
@@ -68,17 +76,17 @@ final class EventJson {
             connection(event.client());
             value("disconnected_at", event.timeMillis());
         } else if (detail instanceof ClientEvent.Subscribed added) {
-            text("topic", added.filter());
+            localName("topic", added.filter());
             value("qos", added.qos().value());
         } else if (detail instanceof ClientEvent.Unsubscribed removed) {
-            text("topic", removed.filter());
+            localName("topic", removed.filter());
             value("qos", removed.qos().value());
         } else if (detail instanceof ClientEvent.Expired expired) {
             value("expiry_interval", expired.expirySeconds());
             value("disconnected_at", expired.disconnectedAtMillis());
         } else if (detail instanceof ClientEvent.Dropped dropped) {
             text("reason", dropped.reason());
-            text("topic", dropped.topic());
+            localName("topic", dropped.topic());
             value("count", dropped.count());
         } else {
             unrouted((ClientEvent.Unrouted) detail);
@@ -108,7 +116,7 @@ final class EventJson {
         Message message = unrouted.message();
         byte[] payload = message.payload();
         text("reason", "no_subscribers");
-        text("topic", message.topic());
+        localName("topic", message.topic());
         value("count", 1);
         value("qos", message.qos().value());
         name("flags")
@@ -162,6 +170,11 @@ final class EventJson {
     /** Writes a number, a boolean or null. */
     private void value(String name, @Nullable Object value) {
         name(name).append(value);
+    }
+
+    /** Writes a client id or a topic as the event's client knows it. */
+    private void localName(String name, String scoped) {
+        text(name, tenant.isEmpty() ? scoped : Namespace.local(scoped));
     }
 
     /** Writes a string, or null if it is empty. */

@@ -24,6 +24,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
+import io.covey.protocol.topic.Namespace;
 import java.util.List;
 
 /**
@@ -114,7 +115,8 @@ public final class EventPublisher implements Publication.Owner {
     private boolean start(ClientEvent event, boolean system) {
         EventKind kind = event.detail().kind();
         String node = event.node().isEmpty() ? UNKNOWN_NODE : event.node();
-        String topic = system ? EventTopics.systemTopic(kind, node, event.clientId()) : kind.topic();
+        String local = system ? EventTopics.systemTopic(kind, node, Namespace.local(event.clientId())) : kind.topic();
+        String topic = Namespace.containing(event.clientId()).topic(local); // [tenant isolation]
 
         byte[] json = EventJson.of(event, system);
         Message message =

@@ -51,7 +51,8 @@ public final class NodeMessageCodec {
         QUEUE_LOADED,
         LOANS,
         ROUTE_PAGE_REQUEST,
-        ROUTE_PAGE_RESPONSE;
+        ROUTE_PAGE_RESPONSE,
+        TENANT_LOADS;
 
         private static final Kind[] VALUES = values();
 
@@ -109,6 +110,11 @@ public final class NodeMessageCodec {
             out.varLong(question.number()).blob(question.text());
         } else if (message instanceof ShardMessage.RpcResponse reply) {
             kind(Kind.REPLY, out).varLong(reply.number()).i64(reply.from()).blob(reply.text());
+        } else if (message instanceof ShardMessage.TenantLoads report) {
+            ListCodec.write(
+                    report.loads(),
+                    TenantLoad::write,
+                    kind(Kind.TENANT_LOADS, out).i64(report.from()));
         } else if (message instanceof ShardMessage.NodeStatistics statistics) {
             kind(Kind.FIGURES, out).i64(statistics.from());
             ListCodec.write(LongStream.of(statistics.values()).boxed().toList(), ByteWriter::varLong, out);
@@ -257,6 +263,7 @@ public final class NodeMessageCodec {
                 new ShardMessage.ConnectionReply(in.varLong(), in.bool() ? LiveConnection.read(in) : null);
             case QUESTION -> new ShardMessage.RpcRequest(ShardAddress.read(in), in.varLong(), in.blob());
             case REPLY -> new ShardMessage.RpcResponse(in.varLong(), in.i64(), in.blob());
+            case TENANT_LOADS -> new ShardMessage.TenantLoads(in.i64(), ListCodec.read(in, TenantLoad::read));
             case FIGURES ->
                 new ShardMessage.NodeStatistics(
                         in.i64(),

@@ -87,6 +87,9 @@ public sealed interface ShardMessage extends NodeMessage {
     /** A node's response to the {@link RpcRequest} with this number. The array must not be modified. */
     record RpcResponse(long number, long from, byte[] text) implements ShardMessage {}
 
+    /** What the tenants use on a node's shards. A lost message does not matter, since the next one replaces it. */
+    record TenantLoads(long from, List<TenantLoad> loads) implements ShardMessage {}
+
     /** A node's statistics, for the cluster totals. The array must not be modified. */
     record NodeStatistics(long from, long[] values) implements ShardMessage {}
 }

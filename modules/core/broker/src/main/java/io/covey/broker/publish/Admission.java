@@ -9,6 +9,9 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
+import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReport;
@@ -26,6 +29,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.packet.Publish;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +47,15 @@ public final class Admission {
 
     private final NodeState state;
     private final ShardLimits limits;
+    private final ShardTenants tenants;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
     private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
     private volatile @Nullable MessageValidator validator;
 
-    public Admission(NodeState state, ShardLimits limits, BrokerEvents events, ActiveTracer tracing) {
+    public Admission(
+            NodeState state, ShardLimits limits, ShardTenants tenants, BrokerEvents events, ActiveTracer tracing) {
+        this.tenants = tenants;
         this.state = state;
         this.limits = limits;
         this.events = events;
@@ -89,17 +96,32 @@ public final class Admission {
         if (tracer != null) {
             tracer.received(connection.name(), message);
         }
+        LocalTenant tenant = tenants.of(message.topic());
+        if (tenant != null && Namespace.isScoped(publication.publisher)) {
+            publication.uncharged = tenant;
+        }
         if (!source.isApi() && state.isBridgeLoop(message)) {
             publication.returned = true;
             events.lost(DropReport.of(publication.publisher, DropReport.Cause.BRIDGE_LOOP, 0, message));
             drop(publication, DropReason.BRIDGE_LOOP);
         } else if (message.qos() != QoS.AT_MOST_ONCE && state.storageFull()) {
             publication.refused = QuotaReason.STORAGE;
+        } else if (tenant != null && mayBeQueued(publication) && tenant.isQueueFull(publication.isDelayed())) {
+            publication.refused = QuotaReason.TENANT;
+            tenant.enforce(TenantResource.QUEUED_BYTES);
         } else if (!publication.isDelayed()) {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
         return publication;
+    }
+
+    /** Returns whether a message counts towards its tenant's queued bytes. Deleting a retained message always works. */
+    private boolean mayBeQueued(Publication publication) {
+        return publication.isDelayed()
+                || (!isDeletion(publication.message)
+                        && (publication.message.qos() != QoS.AT_MOST_ONCE
+                                || limits.sessionSettings().extensions().queuesQos0()));
     }
 
     /** Rejects a connection's publish without validating it. */
@@ -270,6 +292,9 @@ public final class Admission {
     private static @Nullable Violation checkSyntax(Message message) {
         if (!TopicFilters.isValidName(message.topic())) {
             return invalidTopic("Topic Name");
+        }
+        if (Namespace.isScoped(message.topic()) && !Namespace.isWellFormed(message.topic())) {
+            return new Violation(ReasonCode.TOPIC_NAME_INVALID, PublishChecks.EXPECTED_OF_TENANT);
         }
         List<Properties.Entry> entries = message.properties().entries();
         for (int i = 0; i < entries.size(); i++) {

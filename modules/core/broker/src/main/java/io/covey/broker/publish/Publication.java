@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
@@ -40,6 +41,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The connection's next queued publication on this topic. Used only by {@link PipelinedRetainedWrites}. */
     @Nullable
     Publication nextOfTopic;
+
+    /** The tenant whose rates must still allow this publish, or null. */
+    @Nullable
+    LocalTenant uncharged;
 
     /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
     boolean resent;

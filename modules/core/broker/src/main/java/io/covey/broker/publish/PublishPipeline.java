@@ -10,11 +10,13 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
+import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * bucket has confirmed it.
  */
 public final class PublishPipeline implements PublishHandler, Publication.Owner { // [MQTT-4.6.0-5..6]
+
+    private static final Violation TENANT_QUOTA = Violation.retryable("the tenant has reached its quota");
 
     private final SessionHandle session;
     private final Publisher connection;
@@ -72,6 +76,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private boolean starting;
 
     private boolean channelled;
+
+    /** Whether the connection has closed while its tenant's rate delayed a publish. */
+    private boolean overRate;
 
     /** The temporary rejection after which this publisher reconnects and resends all unacknowledged messages, or null. */
     private @Nullable Violation awaitingResend;
@@ -192,6 +199,8 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         Violation violation = publication.violation;
         if (violation != null && violation.isRetryable() && resendable && responses.reconnectsToRetry()) {
             awaitingResend = violation;
+        } else if (publication.refused == QuotaReason.TENANT && resendable && responses.reconnectsToRetry()) {
+            awaitingResend = TENANT_QUOTA;
         }
         return publication;
     }
@@ -271,6 +280,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (behindWills && wills.blocks(session, publication.message.topic())) {
             return false;
         }
+        if (publication.uncharged != null && !charge(publication, publication.uncharged)) {
+            return false;
+        }
         if (publication.refused == null && publication.awaitsRetaining()) {
             fanOut.retain(publication);
             return false;
@@ -298,6 +310,22 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (congested != null) {
             connection.pause(congested);
         }
+        return true;
+    }
+
+    /** Applies the tenant's rates. Returns false if the publish has to wait. */
+    private boolean charge(Publication publication, LocalTenant tenant) {
+        BackPressureSource throttle = overRate ? null : tenant.tryPublish(publication.message);
+        if (throttle != null && session.isOpen()) {
+            connection.pause(throttle);
+            return false;
+        }
+        // A closed connection must not keep its successor waiting, and its later publishes must not overtake this one.
+        overRate |= throttle != null;
+        if (overRate) {
+            publication.refused = QuotaReason.TENANT;
+        }
+        publication.uncharged = null;
         return true;
     }
 

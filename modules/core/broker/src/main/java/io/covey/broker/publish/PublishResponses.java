@@ -115,6 +115,9 @@ final class PublishResponses {
         }
         discard(publication);
         if (publication.violation == null) {
+            if (refused == QuotaReason.TENANT && session.isOpen()) {
+                connection.explainRejection(publication.token, "the tenant has reached its quota of stored bytes");
+            }
             connection.published(publication.token, reason);
         } else {
             reject(publication, publication.violation);

@@ -11,6 +11,7 @@ import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugTopics;
 import org.jspecify.annotations.Nullable;
 
@@ -54,11 +55,12 @@ public final class SparkplugCertificates {
         }
         Message original = birth.message;
         // An empty payload is no birth, and would delete the certificate.
-        if (!SparkplugTopics.isBirth(original.topic()) || original.payload().length == 0) {
+        String topic = Namespace.local(original.topic());
+        if (!SparkplugTopics.isBirth(topic) || original.payload().length == 0) {
             return;
         }
         Message certificate = new Message(
-                SparkplugTopics.CERTIFICATES + original.topic(),
+                Namespace.containing(original.topic()).topic(SparkplugTopics.CERTIFICATES + topic),
                 original.payload(),
                 original.qos(),
                 true, // [tck-id-conformance-mqtt-aware-nbirth-mqtt-retain]

@@ -3,9 +3,13 @@ package io.covey.broker.retained;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
+import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +29,7 @@ public final class RetainedWrites {
 
     private final ShardStatus status;
     private final Lanes lanes;
+    private final ShardTenants tenants;
     private final Partition[] partitions;
 
     private record Held(Result.RetainedStored result, Consumer<? super Result.RetainedStored> handler) {}
@@ -80,7 +85,8 @@ public final class RetainedWrites {
         }
     }
 
-    public RetainedWrites(ShardStatus status, Lanes lanes) {
+    public RetainedWrites(ShardStatus status, Lanes lanes, ShardTenants tenants) {
+        this.tenants = tenants;
         this.status = status;
         this.lanes = lanes;
         this.partitions = new Partition[lanes.count()];
@@ -91,9 +97,14 @@ public final class RetainedWrites {
     public void store(
             Message message, @Nullable DeduplicationId origin, Consumer<? super Result.RetainedStored> handler) {
         Partition partition = partitions[lanes.partitionOfTopic(message.topic())];
-        partition.lane.submit(
-                new Command.StoreRetained(message, origin),
-                true,
-                result -> partition.stored((Result.RetainedStored) result, handler));
+        LocalTenant tenant = tenants.of(message.topic());
+        boolean atQuota = tenant != null && tenant.isRetainedFull();
+        partition.lane.submit(new Command.StoreRetained(message, origin, atQuota), true, result -> {
+            Result.RetainedStored stored = (Result.RetainedStored) result;
+            if (tenant != null && stored.refused() == QuotaReason.TENANT) {
+                tenant.enforce(TenantResource.RETAINED_BYTES);
+            }
+            partition.stored(stored, handler);
+        });
     }
 }

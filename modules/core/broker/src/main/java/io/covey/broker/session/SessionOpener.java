@@ -7,6 +7,9 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.takeover.SessionOwnership;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
+import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
@@ -43,6 +46,7 @@ public final class SessionOpener {
     private final ShardStatus status;
     private final Lanes lanes;
     private final SessionOwnership<ShardConnection> ownership;
+    private final ShardTenants tenants;
     private final WireOutput output;
     private final Connection connection;
     /** Null once the client is authenticated, unless it may send AUTH, which most never do. */
@@ -71,6 +75,7 @@ public final class SessionOpener {
             ShardStatus status,
             Lanes lanes,
             SessionOwnership<ShardConnection> ownership,
+            ShardTenants tenants,
             Authenticator authenticator,
             WireOutput output,
             Connection connection) {
@@ -81,6 +86,7 @@ public final class SessionOpener {
         this.status = status;
         this.lanes = lanes;
         this.ownership = ownership;
+        this.tenants = tenants;
         this.output = output;
         this.connection = connection;
         this.authentication = new ConnectionAuthentication(authenticator, loop, output, this::authenticated);
@@ -205,6 +211,51 @@ public final class SessionOpener {
             loop.atEndOfTurn(() -> refuse(reason));
             return;
         }
+        LocalTenant tenant = tenants.of(request.clientId());
+        if (tenant == null) {
+            open(request);
+        } else {
+            openWithinQuota(request, tenant);
+        }
+    }
+
+    private void openWithinQuota(OpenRequest request, LocalTenant tenant) {
+        if (!status.hasFormat(FormatVersion.TENANTS)) {
+            refusal = "tenants need format version " + FormatVersion.TENANTS + "; complete the upgrade";
+            loop.atEndOfTurn(() -> refuse(ReasonCode.SERVER_UNAVAILABLE));
+            return;
+        }
+        output.useLocalTopics();
+        TenantResource exceeded = tenant.exceededByConnection(request.persistent());
+        if (exceeded == null) {
+            tenant.connected(request.persistent());
+            open(request);
+            return;
+        }
+        answerWithin(MILLIS_MAX);
+        client.lane().submit(new Command.DescribeSession(request.clientId()), true, result -> {
+            // A client that already has its session or a connection may always return.
+            Result.SessionDescription existing = ((Result.SessionDescribed) result).session();
+            LocalTenant current = Objects.requireNonNull(tenants.of(request.clientId()));
+            if (existing == null || (exceeded == TenantResource.SESSIONS && existing.expirySeconds() == 0)) {
+                refusal = current.enforce(exceeded);
+                refuse(ReasonCode.QUOTA_EXCEEDED);
+            } else if (status.mayServe() && connection.wantsSession()) {
+                current.connected(false);
+                open(request);
+            }
+        });
+    }
+
+    /** Frees the connection's part of its tenant's quota. */
+    void closed() {
+        LocalTenant tenant = tenants.of(client.clientId());
+        if (tenant != null) {
+            tenant.disconnected();
+        }
+    }
+
+    private void open(OpenRequest request) {
         client.beginOpening();
         if (!authentication().mayContinue()) {
             authentication = null;

@@ -343,6 +343,7 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         departure = leaving;
         phase = Phase.DRAINING;
         receiver.progress.moved();
+        opening.closed();
         leaving.begin();
         return leaving;
     }

@@ -13,6 +13,7 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.connection.spi.PacketOutput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.topic.Namespace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class WireOutput implements PacketOutput {
     private boolean paused;
     private boolean reads = true;
     private boolean closed;
+    private boolean hasTenant;
     private long publishesSent;
 
     WireOutput(ObservedClient client, ClientConnection wire, BrokerEvents events, DeliveryProgress progress) {
@@ -60,9 +62,18 @@ public final class WireOutput implements PacketOutput {
                 tracer.sent(client.name(), delivery, packetId, dup);
             }
             publishesSent++;
-            wire.sendPublish(delivery, packetId, dup, topicAlias);
+            wire.sendPublish(hasTenant ? local(delivery) : delivery, packetId, dup, topicAlias);
         }
         progress.sent(delivery, dup);
+    }
+
+    /** Makes this output remove the tenant's prefix from all topics. */
+    void useLocalTopics() {
+        hasTenant = true;
+    }
+
+    private static Delivery local(Delivery scoped) {
+        return new Delivery(Namespace.local(scoped.message()), scoped.qos(), scoped.retain(), scoped.subscriptionIds());
     }
 
     long publishesSent() {

@@ -42,7 +42,9 @@ public enum DropReason {
     /** A delayed QoS 0 message that could not be stored, or a due one that a quota rejected until its retry timeout. */
     DELAYED_REJECTED,
     /** A message failed validation, and has no publisher that could be notified. */
-    INVALID;
+    INVALID,
+    /** A will or a QoS 0 message exceeded a quota of its tenant. */
+    TENANT_QUOTA;
 
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     public static DropReason of(QuotaReason quotaReason) {
@@ -50,6 +52,7 @@ public enum DropReason {
             case QUEUE, SESSIONS -> QUEUE_FULL;
             case BUCKET -> BUCKET_FULL;
             case NODE -> NODE_FULL;
+            case TENANT -> TENANT_QUOTA;
             case STORAGE -> STORAGE_FULL;
             case DELAYED_MESSAGES, UPGRADE -> DELAYED_REJECTED;
             case RETAINED_MESSAGES, RETAINED_BYTES -> RETAINED_FULL;

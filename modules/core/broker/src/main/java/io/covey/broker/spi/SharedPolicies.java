@@ -3,6 +3,7 @@ package io.covey.broker.spi;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.SharedStrategy;
+import io.covey.protocol.topic.Namespace;
 import java.util.Map;
 
 /**
@@ -24,8 +25,6 @@ public record SharedPolicies(
 
     public static final SharedPolicies ROUND_ROBIN = new SharedPolicies(SharedStrategy.ROUND_ROBIN, Map.of(), 30_000);
 
-    private static final int NAME_START = "$share/".length();
-
     public SharedPolicies {
         byName = Map.copyOf(byName);
     }
@@ -43,9 +42,7 @@ public record SharedPolicies(
 
     /** Returns the strategy for {@code $share/name/filter}. */
     public SharedStrategy strategy(String filter) {
-        return byName.isEmpty()
-                ? otherwise
-                : byName.getOrDefault(filter.substring(NAME_START, filter.indexOf('/', NAME_START)), otherwise);
+        return byName.isEmpty() ? otherwise : byName.getOrDefault(Namespace.shareName(filter), otherwise);
     }
 
     public SharedPolicy policy(String filter) {

@@ -5,6 +5,8 @@ import io.covey.broker.delivery.Receiver;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
@@ -36,6 +38,7 @@ public final class ShardSubscriptions {
     private final LocalSubscriptions<Receiver> subscriptions;
     private final LocalDelivery local;
     private final EventReports eventReports;
+    private final ShardTenants tenants;
     private final long transientBytesMax;
     private List<Runnable> awaitingRoutes = new ArrayList<>();
     private boolean announcing;
@@ -49,6 +52,7 @@ public final class ShardSubscriptions {
             LocalSubscriptions<Receiver> subscriptions,
             LocalDelivery local,
             EventReports eventReports,
+            ShardTenants tenants,
             long transientBytesMax) {
         this.self = self;
         this.loop = loop;
@@ -58,21 +62,27 @@ public final class ShardSubscriptions {
         this.subscriptions = subscriptions;
         this.local = local;
         this.eventReports = eventReports;
+        this.tenants = tenants;
         this.transientBytesMax = transientBytesMax;
     }
 
     /**
-     * Returns the subscriptions of a transient session that fit into the shard's memory, and logs the others. A
-     * persistent session's bucket has its own limit [bounded resources].
+     * Returns the subscriptions that are within the tenant's quota and, for a transient session, fit into the shard's
+     * memory. Logs the others. A persistent session's bucket has its own limit [bounded resources].
      */
     List<Subscription> withinLimit(SubscribingClient connection, List<Subscription> wanted) {
+        LocalTenant tenant = tenants.of(connection.clientId());
+        if (tenant == null && connection.persistent()) {
+            return wanted;
+        }
         List<Subscription> fitting = new ArrayList<>(wanted.size());
         long own = subscriptions.transientBytes(connection);
         long others = subscriptions.transientBytes() - own;
         for (Subscription each : wanted) {
             long added =
                     subscription(connection, each.filter()) == null ? LocalSubscriptions.bytesOf(each.filter()) : 0;
-            if (added == 0 || fits(own + added, others)) {
+            boolean hasMemory = connection.persistent() || fits(own + added, others);
+            if (added == 0 || (hasMemory && (tenant == null || tenant.trySubscribe()))) {
                 own += added;
                 fitting.add(each);
             } else {
@@ -96,6 +106,10 @@ public final class ShardSubscriptions {
         boolean existed = subscriptions.add(connection, subscription);
         if (!connection.persistent()) { // a persistent session's bucket records the event
             eventReports.subscribed(connection.session(), subscription);
+            LocalTenant tenant = existed ? null : tenants.of(connection.clientId());
+            if (tenant != null) {
+                tenant.subscribedTransient();
+            }
         }
         return existed;
     }
@@ -105,11 +119,20 @@ public final class ShardSubscriptions {
         if (!connection.persistent()) {
             eventReports.unsubscribing(connection.session(), subscription(connection, filter));
         }
-        return subscriptions.remove(connection, filter);
+        boolean existed = subscriptions.remove(connection, filter);
+        LocalTenant tenant = existed ? tenants.of(connection.clientId()) : null;
+        if (tenant != null) {
+            tenant.unsubscribed(1, connection.persistent());
+        }
+        return existed;
     }
 
     /** Removes the subscriptions of a closed connection, without client events. */
     void removeAll(Receiver connection) {
+        LocalTenant tenant = connection.persistent() ? null : tenants.of(connection.clientId());
+        if (tenant != null) {
+            tenant.unsubscribed(subscriptions(connection).size(), false);
+        }
         local.remove(connection);
     }
 

@@ -50,7 +50,7 @@ final class SubscribeFlow {
     private final int packetId;
     private final List<Subscription> requested;
 
-    /** The requested subscriptions that are within the shard's limit. */
+    /** The requested subscriptions that are within the shard's limit and the tenant's quota. */
     private List<Subscription> subscriptions;
     /** Releases the client's later publishes. */
     private Runnable active = () -> {};
@@ -145,7 +145,7 @@ final class SubscribeFlow {
         if (!connection.session().isOpen() && !connection.persistent()) {
             return; // the session has ended
         }
-        subscriptions = connection.persistent() ? requested : table.withinLimit(connection, requested);
+        subscriptions = table.withinLimit(connection, requested);
         awaitingRoutes = connection.persistent() ? 2 : 1;
         if (connection.session().isOpen()) {
             joinGroups(); // a disconnected client joins when it reconnects
@@ -200,7 +200,7 @@ final class SubscribeFlow {
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
-            connection.subscribed(packetId, Collections.nCopies(subscriptions.size(), ReasonCode.QUOTA_EXCEEDED));
+            connection.subscribed(packetId, Collections.nCopies(requested.size(), ReasonCode.QUOTA_EXCEEDED));
             owner.done(this);
         } else {
             connection.session().superseded();

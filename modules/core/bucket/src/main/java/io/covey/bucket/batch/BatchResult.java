@@ -80,6 +80,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     SINK_QUEUE_LIST,
                     RANKED,
                     RANKED_SLICE,
+                    TENANT_USAGES,
                     ADMIN_CHANGES -> NO_SESSION;
             case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
             case DONE,

@@ -108,6 +108,9 @@ public final class CommandCodec {
                 ((DelayedCommand.CancelMatching) command).query().write(out);
             case RANK -> RankedCodec.writeRank(out, (MaintenanceCommand.Rank) command);
             case RANK_SLICE -> RankedCodec.writeSlice(out, (MaintenanceCommand.RankSlice) command);
+            case READ_TENANTS -> out.i64(((MaintenanceCommand.ReadTenants) command).knownDigest());
+            case TRIM_TENANT -> MaintenanceCommandCodec.writeTrim(out, (MaintenanceCommand.TrimTenant) command);
+            case DELETE_TENANT -> out.string(((MaintenanceCommand.DeleteTenant) command).tenant());
             case PIN_QUEUE -> out.string(((MaintenanceCommand.PinQueue) command).clientId());
         };
     }
@@ -132,7 +135,9 @@ public final class CommandCodec {
             case RECEIVE_QOS2 -> new Command.ReceiveQos2(in.string(), in.varLong(), in.varInt());
             case RELEASE_QOS2 -> new Command.ReleaseQos2(in.string(), in.varLong(), in.varInt());
             case ADVANCE_WATERMARK -> new Command.AdvanceWatermark(in.string(), in.varLong(), in.varLong());
-            case STORE_RETAINED -> new Command.StoreRetained(Message.read(in), DeduplicationId.read(in));
+            case STORE_RETAINED ->
+                new Command.StoreRetained(
+                        Message.read(in), DeduplicationId.read(in), tag == CommandType.STORE_AT_QUOTA_TAG);
             case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
             case READ_ROUTES -> new Command.ReadRoutes();
             case READ_ROUTE_PAGE -> new MaintenanceCommand.ReadRoutePage(RouteRequest.read(in));
@@ -181,6 +186,9 @@ public final class CommandCodec {
             case CANCEL_MATCHING_DELAYED -> new DelayedCommand.CancelMatching(DelayedQuery.read(in));
             case RANK -> RankedCodec.readRank(in);
             case RANK_SLICE -> RankedCodec.readSlice(in);
+            case READ_TENANTS -> new MaintenanceCommand.ReadTenants(in.i64());
+            case TRIM_TENANT -> new MaintenanceCommand.TrimTenant(in.string(), in.varLong(), in.varLong());
+            case DELETE_TENANT -> new MaintenanceCommand.DeleteTenant(in.string());
             case PIN_QUEUE -> new MaintenanceCommand.PinQueue(in.string());
         };
     }
@@ -321,6 +329,9 @@ public final class CommandCodec {
         if (command instanceof Command.Subscribe subscribe
                 && subscribe.subscriptions().stream().anyMatch(Subscription::hasBrokerOptions)) {
             return CommandType.SUBSCRIBE_WITH_COPIES_TAG;
+        }
+        if (command instanceof Command.StoreRetained retain && retain.atQuota()) {
+            return CommandType.STORE_AT_QUOTA_TAG;
         }
         if (command instanceof SharedCommand.Join join && join.hasPolicy()) {
             return CommandType.JOIN_WITH_POLICY_TAG;

@@ -88,6 +88,10 @@ final class MaintenanceCommandCodec {
         return out.varLong(read.after()).i64(read.createdBeforeMillis());
     }
 
+    static ByteWriter writeTrim(ByteWriter out, MaintenanceCommand.TrimTenant trim) {
+        return out.string(trim.tenant()).varLong(trim.keptBytes()).varLong(trim.quota());
+    }
+
     static ByteWriter writeListPending(ByteWriter out, MaintenanceCommand.ListPendingSessions list) {
         list.shard().write(out);
         return out;

@@ -8,6 +8,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
@@ -56,6 +57,7 @@ public final class ResultCodec {
             case ROUTE_PAGE -> ((Result.RoutesRead) result).page().write(out);
             case ROUTE_LIST -> writeRouteList(out, (Result.RouteList) result);
             case RECONCILED -> writeReconciled(out, (Result.Reconciled) result);
+            case TENANT_USAGES -> writeTenants(out, (Result.TenantUsages) result);
             case WILL_PAGE -> writeWillPage(out, (Result.WillPage) result);
             case PENDING_SESSIONS -> writePendingSessions(out, (Result.PendingSessions) result);
             case TICK_RESULT -> writeTickResult(out, (Result.TickResult) result);
@@ -119,6 +121,7 @@ public final class ResultCodec {
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in, tag == ResultType.RECONCILED_WITH_WAITS_TAG);
+            case TENANT_USAGES -> new Result.TenantUsages(in.i64(), ListCodec.read(in, TenantUsage::read));
             case WILL_PAGE -> new Result.WillPage(ListCodec.read(in, OutboxEntry::read), in.varLong());
             case PENDING_SESSIONS -> new Result.PendingSessions(ListCodec.read(in, ByteReader::string), in.varInt());
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
@@ -239,6 +242,11 @@ public final class ResultCodec {
                         ? ListCodec.read(
                                 in, from -> new Result.Reconciled.Waiting(from.string(), DeliveryWait.read(from)))
                         : List.of());
+    }
+
+    private static ByteWriter writeTenants(ByteWriter out, Result.TenantUsages usages) {
+        ListCodec.write(usages.tenants(), TenantUsage::write, out.i64(usages.digest()));
+        return out;
     }
 
     private static ByteWriter writeWillPage(ByteWriter out, Result.WillPage page) {

@@ -32,7 +32,8 @@ public record QueuePart(
         QUEUE_MESSAGES(DropReport.Cause.QUEUE_MESSAGES),
         QUEUE_BYTES(DropReport.Cause.QUEUE_BYTES),
         EVICTED(DropReport.Cause.EVICTED_FOR_DISK),
-        UNREADABLE(DropReport.Cause.UNREADABLE);
+        UNREADABLE(DropReport.Cause.UNREADABLE),
+        TENANT_QUOTA(DropReport.Cause.TENANT_QUOTA);
 
         private final DropReport.Cause cause;
 

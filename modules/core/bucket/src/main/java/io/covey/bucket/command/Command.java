@@ -413,7 +413,12 @@ public sealed interface Command {
     }
 
     /** Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. */
-    record StoreRetained(Message message, @Nullable DeduplicationId origin) implements Command {
+    record StoreRetained(Message message, @Nullable DeduplicationId origin, boolean atQuota) implements Command {
+        /** Creates the command for a topic whose tenant, if any, is below its quota of retained bytes. */
+        public StoreRetained(Message message, @Nullable DeduplicationId origin) {
+            this(message, origin, false);
+        }
+
         @Override
         public long sizeBytes() {
             return BYTES + message.sizeBytes();

@@ -70,7 +70,10 @@ public enum CommandType {
     LIST_SINK_QUEUES(107),
     READ_ADMIN_CHANGES(108),
     RANK(109),
-    RANK_SLICE(115);
+    RANK_SLICE(115),
+    READ_TENANTS(116),
+    TRIM_TENANT(117),
+    DELETE_TENANT(118);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
     public static final int OPEN_WITH_QUEUE_LIMITS_TAG = 22;
@@ -96,6 +99,9 @@ public enum CommandType {
     /** The tag of a {@link #REPORT_PROGRESS} command that also carries the connection's epoch. */
     public static final int PROGRESS_WITH_EPOCH_TAG = 74;
 
+    /** The tag of a {@link #STORE_RETAINED} command whose tenant is at its quota. */
+    public static final int STORE_AT_QUOTA_TAG = 119;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -108,6 +114,7 @@ public enum CommandType {
         register(CLOSE_WITH_REASON_TAG, CLOSE_SESSION);
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(JOIN_WITH_POLICY_TAG, JOIN);
+        register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
         register(ORDERED_TRANSFER_TAG, TRANSFER_TO_SESSION);
         register(PROGRESS_WITH_EPOCH_TAG, REPORT_PROGRESS);
     }

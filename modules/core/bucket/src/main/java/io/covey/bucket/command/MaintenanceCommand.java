@@ -386,6 +386,55 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Reads the usage of all tenants, unless it still has this digest. Returns {@link Result.TenantUsages}.
+     */
+    record ReadTenants(long knownDigest) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.READ_TENANTS;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+    }
+
+    /**
+     * Evicts the oldest messages of a tenant's largest queues, until it has at most {@code keptBytes} in this bucket.
+     * The work per command is bounded. Returns {@link Result.MessagesDropped}, without those on disk, which follow.
+     *
+     * @param quota the tenant's quota in the whole cluster, for the log
+     */
+    record TrimTenant(String tenant, long keptBytes, long quota) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.TRIM_TENANT;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return false;
+        }
+    }
+
+    /**
+     * Deletes some of a tenant's offline sessions, delayed messages and retained messages. Returns
+     * {@link Result.SessionsDeleted}, which also counts the messages, and says whether the tenant has data left.
+     */
+    record DeleteTenant(String tenant) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.DELETE_TENANT;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return false;
+        }
+    }
+
     /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
     boolean isQuery();
 

@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
@@ -410,6 +411,14 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.WILL_PAGE;
+        }
+    }
+
+    /** The result of {@link MaintenanceCommand.ReadTenants}. The list is empty if the digest is the known one. */
+    record TenantUsages(long digest, List<TenantUsage> tenants) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.TENANT_USAGES;
         }
     }
 

@@ -8,6 +8,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.MemoryShare;
@@ -19,6 +20,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +95,7 @@ public final class DelayedStore {
     private void put(DelayedKey key, DelayedMessage delayed) {
         messages.put(key, delayed);
         bytes += delayed.bytes();
+        memoryAccount.tenants().addFor(delayed.message().topic(), TenantLedger.Item.DELAYED_BYTES, delayed.bytes());
         memoryAccount.add(delayed.bytes());
         memoryAccount.holdPayload(delayed.message());
     }
@@ -100,6 +103,7 @@ public final class DelayedStore {
     private void remove(DelayedKey key) {
         DelayedMessage delayed = Objects.requireNonNull(messages.remove(key));
         bytes -= delayed.bytes();
+        memoryAccount.tenants().addFor(delayed.message().topic(), TenantLedger.Item.DELAYED_BYTES, -delayed.bytes());
         memoryAccount.add(-delayed.bytes());
         memoryAccount.releasePayload(delayed.message());
     }
@@ -113,6 +117,17 @@ public final class DelayedStore {
                 .filter(entry -> query.includes(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList());
+    }
+
+    /** Deletes at most {@code max} messages for a tenant's topics, and returns their number. */
+    public int deleteOf(Namespace tenant, int max) {
+        List<DelayedKey> keys = messages.entrySet().stream()
+                .filter(entry -> tenant.owns(entry.getValue().message().topic()))
+                .limit(max)
+                .map(Map.Entry::getKey)
+                .toList();
+        keys.forEach(this::remove);
+        return keys.size();
     }
 
     private Result cancel(List<DelayedKey> keys) {

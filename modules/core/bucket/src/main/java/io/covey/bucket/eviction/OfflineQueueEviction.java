@@ -3,17 +3,24 @@ package io.covey.bucket.eviction;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FairShare;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /**
  * Frees memory by evicting queued messages of offline sessions. The session that has been offline longest is evicted
- * first, oldest message first. Shared Subscription groups without a connected member come last.
+ * first, oldest message first. Shared Subscription groups without a connected member come last. Tenants
+ * above their fair share of the bucket go before all others.
  */
 public final class OfflineQueueEviction {
     /** The maximum number of entries evicted per call, which keeps a call to a few milliseconds. */
@@ -21,6 +28,8 @@ public final class OfflineQueueEviction {
 
     private static final Comparator<SessionState> LONGEST_OFFLINE =
             Comparator.comparingLong(SessionState::disconnectedAtMillis).thenComparingLong(SessionState::incarnation);
+
+    private static final TenantLedger.Item QUEUED = TenantLedger.Item.QUEUED_BYTES;
 
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
@@ -59,12 +68,39 @@ public final class OfflineQueueEviction {
         boolean forBucket = memoryAccount.bytes() > bucketMax / 100 * 80;
         DropReport.Cause cause = forBucket ? DropReport.Cause.EVICTED_FOR_BUCKET : DropReport.Cause.EVICTED_FOR_NODE;
         long limit = forBucket ? bucketMax : 0;
+        List<SessionState> offline = offlineSessions();
+        if (memoryAccount.tenants().isEmpty() || !memoryAccount.hasFormat(FormatVersion.TENANTS)) {
+            return evict(offline, queue -> true, until, cause, limit);
+        }
+        // The queues without a tenant together count as one tenant.
+        TenantLedger tenants = memoryAccount.tenants();
+        long ofTenants = tenants.all(QUEUED).sum();
+        long share = FairShare.of(
+                LongStream.concat(tenants.all(QUEUED), LongStream.of(memoryAccount.queuedBytes() - ofTenants)),
+                memoryAccount.queuedBytes() - bytes);
+        boolean isGlobalAbove = memoryAccount.queuedBytes() - ofTenants > share;
+        int above = evict(
+                offline,
+                queue -> queue.tenant().isEmpty() ? isGlobalAbove : tenants.get(queue.tenant(), QUEUED) > share,
+                until,
+                cause,
+                limit);
+        return above > 0 ? above : evict(offline, queue -> true, until, cause, limit);
+    }
+
+    private int evict(
+            List<SessionState> offline,
+            Predicate<SpillableQueue> isEligible,
+            long until,
+            DropReport.Cause cause,
+            long limit) {
         int all = 0;
-        for (SessionState session : offlineSessions()) {
+        for (SessionState session : offline) {
             DurableState durable = session.durable();
             int dropped = 0;
             while (durable != null
                     && mayDrop(until, all + dropped)
+                    && isEligible.test(durable.queue())
                     && durable.queue().dropOldestWaiting(cause, limit)) {
                 dropped++;
             }
@@ -75,7 +111,10 @@ public final class OfflineQueueEviction {
         }
         for (GroupBacklog group : groups.backlogs()) {
             int dropped = 0;
-            while (mayDrop(until, all + dropped) && group.owner().isOffline() && group.dropOldest(cause, limit)) {
+            while (mayDrop(until, all + dropped)
+                    && isEligible.test(group)
+                    && group.owner().isOffline()
+                    && group.dropOldest(cause, limit)) {
                 dropped++;
             }
             if (dropped > 0) {

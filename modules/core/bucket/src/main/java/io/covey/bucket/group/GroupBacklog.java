@@ -15,6 +15,7 @@ import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import java.util.BitSet;
 import java.util.Objects;
 
@@ -27,6 +28,7 @@ public final class GroupBacklog implements SpillableQueue {
 
     private final QueueName name;
     private final MemoryAccount memoryAccount;
+    private final String tenant;
     private final Backlog waiting;
     private Owner owner;
     private long bytes;
@@ -56,6 +58,7 @@ public final class GroupBacklog implements SpillableQueue {
 
     public GroupBacklog(QueueName name, MemoryAccount memoryAccount, SpillIndex spillIndex, Owner owner) {
         this.name = name;
+        this.tenant = Namespace.tenantOf(name.name());
         this.memoryAccount = memoryAccount;
         this.waiting = new Backlog(memoryAccount, spillIndex);
         this.owner = owner;
@@ -71,6 +74,11 @@ public final class GroupBacklog implements SpillableQueue {
 
     void handTo(Owner next) {
         owner = next;
+    }
+
+    @Override
+    public String tenant() {
+        return tenant;
     }
 
     @Override
@@ -182,7 +190,7 @@ public final class GroupBacklog implements SpillableQueue {
     @Override
     public void removedFromDisk(long messages, long removedBytes) {
         bytes -= removedBytes;
-        memoryAccount.countQueued(-messages, -removedBytes);
+        memoryAccount.countQueued(tenant, -messages, -removedBytes);
     }
 
     @Override
@@ -242,7 +250,7 @@ public final class GroupBacklog implements SpillableQueue {
     /** Charges an entry that is outside the queue. */
     public void hold(QueuedMessage entry) {
         entry.retain(memoryAccount);
-        memoryAccount.countQueued(1, entry.queueBytes());
+        memoryAccount.countQueued(tenant, 1, entry.queueBytes());
     }
 
     @Override
@@ -257,7 +265,7 @@ public final class GroupBacklog implements SpillableQueue {
     }
 
     public void drop(QueuedMessage entry) {
-        memoryAccount.countQueued(-1, -entry.queueBytes());
+        memoryAccount.countQueued(tenant, -1, -entry.queueBytes());
         entry.release(memoryAccount);
     }
 

@@ -24,6 +24,7 @@ public final class MemoryAccount {
 
     private final DropRecorder drops = new DropRecorder();
     private final DeliveryAccount delivery = new DeliveryAccount();
+    private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
     private @Nullable QueueObserver observer;
     private final PayloadCounts payloads = new PayloadCounts();
@@ -168,9 +169,14 @@ public final class MemoryAccount {
     }
 
     /** Adjusts the totals of all queues, in memory and on disk, by positive or negative amounts. */
-    public void countQueued(long addedMessages, long addedBytes) {
+    public void countQueued(String tenant, long addedMessages, long addedBytes) {
+        tenants.add(tenant, TenantLedger.Item.QUEUED_BYTES, addedBytes);
         queuedMessages += addedMessages;
         queuedBytes += addedBytes;
+    }
+
+    public TenantLedger tenants() {
+        return tenants;
     }
 
     public long queuedMessages() {

@@ -72,7 +72,9 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** A client event did not reach the receivers in a bucket, because a quota rejected it there. */
         EVENT_REJECTED,
         /** A quota rejected a due delayed message until its retry timeout, in seconds. The receiver is its publisher. */
-        DELAYED_REJECTED;
+        DELAYED_REJECTED,
+        /** The message was evicted because its tenant was above its quota of queued bytes. */
+        TENANT_QUOTA;
 
         /** Returns the {@code reason} in log lines and in client events. */
         public String reason() {

@@ -72,6 +72,9 @@ public final class FormatVersion {
     /** API tokens can have the roles monitor and publish, which an earlier release would take for read. */
     public static final int SCOPED_TOKENS = 11;
 
+    /** Clients can belong to tenants, whose usage the buckets count and trim. */
+    public static final int TENANTS = 11;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 11;
 

@@ -26,7 +26,9 @@ public enum QuotaReason {
     /** The publisher's bucket has reached its limit for the number or the size of delayed messages. */
     DELAYED_MESSAGES,
     /** A member runs a release without delayed publish. The publish is rejected before it reaches a bucket. */
-    UPGRADE;
+    UPGRADE,
+    /** The tenant of the topic has reached a quota. */
+    TENANT;
 
     private static final QuotaReason[] ALL = values();
 

@@ -3,6 +3,7 @@ package io.covey.bucket.queue;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -267,7 +268,7 @@ public final class Backlog {
         SpilledQueue queue = new SpilledQueue(name, memoryAccount, spillIndex);
         spilled = queue;
         queue.read(snapshot).forEach(add);
-        memoryAccount.countQueued(queue.messages(), queue.queueBytes());
+        memoryAccount.countQueued(Namespace.tenantOf(name.name()), queue.messages(), queue.queueBytes());
         return queue.queueBytes();
     }
 

@@ -14,6 +14,7 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class DeliveryQueue implements SpillableQueue {
     private static final long SINK_DISPATCHED_BYTES_MAX = 1L << 20;
 
     private final MemoryAccount memoryAccount;
+    private final String tenant;
     private final String clientId;
 
     private final DispatchedMessages dispatched;
@@ -65,8 +67,14 @@ public final class DeliveryQueue implements SpillableQueue {
     public DeliveryQueue(MemoryAccount memoryAccount, SpillIndex spillIndex, String clientId) {
         this.memoryAccount = memoryAccount;
         this.clientId = clientId;
+        this.tenant = Namespace.tenantOf(clientId);
         this.dispatched = new DispatchedMessages(memoryAccount.delivery());
         this.waiting = new Backlog(memoryAccount, spillIndex);
+    }
+
+    @Override
+    public String tenant() {
+        return tenant;
     }
 
     @Override
@@ -539,7 +547,7 @@ public final class DeliveryQueue implements SpillableQueue {
     @Override
     public void removedFromDisk(long messages, long removedBytes) {
         bytes -= removedBytes;
-        memoryAccount.countQueued(-messages, -removedBytes);
+        memoryAccount.countQueued(tenant, -messages, -removedBytes);
     }
 
     /** Reports that an operator has purged this many messages. */
@@ -624,7 +632,7 @@ public final class DeliveryQueue implements SpillableQueue {
             share.countEntryAdded();
         }
         entry.retain(memoryAccount);
-        memoryAccount.countQueued(1, entry.queueBytes());
+        memoryAccount.countQueued(tenant, 1, entry.queueBytes());
         bytes += entry.queueBytes();
     }
 
@@ -671,7 +679,7 @@ public final class DeliveryQueue implements SpillableQueue {
             share.countEntryRemoved();
         }
         bytes -= entry.queueBytes();
-        memoryAccount.countQueued(-1, -entry.queueBytes());
+        memoryAccount.countQueued(tenant, -1, -entry.queueBytes());
         entry.release(memoryAccount);
     }
 

@@ -9,6 +9,9 @@ import io.covey.bucket.model.QueueOverflow;
 
 /** The queue of a session or of a Shared Subscription, as far as moving its messages to and from disk needs it. */
 public interface SpillableQueue {
+    /** Returns the tenant of the session or group, or the empty string. */
+    String tenant();
+
     Backlog backlog();
 
     /** Returns the limits that apply to this queue in place of the bucket's. */

@@ -1,6 +1,7 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.QueueName;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpilledQueue {
     private static final int BYTES = 256;
+    private static final int EVICTION_MILLIS = 1_000;
 
     private final QueueName name;
     private final MemoryAccount memoryAccount;
@@ -24,6 +26,11 @@ public final class SpilledQueue {
     private final EntryRing tail = new EntryRing();
     private @Nullable OutdatedRetainedFilter retained;
     private long messages;
+
+    /** A request to the planner. It is not replicated state, because only the resulting load changes the queue. */
+    private QueueRead.Excess eviction = QueueRead.Excess.NONE;
+
+    private long evictionUntilMillis;
 
     SpilledQueue(QueueName name, MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.name = name;
@@ -57,6 +64,23 @@ public final class SpilledQueue {
 
     public long diskBytes() {
         return runs.stream().mapToLong(run -> run.size().diskBytes()).sum();
+    }
+
+    /** Has the oldest messages evicted from disk. The request lapses soon, so that a later owner does not repeat it. */
+    public void requestEviction(QueueRead.Excess excess, long nowMillis) {
+        eviction = excess;
+        evictionUntilMillis = nowMillis + EVICTION_MILLIS;
+        spillIndex.urgent().add(this);
+    }
+
+    /** Returns what is left of {@link #requestEviction}, and deducts the first run from it. */
+    public QueueRead.Excess takeEviction(long nowMillis) {
+        QueueRead.Excess taken = nowMillis < evictionUntilMillis ? eviction : QueueRead.Excess.NONE;
+        if (!taken.isEmpty()) {
+            eviction = new QueueRead.Excess(
+                    0, taken.bytes() - runs.get(0).size().queueBytes(), taken.reason(), taken.limit());
+        }
+        return taken;
     }
 
     public OutdatedRetainedFilter retained() {

@@ -8,6 +8,7 @@ import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.MemoryShare;
@@ -91,6 +92,9 @@ public final class RetainedStore {
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
         QuotaReason quotaReason = added > 0 ? quotaReason(message.topic(), present == null, added) : null;
+        if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
+            quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
+        }
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.RetainedStored(version, quotaReason, shapes.version());
@@ -250,6 +254,21 @@ public final class RetainedStore {
         }
     }
 
+    /** Deletes at most {@code max} messages whose topics start with these levels, and returns their number. */
+    public int deleteBelow(String prefix, int max) {
+        List<RetainedValue> found = new ArrayList<>();
+        RetainedIndex.Cursor cursor = index.new Cursor();
+        cursor.seek(prefix);
+        for (RetainedValue next = cursor.value();
+                next != null && next.topic().startsWith(prefix) && found.size() < max;
+                next = cursor.value()) {
+            found.add(next);
+            cursor.next();
+        }
+        found.forEach(this::remove);
+        return found.size();
+    }
+
     /** Returns the expiry time of the next retained message to expire, or {@link Message#NEVER}. */
     public long expiryDueMillis() {
         return expiring.isEmpty() ? Message.NEVER : expiring.first().message().expiresAtMillis();
@@ -318,6 +337,7 @@ public final class RetainedStore {
         memoryAccount.add(value.bytes());
         memoryAccount.holdPayload(value.message());
         bytes += value.bytes();
+        memoryAccount.tenants().addFor(value.topic(), TenantLedger.Item.RETAINED_BYTES, value.bytes());
         bridgeStates += RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.add(value);
@@ -331,6 +351,7 @@ public final class RetainedStore {
         memoryAccount.add(-value.bytes());
         memoryAccount.releasePayload(value.message());
         bytes -= value.bytes();
+        memoryAccount.tenants().addFor(value.topic(), TenantLedger.Item.RETAINED_BYTES, -value.bytes());
         bridgeStates -= RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.remove(value);

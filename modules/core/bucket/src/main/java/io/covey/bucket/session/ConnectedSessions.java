@@ -2,6 +2,7 @@ package io.covey.bucket.session;
 
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.SessionKind;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.stream.LongStream;
  */
 public final class ConnectedSessions {
     private final Map<ShardAddress, OfShard> shards = new HashMap<>();
+    private final TenantLedger tenants;
     private int clients;
 
     private static final class OfShard {
@@ -32,7 +34,9 @@ public final class ConnectedSessions {
         private int clients;
     }
 
-    ConnectedSessions() {}
+    ConnectedSessions(TenantLedger tenants) {
+        this.tenants = tenants;
+    }
 
     /** Adds a session if it has a connection. */
     void add(SessionState session) {
@@ -61,6 +65,7 @@ public final class ConnectedSessions {
 
     private void count(OfShard shard, SessionState session, int by) {
         shard.sessions += by;
+        tenants.addFor(session.clientId(), TenantLedger.Item.CONNECTIONS, by);
         if (session.kind() != SessionKind.SINK_QUEUE) {
             shard.clients += by;
             clients += by;

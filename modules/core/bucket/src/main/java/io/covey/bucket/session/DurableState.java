@@ -87,6 +87,7 @@ public final class DurableState {
         }
         Subscriber subscriber = new Subscriber(this, subscription);
         subscribers.add(subscriber);
+        index.countForTenant(queue.tenant(), 1);
         addSubscriptionBytes(Subscriber.bytesOf(subscription.filter()), index);
         if (isShared(subscription.filter())) {
             shares = with(shares, new SharedSubscriptionState(subscription.filter()));
@@ -128,6 +129,7 @@ public final class DurableState {
         if (present == null) {
             return false;
         }
+        index.countForTenant(queue.tenant(), -1);
         addSubscriptionBytes(-Subscriber.bytesOf(filter), index);
         SharedSubscriptionState share = share(filter);
         if (share == null) {
@@ -282,6 +284,7 @@ public final class DurableState {
                 index.remove(subscriber);
             }
         });
+        index.countForTenant(queue.tenant(), -subscribers.size());
         subscribers = new FilterList<>();
         addSubscriptionBytes(-subscriptionBytes, index);
         queue.clear();

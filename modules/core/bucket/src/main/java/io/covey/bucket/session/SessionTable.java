@@ -6,6 +6,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.event.EventLog;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
@@ -56,7 +57,7 @@ public final class SessionTable {
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
 
-    private final ConnectedSessions connections = new ConnectedSessions();
+    private final ConnectedSessions connections;
     private final OldestMessageScan scan = new OldestMessageScan();
     private long lastEpoch;
     /** The number of {@code SelfTestClient} sessions, all of which are connected. */
@@ -72,6 +73,7 @@ public final class SessionTable {
         this.spillIndex = spillIndex;
         this.index = index;
         this.outbox = outbox;
+        this.connections = new ConnectedSessions(memoryAccount.tenants());
         this.events = new EventRecorder(eventLog, sessions::get);
         this.predecessors = new SupersededConnections(memoryAccount);
     }
@@ -384,12 +386,19 @@ public final class SessionTable {
 
     private void put(SessionState session) {
         sessions.put(session.clientId(), session);
+        countForTenant(session, 1);
         scan.add(session);
         byClientId.add(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.add(session);
         }
         selfTests += session.kind() == SessionKind.LOOPBACK ? 1 : 0;
+    }
+
+    private void countForTenant(SessionState session, int by) {
+        if (session.durable() != null) {
+            memoryAccount.tenants().addFor(session.clientId(), TenantLedger.Item.SESSIONS, by);
+        }
     }
 
     /** Restores a session from a snapshot, which lists them oldest first. */
@@ -450,10 +459,17 @@ public final class SessionTable {
         end(session, DropReport.Cause.DELETED, nowMillis);
     }
 
+    /** Deletes an offline session of a deleted tenant. Its will could create new data, so it is not published. */
+    public void deleteWithoutWill(SessionState session, long nowMillis) {
+        session.discardWill();
+        end(session, DropReport.Cause.DELETED, nowMillis);
+    }
+
     /** Deletes a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
     private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
         sessions.remove(session.clientId());
+        countForTenant(session, -1);
         scan.remove(session);
         byClientId.remove(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {

@@ -1,5 +1,6 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.memory.TenantLedger;
 import io.covey.protocol.QoS;
 import io.covey.routing.Subscription;
 import io.covey.routing.TopicTrie;
@@ -23,12 +24,22 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
 
     private final ArrayList<DurableState> matched = new ArrayList<>();
     private final ArrayList<Subscriber> separate = new ArrayList<>();
+    private final TenantLedger tenants;
     private String publisher = "";
     private QoS published = QoS.AT_LEAST_ONCE;
     private long matchNumber;
     private int size;
     private int sharedSize;
     private long excessBytes;
+
+    public SubscriptionIndex(TenantLedger tenants) {
+        this.tenants = tenants;
+    }
+
+    /** Adjusts a tenant's count of subscriptions, shared or not. */
+    void countForTenant(String tenant, int added) {
+        tenants.add(tenant, TenantLedger.Item.SUBSCRIPTIONS, added);
+    }
 
     /** Returns the number of non-shared subscriptions. */
     public int size() {

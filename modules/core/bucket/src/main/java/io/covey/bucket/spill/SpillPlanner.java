@@ -225,6 +225,7 @@ public final class SpillPlanner {
             keepBytes = Math.min(budget.bytesMax, WINDOW_BYTES_MAX);
         }
         QueueRead.Excess excess = queue.excess(memoryAccount.limits());
+        excess = excess.isEmpty() ? spilled.takeEviction(timeMillis.getAsLong()) : excess;
         return keepBytes == 0 && excess.isEmpty()
                 ? null
                 : read(spilled, spilled.runs().get(0), excess, keepBytes, false);

@@ -68,7 +68,7 @@ final class DeliveryChecks {
     /** Returns whether a message may go to this member of a group. Reports nothing, since another may take it. */
     boolean acceptsShared(Message message) {
         return (parameters.maximumPacketBytes() == ConnectionParameters.NO_PACKET_LIMIT
-                        || message.packetBytesMax() <= parameters.maximumPacketBytes())
+                        || output.visible(message).packetBytesMax() <= parameters.maximumPacketBytes())
                 && permissions.mayReceive(message.topic());
     }
 

@@ -239,9 +239,12 @@ public final class OutboundDeliveries {
         }
     }
 
-    /** Returns the client's Maximum Packet Size. */
+    /** Returns the client's Maximum Packet Size, for messages with their scoped topics. */
     public long packetBytesMax() {
-        return parameters.maximumPacketBytes();
+        long max = parameters.maximumPacketBytes();
+        return max == ConnectionParameters.NO_PACKET_LIMIT
+                ? max
+                : max + permissions().namespace().prefixBytes();
     }
 
     /** Returns whether the client may read a message, and it is certain to be within the Maximum Packet Size. */

@@ -16,6 +16,7 @@ import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
+import io.covey.protocol.topic.Namespace;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
@@ -119,6 +120,8 @@ public final class Handshake {
             if (!mayBeAssigned) {
                 throw invalidClientId("empty client id requires MQTT 5.0, or MQTT 3.1.1 with Clean Session");
             }
+        } else if (Namespace.isScoped(clientId)) { // [tenant isolation]
+            throw invalidClientId("client ids that start with $tenants/ are reserved for tenants");
         } else if (TextLength.exceeds(
                 clientId,
                 settings.packets()
@@ -182,6 +185,7 @@ public final class Handshake {
             Connect connect,
             ConnectionParameters parameters,
             SessionSettings settings,
+            Namespace namespace,
             boolean withWill,
             long nowMillis) {
         Connect.Will will = withWill ? keptWill(connect, settings) : null;
@@ -191,7 +195,7 @@ public final class Handshake {
                 connect.cleanStart(),
                 parameters.expirySeconds(),
                 parameters.receiveMaximum(),
-                will == null ? null : will(will, settings, nowMillis)); // [MQTT-3.1.2-7]
+                will == null ? null : will(will, settings, namespace, nowMillis)); // [MQTT-3.1.2-7]
     }
 
     /**
@@ -203,9 +207,9 @@ public final class Handshake {
         return will == null || PublishChecks.rejection(will, connect.clientId(), settings) != null ? null : will;
     }
 
-    private static Will will(Connect.Will will, SessionSettings settings, long nowMillis) {
+    private static Will will(Connect.Will will, SessionSettings settings, Namespace namespace, long nowMillis) {
         return new Will(
-                MessageConverter.message(will, nowMillis),
+                namespace.message(MessageConverter.message(will, nowMillis)),
                 will.properties().number(Property.WILL_DELAY_INTERVAL, 0),
                 MessageConverter.expirySeconds(
                         will.properties(), settings.expiry().messageSecondsMax()));
@@ -233,7 +237,7 @@ public final class Handshake {
         }
         properties.add(Property.MAXIMUM_PACKET_SIZE, settings.packets().bytesMax());
         if (parameters.assigned()) {
-            properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, parameters.clientId()); // [MQTT-3.2.2-16]
+            properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, parameters.localId()); // [MQTT-3.2.2-16]
         }
         if (settings.topicAliases().fromClientMax() > 0) {
             properties.add(Property.TOPIC_ALIAS_MAXIMUM, settings.topicAliases().fromClientMax());

@@ -5,6 +5,7 @@ import io.covey.connection.publish.WillAuthorization;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.OpenRequest;
 import io.covey.connection.spi.PacketOutput;
 import io.covey.connection.spi.Permissions;
@@ -85,7 +86,12 @@ public final class PendingConnect {
         if (exchange != null) {
             exchange.answered(step);
         }
-        permissions = step.permissions();
+        permissions = IsolatedPermissions.of(step.permissions());
+        parameters = parameters.in(permissions.namespace());
+        Connect.Will asked = connect.will();
+        if (asked != null && !permissions.namespace().fits(asked.topic(), asked.properties())) {
+            return ReasonCode.TOPIC_NAME_INVALID;
+        }
         validUntilMillis = KeepAlive.after(step.validMillis(), nowMillis);
         WillAuthorization will = guardedWill();
         willDenied = will != null && !will.isAllowedBy(permissions);
@@ -109,7 +115,7 @@ public final class PendingConnect {
     /** Builds the request that opens the client's session. */
     public OpenRequest openRequest(long nowMillis) {
         // A denied Will is not stored, because the bucket would publish it unchecked if this node failed.
-        return Handshake.openRequest(connect, parameters, settings, !willDenied, nowMillis);
+        return Handshake.openRequest(connect, parameters, settings, permissions.namespace(), !willDenied, nowMillis);
     }
 
     /** Marks the session as resumed from an earlier connection. */

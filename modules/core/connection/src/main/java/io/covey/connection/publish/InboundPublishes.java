@@ -98,7 +98,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         this.aliases = InboundAliases.of(
                 parameters.isV5() ? settings.topicAliases().fromClientMax() : 0,
                 settings.topicAliases().charactersMax());
-        this.checks = new PublishChecks(settings, parameters.clientId(), permissions);
+        this.checks = new PublishChecks(settings, parameters.localId(), permissions);
         this.quota = parameters.isV5() && !settings.publishRateLimit().isUnlimited()
                 ? new PublishQuota(
                         settings.publishRateLimit(), settings.inFlight().receiveMaximum())
@@ -252,8 +252,8 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         holdWhenFull();
         boolean recordFirst = qos == QoS.EXACTLY_ONCE && parameters.persistent();
         int packetId = recordFirst ? packet.packetId() : 0;
-        Message message =
-                MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis);
+        Message message = checks.scoped(
+                MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis));
         if (delaySeconds == NOT_DELAYED) {
             publishes.publish(token, message, packetId);
         } else {

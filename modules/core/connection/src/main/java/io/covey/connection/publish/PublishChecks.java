@@ -13,6 +13,7 @@ import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.BridgeStateTopics;
 import io.covey.protocol.topic.EventTopics;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugTopics;
 import io.covey.protocol.topic.TopicFilters;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,10 @@ public final class PublishChecks {
 
     /** Bridges store their state in retained messages under this prefix. */
     public static final String BRIDGE_DATA = "$bridge/";
+
+    /** States the valid form of a tenant's topic, for logs and Reason Strings. */
+    public static final String EXPECTED_OF_TENANT =
+            "expected $tenants/TENANT/TOPIC, or $tenants$/TENANT/TOPIC for a topic that starts with $";
 
     private final SessionSettings settings;
     private final String clientId;
@@ -62,7 +67,15 @@ public final class PublishChecks {
         if (!permissions.mayPublish(topic, packet.qos(), packet.retain())) {
             return ReasonCode.NOT_AUTHORIZED;
         }
+        if (!permissions.namespace().fits(topic, packet.properties())) {
+            return ReasonCode.TOPIC_NAME_INVALID;
+        }
         return rejection(packet.properties(), packet.payload(), settings);
+    }
+
+    /** Returns an accepted message with the topic under which the broker routes it. */
+    Message scoped(Message message) {
+        return permissions.namespace().message(message);
     }
 
     boolean mayPublish(WillAuthorization will) {
@@ -85,6 +98,9 @@ public final class PublishChecks {
     }
 
     private static String describeTopic(String topic, SessionSettings.PacketLimits limits) {
+        if (Namespace.isScoped(topic) && !Namespace.isWellFormed(topic)) {
+            return EXPECTED_OF_TENANT;
+        }
         if (TextLength.exceeds(topic, limits.topicBytesMax())) {
             return "Topic Name is longer than " + limits.topicBytesMax() + " bytes";
         }
@@ -116,6 +132,16 @@ public final class PublishChecks {
     }
 
     private static @Nullable ReasonCode rejection(String topic, String clientId, SessionSettings settings) {
+        if (!Namespace.isScoped(topic)) {
+            return rejectionOfLocal(topic, clientId, settings);
+        }
+        // A backend is bound by the same limits and reserved topics as the tenant's own clients.
+        return Namespace.isWellFormed(topic)
+                ? rejectionOfLocal(Namespace.local(topic), "", settings)
+                : ReasonCode.TOPIC_NAME_INVALID;
+    }
+
+    private static @Nullable ReasonCode rejectionOfLocal(String topic, String clientId, SessionSettings settings) {
         if (TopicFilters.levels(topic) > settings.packets().topicLevelsMax()
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;

@@ -1,12 +1,13 @@
 package io.covey.connection.settings;
 
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.topic.Namespace;
 
 /**
  * The parameters negotiated at CONNECT.
  *
  * @param bridge whether the client set the non-standard bridge bit, which preserves the RETAIN flag on its deliveries
- * @param clientId the client's own id or the assigned one
+ * @param clientId the client's own id or the assigned one; scoped once a tenant's client is authenticated
  * @param assigned whether the broker assigned the client id
  * @param keepAliveSeconds the effective Keep Alive, 0 for none
  * @param serverKeepAlive whether the broker overrode the client's Keep Alive
@@ -45,10 +46,24 @@ public record ConnectionParameters(
 
     /** Returns a copy for a resumed session, which is always persistent. */
     public ConnectionParameters resumed() {
+        return with(clientId, true);
+    }
+
+    /** Returns a copy with the scoped form of the client id. */
+    public ConnectionParameters in(Namespace namespace) {
+        return namespace.isTenant() ? with(namespace.id(clientId), persistent) : this;
+    }
+
+    /** Returns the client id as the client knows it. */
+    public String localId() {
+        return Namespace.isScoped(clientId) ? Namespace.local(clientId) : clientId;
+    }
+
+    private ConnectionParameters with(String id, boolean isPersistent) {
         return new ConnectionParameters(
                 version,
                 bridge,
-                clientId,
+                id,
                 assigned,
                 keepAliveSeconds,
                 serverKeepAlive,
@@ -59,6 +74,6 @@ public record ConnectionParameters(
                 topicAliasMaximum,
                 problemInformation,
                 responseInformation,
-                true);
+                isPersistent);
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,11 @@ public interface Permissions {
      */
     default @Nullable String whyNotPublish(String topic) {
         return mayPublish(topic, QoS.AT_LEAST_ONCE, false) ? null : "";
+    }
+
+    /** Returns the client's namespace. An authenticator sets it with {@link IsolatedPermissions}. */
+    default Namespace namespace() {
+        return Namespace.GLOBAL;
     }
 
     /** Returns whether an unauthorized publish closes the connection. Otherwise only the message is dropped. */

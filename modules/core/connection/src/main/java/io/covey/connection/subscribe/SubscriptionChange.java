@@ -2,6 +2,7 @@ package io.covey.connection.subscribe;
 
 import io.covey.protocol.QoS;
 import io.covey.protocol.packet.SubscriptionRequest;
+import io.covey.protocol.topic.Namespace;
 
 /**
  * An operator's request to add or remove one subscription of a client.
@@ -19,6 +20,30 @@ public record SubscriptionChange(SubscriptionRequest request, boolean removes) {
     public static SubscriptionChange remove(String filter) {
         return new SubscriptionChange(
                 new SubscriptionRequest(filter, QoS.AT_MOST_ONCE, false, false, RETAINED_NEVER), true);
+    }
+
+    /** Returns the change with the filter that the client would send. An operator may give either form. */
+    public SubscriptionChange localTo(String clientId) {
+        String tenant = Namespace.tenantOf(clientId);
+        boolean isScoped = !tenant.isEmpty() && tenant.equals(Namespace.tenantOf(request.filter()));
+        return isScoped ? withFilter(Namespace.local(request.filter())) : this;
+    }
+
+    /** Returns the change with the filter that the client's session stores. */
+    public SubscriptionChange scopedTo(String clientId) {
+        return withFilter(
+                Namespace.containing(clientId).topic(localTo(clientId).request.filter()));
+    }
+
+    private SubscriptionChange withFilter(String filter) {
+        return new SubscriptionChange(
+                new SubscriptionRequest(
+                        filter,
+                        request.qos(),
+                        request.noLocal(),
+                        request.retainAsPublished(),
+                        request.retainHandling()),
+                removes);
     }
 
     /**

@@ -120,11 +120,11 @@ public final class SubscriptionRequests {
     public void subscribeAutomatically(List<Subscription> present) {
         List<Subscription> wanted = new ArrayList<>(0);
         for (String template : settings.automaticFilters()) {
-            String filter = template.replace(CLIENT_ID, parameters.clientId());
-            boolean widened = template.contains(CLIENT_ID) && TopicFilters.hasWildcard(parameters.clientId());
-            boolean known = present.stream().anyMatch(each -> each.filter().equals(filter));
+            String filter = template.replace(CLIENT_ID, parameters.localId());
+            boolean widened = template.contains(CLIENT_ID) && TopicFilters.hasWildcard(parameters.localId());
+            boolean known = present.stream().anyMatch(each -> each.filter().equals(scoped(filter)));
             if (!widened && !known && isValid(filter)) {
-                wanted.add(new Subscription(filter, QoS.EXACTLY_ONCE, false, false, RETAINED_IF_NEW, 0));
+                wanted.add(new Subscription(scoped(filter), QoS.EXACTLY_ONCE, false, false, RETAINED_IF_NEW, 0));
             }
         }
         if (!wanted.isEmpty()) {
@@ -161,10 +161,11 @@ public final class SubscriptionRequests {
                 SubscriptionRequest request = requests.get(i);
                 reasons[i] = refusal(request);
                 if (reasons[i] == null) {
-                    if (settings.subscriptionsMax() > 0 && filters.add(request.filter())) {
-                        counted[i] = request.filter();
+                    Subscription subscription = subscription(request, subscriptionId);
+                    if (settings.subscriptionsMax() > 0 && filters.add(subscription.filter())) {
+                        counted[i] = subscription.filter();
                     }
-                    wanted.add(subscription(request, subscriptionId));
+                    wanted.add(subscription);
                 } else {
                     effects.reportNotSubscribed(reasons[i], request.filter());
                 }
@@ -193,7 +194,12 @@ public final class SubscriptionRequests {
             return ReasonCode.NOT_AUTHORIZED;
         }
         boolean full = settings.subscriptionsMax() > 0 && filters.size() >= settings.subscriptionsMax();
-        return full && !filters.contains(filter) ? ReasonCode.QUOTA_EXCEEDED : null;
+        return full && !filters.contains(scoped(filter)) ? ReasonCode.QUOTA_EXCEEDED : null;
+    }
+
+    /** Returns the filter under which the broker knows one that the client has sent. */
+    private String scoped(String filter) {
+        return permissions.namespace().topic(filter);
     }
 
     private boolean isValid(String filter) {
@@ -211,17 +217,17 @@ public final class SubscriptionRequests {
     private Subscription subscription(SubscriptionRequest request, int subscriptionId) {
         boolean bridge = parameters.bridge() && !parameters.isV5();
         return new Subscription(
-                request.filter(),
+                scoped(request.filter()),
                 request.qos(),
                 request.noLocal() || bridge && !TopicFilters.isShared(request.filter()),
                 request.retainAsPublished()
                         || bridge
-                        || settings.retainAsPublished().match(parameters.clientId()),
+                        || settings.retainAsPublished().match(parameters.localId()),
                 request.retainHandling(),
                 subscriptionId,
                 // An MQTT 3 client could not tell the copies apart. A Shared Subscription has its own copy anyway.
                 parameters.isV5()
-                        && settings.copyPerSubscription().match(parameters.clientId())
+                        && settings.copyPerSubscription().match(parameters.localId())
                         && !TopicFilters.isShared(request.filter()),
                 parameters.persistent()
                         && settings.extensions().queuesQos0()
@@ -241,9 +247,9 @@ public final class SubscriptionRequests {
                 if (!TopicFilters.isValid(filter)) {
                     reasons[i] = ReasonCode.TOPIC_FILTER_INVALID;
                 } else {
-                    wanted.add(filter);
+                    wanted.add(scoped(filter));
                     if (settings.subscriptionsMax() > 0) {
-                        filters.remove(filter);
+                        filters.remove(scoped(filter));
                     }
                 }
             }
@@ -259,7 +265,8 @@ public final class SubscriptionRequests {
 
     /** Changes one subscription on behalf of an operator, bypassing the client's permissions and subscription limit. */
     public void change(SubscriptionChange change, Consumer<ReasonCode> done) {
-        SubscriptionRequest wanted = change.request();
+        SubscriptionRequest wanted = change.localTo(parameters.clientId()).request();
+        String filter = scoped(wanted.filter());
         if (!isValid(wanted.filter())) {
             done.accept(ReasonCode.TOPIC_FILTER_INVALID);
             return;
@@ -268,13 +275,13 @@ public final class SubscriptionRequests {
         @Nullable ReasonCode[] reasons = new ReasonCode[1];
         if (change.removes()) {
             if (settings.subscriptionsMax() > 0) {
-                filters.remove(wanted.filter());
+                filters.remove(filter);
             }
             add(new PendingRequest(number, false, reasons, NOTHING_COUNTED, done));
-            effects.unsubscribe(number, List.of(wanted.filter()));
+            effects.unsubscribe(number, List.of(filter));
         } else {
-            boolean counts = settings.subscriptionsMax() > 0 && filters.add(wanted.filter());
-            @Nullable String[] counted = counts ? new String[] {wanted.filter()} : NOTHING_COUNTED;
+            boolean counts = settings.subscriptionsMax() > 0 && filters.add(filter);
+            @Nullable String[] counted = counts ? new String[] {filter} : NOTHING_COUNTED;
             add(new PendingRequest(number, true, reasons, counted, done));
             effects.subscribe(number, List.of(subscription(wanted, 0)));
         }

@@ -14,6 +14,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.codec.PacketEncoder;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Disconnect;
+import io.covey.protocol.topic.Namespace;
 import java.util.function.Function;
 
 /** Sends packets to one client, and enforces its Maximum Packet Size [MQTT-3.1.2-24]. */
@@ -121,7 +122,7 @@ public final class ClientOutput {
         if (max == ConnectionParameters.NO_PACKET_LIMIT) {
             return true;
         }
-        Message message = delivery.message();
+        Message message = visible(delivery.message());
         int[] subscriptionIds = delivery.subscriptionIds();
         boolean withPacketId = delivery.qos() != QoS.AT_MOST_ONCE;
         long plain = (long) message.head(parameters.version(), withPacketId).bytes().length + message.payload().length;
@@ -142,7 +143,12 @@ public final class ClientOutput {
         return (long) exact.bytes().length + message.payload().length <= max;
     }
 
-    /** Sends a PUBLISH. */
+    /** Returns a message as this client gets it. */
+    public Message visible(Message message) {
+        return Namespace.isScoped(parameters.clientId()) ? Namespace.local(message) : message;
+    }
+
+    /** Sends a PUBLISH with its scoped topic, which the {@link PacketOutput} replaces for a tenant's client. */
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int alias) {
         if (!muted) {
             output.sendPublish(delivery, packetId, dup, alias);

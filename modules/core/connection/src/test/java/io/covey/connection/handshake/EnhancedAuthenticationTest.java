@@ -11,6 +11,8 @@ import io.covey.connection.TestClient;
 import io.covey.connection.TestSettings;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.DisconnectInfo;
+import io.covey.connection.spi.IsolatedPermissions;
+import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.ReasonCode;
@@ -18,6 +20,7 @@ import io.covey.protocol.packet.Auth;
 import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PingReq;
+import io.covey.protocol.topic.Namespace;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,6 +277,16 @@ class EnhancedAuthenticationTest {
 
         assertThat(client.effects.publishes).hasSize(1);
         assertThat(client.wire()).hasSize(2);
+    }
+
+    @Test
+    void reauthenticationCannotChangeTheTenant() { // [tenant isolation]
+        TestClient client = authenticated().send(again("hello"));
+
+        client.authenticated(
+                AuthenticationStep.success(new IsolatedPermissions(Permissions.ALL, Namespace.of("acme"))));
+
+        client.assertDisconnected(ReasonCode.NOT_AUTHORIZED);
     }
 
     @Test

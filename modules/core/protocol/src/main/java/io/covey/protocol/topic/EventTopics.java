@@ -19,9 +19,10 @@ public final class EventTopics {
         return topic.startsWith(ROOT) && (topic.length() == ROOT.length() || topic.charAt(ROOT.length()) == '/');
     }
 
-    /** Returns whether a message on this topic is a client event, in either form. */
+    /** Returns whether a message on this topic is a client event, in either form and of any tenant. */
     public static boolean isEvent(String topic) {
-        return topic.startsWith(PREFIX) || topic.startsWith(BROKERS);
+        String local = Namespace.local(topic);
+        return local.startsWith(PREFIX) || local.startsWith(BROKERS);
     }
 
     /**
@@ -31,6 +32,14 @@ public final class EventTopics {
      * @param filter a valid Topic Filter without the prefix of a Shared Subscription
      */
     public static int interestOf(String filter) {
+        if (!Namespace.isScoped(filter)) {
+            return interestOfLocal(filter);
+        }
+        String local = Namespace.local(filter);
+        return interestOfLocal(Namespace.isSystem(filter) && local.equals("#") ? PREFIX + local : local);
+    }
+
+    private static int interestOfLocal(String filter) {
         if (!filter.startsWith(PREFIX) && !filter.startsWith(SYSTEM_PREFIX)) {
             return 0;
         }

@@ -26,7 +26,8 @@ public final class SparkplugTopics {
     }
 
     /** Returns whether messages on this topic have a Protocol Buffers payload. Those of STATE have JSON. */
-    public static boolean hasProtobufPayload(String topic) {
+    public static boolean hasProtobufPayload(String scoped) {
+        String topic = Namespace.local(scoped);
         int start = topic.startsWith(CERTIFICATES) ? CERTIFICATES.length() : 0;
         return topic.startsWith(NAMESPACE, start) && !topic.startsWith("STATE/", start + NAMESPACE.length());
     }

@@ -115,6 +115,12 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         return stored != null && (stored.isDeleted() || stored.hash() != null) ? STORED : name();
     }
 
+    /** Returns the name under which a user's password is stored. On a tenant's listener, its own users come first. */
+    private String account(String user, AuthRequest client) {
+        String scoped = client.namespace().id(user);
+        return client.namespace().isTenant() && hashOf(scoped) != null ? scoped : user;
+    }
+
     /** Returns a user's effective password hash, or null for an unknown user. */
     private @Nullable String hashOf(String user) {
         ClusterAccounts.User stored = accounts.user(user);
@@ -131,7 +137,7 @@ public final class PasswordFileAuthProvider implements AuthProvider {
 
     @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
-        String user = client.userName();
+        String user = client.userName() == null ? null : account(client.userName(), client);
         String hash = user == null ? null : hashOf(user);
         byte[] given = client.password();
         if (client.isAnonymous() || hash == null && !isLast) {
@@ -186,15 +192,15 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         // The credential needs the hash that the exchange has used, so that a change meanwhile revokes it.
         AtomicReference<@Nullable String> used = new AtomicReference<>();
         AuthExchange scram = new ScramExchange(user -> {
-            used.set(hashOf(user));
+            used.set(hashOf(account(user, client)));
             return scramHash(used.get(), user);
         });
-        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, used.get())));
+        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, client, used.get())));
     }
 
-    private AuthExchange.Reply revocable(AuthExchange.Reply reply, @Nullable String hash) {
+    private AuthExchange.Reply revocable(AuthExchange.Reply reply, AuthRequest client, @Nullable String hash) {
         String user = reply.verdict() instanceof AuthResult.Accepted accepted ? accepted.userName() : null;
-        return user == null ? reply : new AuthExchange.Reply(accepted(user, hash), reply.data());
+        return user == null ? reply : new AuthExchange.Reply(accepted(account(user, client), hash), reply.data());
     }
 
     private ScramHash scramHash(@Nullable String hash, String user) {

@@ -2,11 +2,20 @@ package io.covey.auth.provider;
 
 import io.covey.broker.spi.Peer;
 import io.covey.protocol.packet.Connect;
+import io.covey.protocol.topic.Namespace;
 import org.jspecify.annotations.Nullable;
 
-/** A request to authenticate: the client's CONNECT and what the listener knows about its connection. */
-public record AuthRequest(Connect connect, Peer peer) {
+/**
+ * A request to authenticate: the client's CONNECT and what the listener knows about its connection.
+ *
+ * @param namespace that of the listener's fixed tenant, or else the global one
+ */
+public record AuthRequest(Connect connect, Peer peer, Namespace namespace) {
     private static final byte[] NO_PASSWORD = {};
+
+    public AuthRequest(Connect connect, Peer peer) {
+        this(connect, peer, Namespace.GLOBAL);
+    }
 
     public @Nullable String userName() {
         return connect.userName();

@@ -46,6 +46,7 @@ import io.covey.management.integration.SinkRoutes;
 import io.covey.management.integration.SinkTestRoutes;
 import io.covey.management.messages.PublishRoutes;
 import io.covey.management.rebalance.RebalanceRoutes;
+import io.covey.management.tenants.TenantRoutes;
 import io.covey.management.topics.DelayedRoutes;
 import io.covey.management.topics.SubscriptionRoutes;
 import io.covey.management.topics.TopicRoutes;
@@ -339,6 +340,7 @@ public final class ManagementPort {
                     new AclRoutes(administration.state(), administration.chain(), changed, LimitReader::session),
                     unreplicated));
         }
+        all.add(new TenantRoutes(vertx, node, this::effectiveConfiguration, overrides));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         return all;
     }

@@ -9,6 +9,7 @@ import io.covey.local.BucketMemoryTracker;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;
+import io.covey.server.settings.TenantReader;
 import io.covey.wire.channel.ConnectionGate;
 
 /** Applies the reloadable limits to the listeners, the shards and the owned buckets. Thread-safe. */
@@ -56,12 +57,21 @@ public final class ActiveLimits {
         gate.limit(LimitReader.connections(now), LimitReader.clients(now));
         gate.limitPackets(now.get(MqttKeys.MAX_PACKET_SIZE));
         buckets.setLimits(limits, started.evicts(limits));
+        started.auth().tenancy().change(now);
         configuration = now;
         node = changed;
         Node current = running.node();
         if (current != null) {
             current.limitSessions(changed.session());
             current.limitQueues(changed.queue());
+            limitTenants(current);
+        }
+    }
+
+    /** Applies the quotas to an incarnation. Without tenants, it measures nothing. */
+    public synchronized void limitTenants(Node incarnation) {
+        if (started.auth().tenancy().isEnabled()) {
+            incarnation.limitTenants(TenantReader.quotas(configuration));
         }
     }
 }

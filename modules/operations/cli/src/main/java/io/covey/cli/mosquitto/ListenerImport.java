@@ -2,6 +2,7 @@ package io.covey.cli.mosquitto;
 
 import io.covey.cli.mosquitto.SecurityImport.Policy;
 import io.covey.config.ConfigurationException;
+import io.covey.protocol.topic.Namespace;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -30,6 +31,7 @@ final class ListenerImport {
     private final SecurityImport security;
     private final ImportResult result;
     private final Set<Long> ports = new HashSet<>();
+    private final Map<String, MosquittoOption> mountPoints = new HashMap<>();
     private final List<MosquittoOption> connectionLimits = new ArrayList<>();
     private final List<MosquittoOption> aliasLimits = new ArrayList<>();
 
@@ -262,6 +264,7 @@ final class ListenerImport {
     private void clientOptions(MosquittoSection section, String prefix) {
         section.takeIfTrue("use_username_as_clientid")
                 .ifPresent(option -> result.set(prefix + "user-name-as-client-id", true));
+        section.take("mount_point").ifPresent(option -> mountPoint(option, prefix));
         section.take("max_connections").ifPresent(connectionLimits::add);
         section.take("max_topic_alias").ifPresent(aliasLimits::add);
         section.take("max_qos", "maximum_qos")
@@ -272,6 +275,24 @@ final class ListenerImport {
                 .toList();
         if (!origins.isEmpty()) {
             result.set(prefix + "allowed-origins", origins);
+        }
+    }
+
+    /** Translates a mount point to a tenant. Different mount points must not become one tenant. */
+    private void mountPoint(MosquittoOption option, String prefix) {
+        String tenant = option.text().replaceAll("^/+|/+$", "").replaceAll("[^A-Za-z0-9_-]+", "-");
+        MosquittoOption first = mountPoints.computeIfAbsent(tenant, unused -> option);
+        if (!Namespace.isValidName(tenant)) {
+            result.reject(option, "cannot become a tenant, whose name must have " + Namespace.NAME_SYNTAX);
+        } else if (!first.text().equals(option.text())) {
+            result.reject(option, "would become the tenant " + tenant + ", like " + first.location());
+        } else {
+            result.set(prefix + "tenant", tenant);
+            result.warn(
+                    option,
+                    "becomes the tenant " + tenant + ". Remove the mount point from its ACL rules. Other listeners"
+                            + " see its topics only under $tenants/" + tenant
+                            + "/, and only for users in tenancy.backends");
         }
     }
 

@@ -35,7 +35,6 @@ final class UntranslatedOptions {
 
     private static final Map<String, String> UNSUPPORTED = byName(
             "psk_hint psk_file bridge_psk bridge_identity", "Covey does not support TLS-PSK; use certificates",
-            "mount_point", "Covey has no mount points, so these clients would not be isolated; use an ACL",
             "clientid_prefixes", "Covey would accept every client id; use an ACL with 'client matching'",
             "tls_engine tls_engine_kpass_sha1", "Covey cannot use OpenSSL engines; supply the key as a file",
             "enable_proxy_protocol", "Covey needs the proxies' addresses; set proxy-protocol and proxy-addresses",

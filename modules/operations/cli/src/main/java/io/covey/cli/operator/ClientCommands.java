@@ -62,6 +62,10 @@ public final class ClientCommands {
         @Nullable
         String clientId;
 
+        @Option(names = "--tenant", description = "only the clients of this tenant")
+        @Nullable
+        String tenant;
+
         @Option(names = "--user", description = "only user names that contain this text")
         @Nullable
         String user;
@@ -104,7 +108,8 @@ public final class ClientCommands {
                     "offline".equals(wanted) ? "away" : wanted,
                     queued,
                     dropped,
-                    null);
+                    null,
+                    tenant);
             ApiResponse<ClientList> response =
                     client().send(ClientsApi.LIST, new ClientQuery(selector, limit, after, null, false));
             print(
@@ -249,14 +254,20 @@ public final class ClientCommands {
         @Nullable
         String payload;
 
+        @Option(names = "--tenant", description = "the client's tenant")
+        @Nullable
+        String tenant;
+
         private ApiResponse<Explanation> explain() throws InterruptedException {
             if (payload == null) {
-                return client().send(DiagnosisApi.EXPLAIN, new ExplainQuery(clientId, topic));
+                return client().send(DiagnosisApi.EXPLAIN, new ExplainQuery(clientId, topic, tenant));
             }
             if (topic == null) {
                 throw new ConfigurationException("--payload requires a TOPIC");
             }
-            return client().send(DiagnosisApi.EXPLAIN_PAYLOAD, new DiagnosisApi.PayloadTrial(clientId, topic, payload));
+            return client().send(
+                            DiagnosisApi.EXPLAIN_PAYLOAD,
+                            new DiagnosisApi.PayloadTrial(clientId, topic, payload, tenant));
         }
 
         @Override

@@ -340,12 +340,16 @@ public final class ClusterCommands {
         @Nullable
         String address;
 
+        @Option(names = "--tenant", description = "only the clients and topics of this tenant")
+        @Nullable
+        String tenant;
+
         @Option(names = "--seconds", description = "stop after this many seconds (default: ${DEFAULT-VALUE})")
         int seconds = 60;
 
         @Override
         public Integer call() throws InterruptedException {
-            TraceQuery query = new TraceQuery(client, topic, address, seconds, "events");
+            TraceQuery query = new TraceQuery(client, topic, address, tenant, seconds, "events");
             client().streamEvents(DiagnosisApi.TRACE, query, (event, data) -> {
                 if (json()) {
                     System.out.println(data.encode());

@@ -106,6 +106,15 @@ class ImportCommandTest {
     }
 
     @Test
+    void aMountPointBecomesATenant() throws IOException {
+        Configuration configuration =
+                imported("allow_anonymous true\nlistener 1883\nlistener 1884\nmount_point sites/oslo/\n");
+
+        assertKeys(configuration, "listeners.tcp.tenant=\nlisteners.tcp-1884.tenant=sites-oslo");
+        assertThat(err.toString()).contains("line 4: mount_point: becomes the tenant sites-oslo");
+    }
+
+    @Test
     void theResultIsNotOpenToOtherIpVersionsOrForClientEvents() throws IOException {
         assertKeys(
                 imported("allow_anonymous true\nlistener 1 0.0.0.0\nlistener 2\nsocket_domain ipv6\nlistener 3"),
@@ -256,7 +265,7 @@ class ImportCommandTest {
             delimiter = '>',
             textBlock =
                     """
-            listener 1883|mount_point a/ > line 2: mount_point
+            listener 1883|mount_point a/b|listener 1884|mount_point a-b > line 4: mount_point
             listener 1883|psk_hint h > line 2: psk_hint
             plugin /usr/lib/go-auth.so > line 1: plugin
             only_from_lan true > line 1: only_from_lan: unknown option

@@ -23,6 +23,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -154,8 +155,12 @@ public final class AclRoutes implements Routes {
         boolean publishes = query.action().equals(PUBLISH);
         Function<String, AccessRules.CheckResult> acl = topic ->
                 chain.access().ofListener(listener).test(client, publishes, topic, QoS.of(query.qos()), query.retain());
+        // The ACL decides about a tenant's topic without its prefix.
+        Namespace tenant = Namespace.containing(query.topic());
+        boolean isOwn = Stream.of(query.user(), query.clientId()).anyMatch(name -> name != null && tenant.owns(name));
+        String local = isOwn ? Namespace.local(query.topic()) : query.topic();
         return publishes
-                ? TopicPrecheck.publish(query.topic(), client.clientId(), limits.apply(settings.effective()), acl)
-                : acl.apply(query.topic());
+                ? TopicPrecheck.publish(local, client.clientId(), limits.apply(settings.effective()), acl)
+                : acl.apply(local);
     }
 }

@@ -49,7 +49,8 @@ public final class OverrideRoutes implements Routes {
     private static final Pattern NO_FIELDS = Pattern.compile("[\\s{}]*");
 
     /** The keys that an operator needs during an incident, and may override even if overrides are not allowed. */
-    private static final Pattern OPERATIONAL_KEYS = Pattern.compile("log\\.level|sinks\\.[^.]+\\.paused");
+    private static final Pattern OPERATIONAL_KEYS =
+            Pattern.compile("log\\.level|sinks\\.[^.]+\\.paused|tenants\\.[^.]+\\.suspended");
 
     private final AdminRequests requests;
     private final Overrides overrides;

@@ -10,6 +10,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.management.query.RunningBroker;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
@@ -203,11 +204,18 @@ final class ClientActions {
                         result instanceof Result.MessagesDropped ? null : "the client's partition is not responding")));
     }
 
+    private static @Nullable String problemOfMove(String from, String to) {
+        if (!Namespace.tenantOf(from).equals(Namespace.tenantOf(to))) { // [tenant isolation]
+            return "the source and the target must belong to the same tenant; give both with their prefix";
+        }
+        return from.equals(to) ? "the source and the target are the same client" : null;
+    }
+
     private void move(String from, String to, Consumer<@Nullable String> done) {
         Node node = broker.serving();
-        if (node == null || from.equals(to)) {
-            vertx.runOnContext(
-                    turn -> done.accept(node == null ? NOT_SERVING : "the source and the target are the same client"));
+        String problem = problemOfMove(from, to);
+        if (node == null || problem != null) {
+            vertx.runOnContext(turn -> done.accept(node == null ? NOT_SERVING : problem));
             return;
         }
         Context own = vertx.getOrCreateContext();

@@ -5,6 +5,7 @@ import io.covey.api.binding.ApiJson;
 import io.covey.bucket.command.SessionFilter;
 import io.covey.bucket.command.SessionFilter.ConnectionState;
 import io.covey.management.http.ApiException;
+import io.covey.management.query.TenantParameter;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ record ClientFilter(SessionFilter sessions, ClientEndpointFilter endpoint) {
                 ? ConnectionState.AWAY
                 : state.isEmpty() ? ConnectionState.ANY : ConnectionState.CONNECTED;
         SessionFilter sessions = new SessionFilter(
-                pattern(given.clientId()),
+                TenantParameter.namespace(given.tenant()).id(pattern(given.clientId())),
                 List.of(),
                 presence,
                 Boolean.TRUE.equals(given.queued()),

@@ -8,6 +8,8 @@ import io.covey.broker.operator.SessionReport;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
@@ -52,7 +54,13 @@ final class SubscriptionActions {
      * @param done receives null on success, or an error message
      */
     void change(String clientId, ClientAction action, Consumer<@Nullable String> done) {
-        change(clientId, action, 1, done);
+        SubscriptionChange change = Objects.requireNonNull(action.change()).localTo(clientId);
+        String filter = TopicFilters.plainFilter(change.request().filter());
+        if (Namespace.isScoped(clientId) && Namespace.isScoped(filter) && !change.removes()) { // [tenant isolation]
+            vertx.runOnContext(turn -> done.accept("the filter is outside the client's tenant"));
+        } else {
+            change(clientId, action, 1, done);
+        }
     }
 
     private void change(String clientId, ClientAction action, int tries, Consumer<@Nullable String> done) {

@@ -48,7 +48,8 @@ public final class ConfigurationDigests {
     /** Excludes the options of plugins, which may name a file that they write. */
     private static final Pattern FILE = Pattern.compile("(?![^.]+\\.[^.]+\\.options\\.).*[.-]file");
 
-    private static final Pattern NAMED_SECTION = Pattern.compile("(listeners|bridges|sinks|plugins|validations)\\..*");
+    private static final Pattern NAMED_SECTION =
+            Pattern.compile("(listeners|bridges|sinks|plugins|validations|tenants)\\..*");
 
     /** Enough to notice a difference, and too few to identify a secret. */
     private static final int DIGEST_BYTES = 4;

@@ -5,6 +5,7 @@ import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SessionReport;
+import io.covey.broker.tenant.TenantReport;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.rpc.QueryDeadline;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class ClientDiagnostics {
     final String client;
     final @Nullable String topic;
+
+    /** The usage of the tenants, or null if there are none. */
+    @Nullable
+    TenantReport tenants;
 
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable

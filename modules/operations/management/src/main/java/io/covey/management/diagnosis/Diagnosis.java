@@ -42,6 +42,7 @@ final class Diagnosis {
 
     /** Runs the diagnosis and returns the API response. */
     Explanation explain() {
+        DropFindings.addTenantQuotas(facts, findings);
         if (facts.payload != null) {
             return explainPublisher();
         }

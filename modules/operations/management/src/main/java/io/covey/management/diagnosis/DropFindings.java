@@ -5,6 +5,10 @@ import io.covey.api.ValidationsApi.InvalidSample;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.api.binding.PayloadData;
 import io.covey.broker.spi.DropReason;
+import io.covey.broker.tenant.TenantQuota;
+import io.covey.broker.tenant.TenantReport;
+import io.covey.broker.tenant.TenantResource;
+import io.covey.protocol.topic.Namespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +23,28 @@ public final class DropFindings {
     public record Cause(String why, String remedy) {}
 
     private DropFindings() {}
+
+    /** Adds the exhausted quotas of the client's tenant. */
+    static void addTenantQuotas(ClientDiagnostics facts, Findings findings) {
+        String tenant = Namespace.tenantOf(facts.client);
+        TenantReport report = facts.tenants;
+        if (report == null || tenant.isEmpty()) {
+            return;
+        }
+        TenantQuota quota = report.quotas().of(tenant);
+        for (TenantResource resource : TenantResource.values()) {
+            if (report.of(tenant).isLimited(resource, quota)) {
+                findings.add(
+                        Finding.TENANT_QUOTA,
+                        "tenant",
+                        tenant,
+                        "quota",
+                        resource.label(),
+                        "limit",
+                        Long.toString(quota.of(resource)));
+            }
+        }
+    }
 
     public static Cause causeOf(DropReason reason) {
         return switch (reason) {
@@ -81,6 +107,10 @@ public final class DropFindings {
                 new Cause(
                         "a quota rejected delayed messages",
                         "Cancel delayed messages, or raise the limit that the log names");
+            case TENANT_QUOTA ->
+                new Cause(
+                        "their tenant had reached a quota",
+                        "Raise the quota that covey tenants shows, or reduce the tenant's load");
             case INVALID ->
                 new Cause(
                         "a validation rejected them, and the publisher could not be notified",

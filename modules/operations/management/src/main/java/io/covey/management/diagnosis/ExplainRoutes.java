@@ -22,6 +22,7 @@ import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
+import io.covey.management.query.TenantParameter;
 import io.covey.management.topics.TopicRoutes;
 import io.covey.management.validation.ValidationReports;
 import io.covey.observability.BrokerMetrics;
@@ -30,6 +31,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import io.covey.rpc.ClusterRpc;
@@ -141,12 +143,20 @@ public final class ExplainRoutes implements Routes {
         ApiRouter api = new ApiRouter(router);
         api.on(
                 DiagnosisApi.EXPLAIN,
-                (query, reply) -> explain(new ClientDiagnostics(query.client(), query.topic()), reply));
+                (query, reply) -> explain(subject(query.tenant(), query.client(), query.topic()), reply));
         api.on(DiagnosisApi.EXPLAIN_PAYLOAD, (trial, reply) -> {
-            ClientDiagnostics facts = new ClientDiagnostics(trial.client(), trial.topic());
+            ClientDiagnostics facts = subject(trial.tenant(), trial.client(), trial.topic());
             facts.payload = trial.payload();
             explain(facts, reply);
         });
+    }
+
+    /** The topic of a tenant's client may be given as the client knows it. */
+    private static ClientDiagnostics subject(@Nullable String tenant, String client, @Nullable String topic) {
+        Namespace namespace = tenant == null ? Namespace.containing(client) : TenantParameter.namespace(tenant);
+        return new ClientDiagnostics(
+                TenantParameter.clientId(namespace, client),
+                topic == null ? null : TenantParameter.topic(namespace, topic));
     }
 
     private void explain(ClientDiagnostics facts, Reply<Explanation> reply) {
@@ -154,6 +164,7 @@ public final class ExplainRoutes implements Routes {
             throw new ApiException("topic must be a Topic Name without + and #, not '" + facts.topic + "'");
         }
         Node node = broker.requireServing();
+        facts.tenants = node.tenants();
         facts.hidesPayloads = Responses.hidesPayloads(reply.context());
         FactCollector gathering = new FactCollector(facts, () -> validate(reply, facts));
         gathering.askSession(node.partitionOfClient(facts.client));

@@ -144,6 +144,11 @@ public enum Finding {
             Result.PROBLEM,
             "{client} has been offline since {at} ({why}). Queued messages: {waiting}.",
             "The client receives them when it reconnects. Check why it has not."),
+    TENANT_QUOTA(
+            Result.PROBLEM,
+            "The tenant {tenant} has reached its quota of {quota}, which is {limit}."
+                    + " Its clients are rejected or slowed down.",
+            "Raise tenants.{tenant}.{quota}, or reduce what the tenant uses."),
     INVALID_DROPPED(
             Result.PROBLEM,
             "The validation {validation} rejected a message of {publisher} on {invalidTopic} at {at}, so "

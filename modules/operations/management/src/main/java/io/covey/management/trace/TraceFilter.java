@@ -1,5 +1,7 @@
 package io.covey.management.trace;
 
+import io.covey.api.binding.OmitIfNull;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param client a client id
  * @param topic a Topic Filter without the {@code $share} prefix
  * @param address a prefix of the remote address
+ * @param tenant the tenant of the client or the topic
  */
-record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable String address) {
+record TraceFilter(
+        @Nullable String client,
+        @Nullable String topic,
+        @Nullable String address,
+        @OmitIfNull @Nullable String tenant) {
 
     /** Returns whether the trace selects clients, and thereby the messages that they publish and receive. */
     boolean isOfClients() {
@@ -22,6 +29,11 @@ record TraceFilter(@Nullable String client, @Nullable String topic, @Nullable St
      * selects clients.
      */
     boolean takesTopic(TraceStep step) {
+        if (tenant != null
+                && !tenant.equals(Namespace.tenantOf(step.clientId()))
+                && !tenant.equals(Namespace.tenantOf(TopicFilters.plainFilter(step.topic())))) {
+            return false;
+        }
         if (topic == null) {
             return true;
         }

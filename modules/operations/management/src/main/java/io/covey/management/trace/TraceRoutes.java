@@ -8,6 +8,8 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
+import io.covey.management.query.TenantParameter;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
@@ -47,7 +49,7 @@ public final class TraceRoutes implements Routes {
     }
 
     private void trace(TraceQuery query, Reply<TraceEvent> reply) {
-        TraceFilter filter = new TraceFilter(query.client(), topic(query.topic()), query.address());
+        TraceFilter filter = filterOf(query);
         boolean events = query.format().equals("events");
         if (source.nodes().isEmpty()) {
             throw new ApiException(UNAVAILABLE, "this node is not ready; use another node");
@@ -70,6 +72,19 @@ public final class TraceRoutes implements Routes {
                         events,
                         () -> readers--)
                 .begin();
+    }
+
+    private static TraceFilter filterOf(TraceQuery query) {
+        String client = query.client();
+        String topic = topic(query.topic());
+        Namespace namespace = query.tenant() == null && client != null
+                ? Namespace.containing(client)
+                : TenantParameter.namespace(query.tenant());
+        return new TraceFilter(
+                client == null ? null : TenantParameter.clientId(namespace, client),
+                topic == null ? null : TenantParameter.topic(namespace, topic),
+                query.address(),
+                query.tenant());
     }
 
     private static @Nullable String topic(@Nullable String given) {

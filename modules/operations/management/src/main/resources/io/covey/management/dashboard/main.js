@@ -24,6 +24,7 @@ import {Sinks} from './integration/sinks.js';
 import {SharedGroup} from './messages/group.js';
 import {SharedGroups, Subscriptions} from './messages/subscriptions.js';
 import {ROLES, Tokens} from './access/tokens.js';
+import {Tenants} from './clients/tenants.js';
 import {Topics} from './messages/topics.js';
 import {BusiestTopics} from './messages/traffic.js';
 import {Users} from './access/users.js';
@@ -32,6 +33,7 @@ import {setSignedIn, signOut} from './common/session.js';
 
 /** Polling renews a session also on a page that sends no requests. */
 const SESSION_SECONDS = 15;
+const TENANTS_SECONDS = 60;
 const sessionSeconds = (me) => (me?.signedIn === false ? 86_400 : SESSION_SECONDS);
 
 /** The name in the address, the title, the page, and the icon in the menu; what is not in the menu marks another page there. */
@@ -40,6 +42,7 @@ const PAGES = [
   ['node', t('common.node'), NodeDetails, '', 'overview'],
   ['clients', t('common.clients'), Clients, 'M4 4h16v11H4zm-2 13h20v3H2zM6 6v7h12V6z'],
   ['client', t('frame.client'), Client, '', 'clients'],
+  ['tenants', t('tenants.title'), Tenants, 'M3 21V3h10v6h8v12zM5 5v14h6V5zm8 6v8h6v-8z'],
   ['refusals', t('common.refusedConnections'), Refusals, 'M12 2a10 10 0 1 0 0 20 10 10 0 0 0 0-20zm0 2a8 8 0 0 1 4.900 1.700L5.700 16.900A8 8 0 0 1 12 4zm0 16a8 8 0 0 1-4.900-1.700L18.300 7.100A8 8 0 0 1 12 20z'],
   ['topics', t('topics.title'), Topics, 'M3 3h8v5H8v4h5v-2h8v5h-8v-1H8v4h5v-1h8v5h-8v-2H6V8H3z'],
   ['traffic', t('traffic.title'), BusiestTopics, '', 'topics'],
@@ -86,6 +89,7 @@ function Frame() {
   const [at, setAt] = useState(route());
   const [open, setOpen] = useState(false);
   const me = useAnswer('me', sessionSeconds);
+  const hasTenants = Boolean(useAnswer(me.answer && 'tenants?limit=0', TENANTS_SECONDS).answer?.enabled);
   setSignedIn(Boolean(me.answer?.signedIn));
   useEffect(() => {
     function moved() {
@@ -116,7 +120,7 @@ function Frame() {
       <span class="faint">${shown[1]}</span></header>
     <nav id="menu" class=${open ? 'open' : ''} aria-label=${t('frame.pages')}>
       <div class="brand">Covey<small>${me.answer?.cluster}</small></div>
-      ${PAGES.filter((page) => page[3]).map(([name, title, , icon]) => html`
+      ${PAGES.filter((page) => page[3] && (hasTenants || page[0] !== 'tenants')).map(([name, title, , icon]) => html`
         ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
       <div class="foot">
@@ -129,7 +133,7 @@ function Frame() {
       ${me.failure && !me.answer && html`<${Failure} failure=${me.failure} again=${me.reload} />`}
       ${me.answer?.localTrustWarning && html`<${Notice} kind="warning" title=${t('frame.localTrustTitle')}>
         ${t('frame.localTrustDetail')}<//>`}
-      ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} mayChange=${me.answer.role === 'operate'} ...${at} />`}
+      ${me.answer && html`<${Page} key=${shown[0] + (at.parameters.id ?? '')} me=${me.answer} hasTenants=${hasTenants} mayChange=${me.answer.role === 'operate'} ...${at} />`}
     </main>`;
 }
 

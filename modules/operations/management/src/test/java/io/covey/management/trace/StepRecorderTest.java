@@ -22,7 +22,7 @@ class StepRecorderTest {
     }
 
     private static TraceRecorder following(String client, String topic, String address) {
-        return new TraceRecorder(new TraceFilter(client, topic, address));
+        return new TraceRecorder(new TraceFilter(client, topic, address, null));
     }
 
     @Test

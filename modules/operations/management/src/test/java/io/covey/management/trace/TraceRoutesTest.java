@@ -167,7 +167,7 @@ class TraceRoutesTest {
 
         port.clusterRpc.ask(
                 TracePoll.METHOD,
-                new TracePoll(new TraceFilter(null, null, null), "of a dead node", false, List.of(), List.of()),
+                new TracePoll(new TraceFilter(null, null, null, null), "of a dead node", false, List.of(), List.of()),
                 answers -> {});
         await(() -> source.tracer != null);
 

@@ -20,7 +20,7 @@ const MANY_SECONDS = 15;
 /** A leading minus sorts in descending order. */
 const ORDERS = [['id', t('common.clientId')], ['-id', t('clients.byIdDescending')], ['-queue', t('clients.byQueue')],
   ['-dropped', t('clients.byDropped')], ['offline', t('clients.byOffline')]];
-const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped'];
+const FILTERS = ['clientId', 'user', 'address', 'listener', 'protocol', 'state', 'queued', 'dropped', 'tenant'];
 
 export function State({state, id = ''}) {
   // The session of a bridge is open even while the bridge cannot reach its remote broker.
@@ -30,7 +30,7 @@ export function State({state, id = ''}) {
   return state === 'connected' ? html`<${Badge} kind="good">${t('common.connected')}<//>` : html`<${Badge}>${t('clients.offline')}<//>`;
 }
 
-function Filters({chosen, order, set}) {
+function Filters({chosen, order, set, hasTenants}) {
   const [more, setMore] = useState(FILTERS.slice(1, 5).some((name) => chosen[name]));
   const choice = (name, label, options) => html`<${Field} label=${label}>
     <select value=${chosen[name] ?? ''} onChange=${(event) => set({[name]: event.target.value})}>
@@ -39,6 +39,7 @@ function Filters({chosen, order, set}) {
   const search = (name, label, hint) => html`<${Field} label=${label}><${Search} value=${chosen[name] ?? ''} set=${(value) => set({[name]: value})} placeholder=${hint} /><//>`;
   return html`<form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
     ${search('clientId', t('common.clientId'), t('clients.substringOrPattern'))}
+    ${(hasTenants || chosen.tenant) && search('tenant', t('tenants.tenant'), '')}
     ${choice('state', t('common.state'), [['', t('clients.all')], ['connected', t('common.connected')], ['away', t('clients.offline')]])}
     <${Choice} label=${t('retained.order')} value=${order} options=${ORDERS} set=${(value) => set({order: value})} />
     <label class="check"><input type="checkbox" checked=${chosen.queued === 'true'} onChange=${(event) => set({queued: event.target.checked ? 'true' : ''})} />${t('clients.queuedMessages')}</label>
@@ -97,7 +98,7 @@ function refreshSeconds(answer) {
   return answer?.total > MANY_SESSIONS || answer?.complete === false ? MANY_SECONDS : ALIVE_SECONDS;
 }
 
-export function Clients({parameters, mayChange}) {
+export function Clients({parameters, mayChange, hasTenants}) {
   const chosen = Object.fromEntries(FILTERS.map((name) => [name, parameters[name]]).filter(([, value]) => value));
   const order = parameters.order ?? 'id';
   const query = withQuery('clients', {...chosen, sort: order.replace('-', ''), descending: order.startsWith('-')});
@@ -109,7 +110,7 @@ export function Clients({parameters, mayChange}) {
     location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
   };
   return html`<${Title} text=${t('common.clients')}><${ExportCsv} path="clients" list="clients" query=${chosen} paged /><//>
-    <${Card}><${Filters} chosen=${chosen} order=${order} set=${set} /><//>
+    <${Card}><${Filters} hasTenants=${hasTenants} chosen=${chosen} order=${order} set=${set} /><//>
     <${Card}>
       <${Answered} from=${found}>${({clients, total, complete, next}) => html`
         ${total > 0 && html`<p>${complete ? t('clients.total', {n: total}) : t('clients.totalIncomplete', {n: total})}</p>`}

@@ -65,15 +65,15 @@ function describe({step, text, reason, sink}) {
   return localized('step', step === 'matched' && reason ? `sink_${reason}` : `sink_${step}`, text, {sink, reason});
 }
 
-export function Trace({client, topic, running}) {
-  const stream = useStream(running && withQuery('trace', {client, topic, seconds: SECONDS}));
+export function Trace({client, topic, tenant, running}) {
+  const stream = useStream(running && withQuery('trace', {client, topic, tenant, seconds: SECONDS}));
   if (!running && stream.events.length === 0) {
     return html`<p class="faint">${t('client.showsEachStep')}</p>`;
   }
   return html`
     ${stream.failed && html`<${Notice} kind="bad" title=${t('trace.traceCouldNot')} live />`}
     ${running && !stream.failed && html`<p class="faint" role="status">${stream.open ? t('trace.tracingUpFive') : t('trace.traceNotConnected')}
-      ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
+      ${' '}<a href=${`api/v1/${withQuery('trace', {client, topic, tenant, seconds: 60, format: 'lines'})}`} download="trace.jsonl">${t('trace.downloadOneMinute')}</a></p>`}
     ${stream.lost > 0 && html`<${Notice} kind="warning" title=${t('trace.stepsSkippedBecause', {n: stream.lost})} />`}
     <${Table} label=${t('trace.steps')} rows=${stream.events} keyOf=${(event) => event.key} empty=${t('trace.noEventsYet')} columns=${[
       [t('trace.time'), (event) => time.format(new Date(event.at))],

@@ -4,6 +4,7 @@ import {useMemo, useRef, useState} from '../lib/hooks.js';
 import {useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from '../common/parts.js';
+import {ofTenant} from '../clients/tenants.js';
 import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
 import {Plot} from '../common/plot.js';
@@ -38,13 +39,14 @@ function Figure({name, value, href}) {
   return html`<div class="figure"><b>${value}</b><span>${href ? html`<a href=${href}>${name}</a>` : name}</span></div>`;
 }
 
-function Findings({nodes}) {
+function Findings({nodes, hasTenants}) {
   const refusals = useAnswer(`refusals?limit=${REFUSALS_MAX}`, REFUSALS_SECONDS);
   const bridges = useAnswer('bridges', INTEGRATIONS_SECONDS);
   const sinks = useAnswer('sinks', INTEGRATIONS_SECONDS);
   const validations = useAnswer('validations?limit=1', INTEGRATIONS_SECONDS);
+  const tenants = useAnswer(hasTenants && 'tenants?limit=3', INTEGRATIONS_SECONDS);
   const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? [],
-    validations.answer?.validations ?? []);
+    validations.answer?.validations ?? []).concat(tenants.answer?.tenants.flatMap(ofTenant) ?? []);
   const isComplete = [refusals, bridges, sinks].every((request) => request.answer) && Boolean(validations.answer || validations.failure?.lacking);
   return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`
     <${Notice} kind="good" title=${t('overview.clusterHealthy')}>
@@ -110,7 +112,7 @@ function Nodes({nodes, mayChange}) {
   return html`<${Card} title=${t('overview.nodes')} actions=${mayChange && nodes.length > 1 && html`<${Rebalance} />`} className="node-summary"><${Table} label=${t('overview.nodes')} columns=${columns} rows=${naturally(nodes, (node) => node.name)} keyOf=${(node) => node.name} /><//>`;
 }
 
-export function Overview({mayChange}) {
+export function Overview({mayChange, hasTenants}) {
   const nodes = useAnswer('nodes', NODES_SECONDS);
   return html`<${Title} text=${t('common.overview')} />
     <${Answered} from=${nodes}>${(answer) => html`
@@ -123,7 +125,7 @@ export function Overview({mayChange}) {
         <${Figure} name=${t('common.subscriptions')} value=${number(sum(answer.nodes, 'subscriptions'))} href=${address('subscriptions')} />
       </div>
       <${Nodes} nodes=${answer.nodes} mayChange=${mayChange} />
-      <${Findings} nodes=${answer} />
+      <${Findings} hasTenants=${hasTenants} nodes=${answer} />
       <${Plots} />
       <${Plugins} nodes=${answer.nodes} />`}<//>`;
 }

@@ -12,6 +12,8 @@ const SECTIONS = {
   listeners: t('configuration.listeners'),
   auth: t('configuration.authentication'),
   access: t('acl.title'),
+  tenancy: t('tenants.tenancy'),
+  tenants: t('tenants.title'),
   validations: t('validations.title'),
   bridges: t('common.bridges'),
   sinks: t('sinks.title'),

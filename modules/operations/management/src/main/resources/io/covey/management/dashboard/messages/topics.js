@@ -149,10 +149,10 @@ function pathTo(topic) {
   return topic?.split('/').map((_, i, levels) => levels.slice(0, i + 1).join('/')) ?? [];
 }
 
-/** @param {{parameters: {topic?: string}, mayChange: boolean}} properties */
-export function Topics({parameters: {topic: selected}, mayChange}) {
+/** @param {{parameters: {topic?: string, contains?: string}, mayChange: boolean}} properties */
+export function Topics({parameters: {topic: selected, contains: searched = ''}, mayChange}) {
   const [state, setState] = useState({selected, open: new Set(pathTo(selected))});
-  const [contains, setContains] = useState('');
+  const [contains, setContains] = useState(searched);
   const [revision, setRevision] = useState(0);
   if (state.selected !== selected) {
     setState({selected, open: new Set([...state.open, ...pathTo(selected)])});
@@ -164,7 +164,7 @@ export function Topics({parameters: {topic: selected}, mayChange}) {
   }
   // A link from elsewhere to a topic outside the results ends the search.
   useEffect(() => {
-    if (!selected?.toLowerCase().includes(contains.toLowerCase())) {
+    if (!(selected ?? searched).toLowerCase().includes(contains.toLowerCase())) {
       setContains('');
     }
   }, [selected]);

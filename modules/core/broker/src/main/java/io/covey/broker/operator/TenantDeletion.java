@@ -1,0 +1,45 @@
+package io.covey.broker.operator;
+
+import io.covey.broker.lane.Lanes;
+import io.covey.broker.query.BucketQueries;
+import io.covey.broker.query.CountingQuery;
+import io.covey.broker.query.PagedQuery;
+import io.covey.broker.query.QueryPage;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Deletes a tenant's offline sessions, delayed messages and retained messages from all buckets. Thread-safe. */
+public final class TenantDeletion {
+    private final BucketQueries queries;
+    private final Lanes lanes;
+
+    public TenantDeletion(BucketQueries queries, Lanes lanes) {
+        this.queries = queries;
+        this.lanes = lanes;
+    }
+
+    /**
+     * Starts the deletion. After a few seconds it reports its progress, and continues in the background.
+     *
+     * @param done receives the number of deletions, and the partitions in which the tenant still has something
+     */
+    public void run(String tenant, Consumer<QueryPage<Integer>> done) {
+        PagedQuery.Reader<Integer> reader = (partition, after, found) ->
+                lanes.ask(partition, new MaintenanceCommand.DeleteTenant(tenant), result -> {
+                    Result.SessionsDeleted deleted = (Result.SessionsDeleted) result;
+                    boolean isStuck = deleted.more() && deleted.sessions() == 0;
+                    found.accept(new PagedQuery.Slice<>(
+                            isStuck ? List.of(partition) : List.of(),
+                            deleted.sessions(),
+                            deleted.more() && !isStuck,
+                            ""));
+                });
+        queries.submit(
+                new CountingQuery<>(queries.unlessFull(reader), all -> all),
+                queries.allPartitions(),
+                SessionSearch.DELETE_MILLIS_MAX,
+                done);
+    }
+}

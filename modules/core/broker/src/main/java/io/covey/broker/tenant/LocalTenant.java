@@ -1,0 +1,169 @@
+package io.covey.broker.tenant;
+
+import io.covey.broker.link.TenantLoad;
+import io.covey.broker.runtime.BackPressureSource;
+import io.covey.protocol.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces one tenant's quotas on one shard. It decides by the cluster's usage as last measured, plus what this shard has
+ * admitted since. Confined to the shard's event loop.
+ */
+public final class LocalTenant {
+    /** Eviction cannot remove messages in flight, and lags behind a fast publisher. */
+    private static final int EVICTING_FACTOR_MAX = 2;
+
+    /** How many reports show that a quota has had an effect, so that a client that retries slowly stays visible. */
+    private static final int LIMITED_REPORTS = 10;
+
+    private static final TenantResource[] RESOURCES = TenantResource.values();
+
+    private final TenantThrottle throttle;
+    private final long[] enforced;
+    private final byte[] limitedReports = new byte[RESOURCES.length];
+    private TenantQuota quota = TenantQuota.UNLIMITED;
+    private TenantStatus cluster;
+    private TenantLoad reported;
+    private long transientSubscriptions;
+    private long messages;
+    private long bytes;
+
+    // The changes since the cluster's usage was measured.
+    private long addedConnections;
+    private long addedSessions;
+    private long addedSubscriptions;
+
+    /** @param enforced the shard's count of rejections and pauses, by resource */
+    LocalTenant(String name, TenantThrottle throttle, long[] enforced) {
+        this.throttle = throttle;
+        this.enforced = enforced;
+        this.cluster = TenantStatus.idle(name);
+        this.reported = cluster.load();
+    }
+
+    void update(TenantQuota active, @Nullable TenantStatus measured) {
+        quota = active;
+        cluster = measured == null ? TenantStatus.idle(cluster.tenant()) : measured;
+        addedConnections = 0;
+        addedSessions = 0;
+        addedSubscriptions = 0;
+        throttle.setRates(
+                shareOf(TenantResource.MESSAGE_RATE, reported.messageRate()),
+                shareOf(TenantResource.BYTE_RATE, reported.byteRate()));
+    }
+
+    /** Returns what the other shards leave of a rate, but at least an equal share. */
+    private double shareOf(TenantResource rate, long own) {
+        int others = Math.max(0, cluster.load().publishingShards() - reported.publishingShards());
+        double limit = quota.of(rate);
+        return limit == 0 ? 0 : Math.max(limit / (others + 1), limit - Math.max(0, cluster.used(rate) - own));
+    }
+
+    /** Returns the load since the previous call, which was this long ago. */
+    TenantLoad report(long millis) {
+        int limited = 0;
+        for (TenantResource resource : RESOURCES) {
+            if (limitedReports[resource.ordinal()] > 0) {
+                limitedReports[resource.ordinal()]--;
+                limited |= resource.bit();
+            }
+        }
+        reported = new TenantLoad(
+                cluster.tenant(),
+                transientSubscriptions,
+                Math.round(messages * 1_000.0 / millis),
+                Math.round(bytes * 1_000.0 / millis),
+                messages > 0 ? 1 : 0,
+                limited);
+        messages = 0;
+        bytes = 0;
+        return reported;
+    }
+
+    /** Returns whether this object holds nothing that a new one would lack. Call it after {@link #report}. */
+    boolean isIdle() {
+        return reported.equals(TenantLoad.none(cluster.tenant()))
+                && (addedConnections | addedSessions | addedSubscriptions) == 0
+                && throttle.isIdle();
+    }
+
+    /** Records that a quota has rejected or delayed something, and returns a description for the log and the client. */
+    public String enforce(TenantResource resource) {
+        count(resource);
+        return "the tenant " + cluster.tenant() + " has reached its quota of " + resource.label() + ", which is "
+                + quota.of(resource);
+    }
+
+    private void count(TenantResource resource) {
+        enforced[resource.ordinal()]++;
+        limitedReports[resource.ordinal()] = LIMITED_REPORTS;
+    }
+
+    private boolean isReached(TenantResource resource, long added) {
+        return quota.isReached(resource, cluster.used(resource) + added);
+    }
+
+    /** Returns the quota that a connection with a new session would exceed, or null. */
+    public @Nullable TenantResource exceededByConnection(boolean persistent) {
+        if (persistent && isReached(TenantResource.SESSIONS, addedSessions)) {
+            return TenantResource.SESSIONS;
+        }
+        return isReached(TenantResource.CONNECTIONS, addedConnections) ? TenantResource.CONNECTIONS : null;
+    }
+
+    /** Counts a connection. Its session counts as new until the next measurement, if it may be. */
+    public void connected(boolean mayCreateSession) {
+        addedConnections++;
+        addedSessions += mayCreateSession ? 1 : 0;
+    }
+
+    public void disconnected() {
+        addedConnections--;
+    }
+
+    /** Counts a new subscription, or returns false if the quota is used up. */
+    public boolean trySubscribe() {
+        if (isReached(TenantResource.SUBSCRIPTIONS, addedSubscriptions)) {
+            count(TenantResource.SUBSCRIPTIONS);
+            return false;
+        }
+        addedSubscriptions++;
+        return true;
+    }
+
+    /** Counts a subscription that a transient session has added. The buckets count the others. */
+    public void subscribedTransient() {
+        transientSubscriptions++;
+    }
+
+    public void unsubscribed(int count, boolean persistent) {
+        addedSubscriptions -= count;
+        transientSubscriptions -= persistent ? 0 : count;
+    }
+
+    /** Returns whether a message that may be queued must be rejected. */
+    public boolean isQueueFull(boolean delayed) {
+        long used = cluster.used(TenantResource.QUEUED_BYTES);
+        return quota.isReached(
+                TenantResource.QUEUED_BYTES, quota.evicts() && !delayed ? used / EVICTING_FACTOR_MAX : used);
+    }
+
+    /** Returns whether retained messages may only be deleted or replaced. */
+    public boolean isRetainedFull() {
+        return isReached(TenantResource.RETAINED_BYTES, 0);
+    }
+
+    /** Charges a publish of one of the tenant's clients, or else returns what it must wait for. */
+    public @Nullable BackPressureSource tryPublish(Message message) {
+        TenantResource exhausted = throttle.exhausted();
+        if (exhausted != null) {
+            count(exhausted);
+            return throttle;
+        }
+        int size = message.payload().length + message.topic().length();
+        throttle.charge(size);
+        messages++;
+        bytes += size;
+        return null;
+    }
+}

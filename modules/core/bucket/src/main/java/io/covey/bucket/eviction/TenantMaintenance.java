@@ -1,0 +1,126 @@
+package io.covey.bucket.eviction;
+
+import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.delayed.DelayedStore;
+import io.covey.bucket.group.GroupBacklog;
+import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.memory.TenantLedger;
+import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FairShare;
+import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.retained.RetainedStore;
+import io.covey.bucket.session.DurableState;
+import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionTable;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Reports, trims and deletes the data of tenants. A command may scan every session, but changes a bounded amount. */
+public final class TenantMaintenance {
+    private final TenantLedger ledger;
+    private final SessionTable sessions;
+    private final GroupTable groups;
+    private final RetainedStore retained;
+    private final DelayedStore delayed;
+    private final OfflineQueueEviction eviction;
+
+    /** @param bytes the size of this queue alone, which for a group is one of its parts */
+    private record Trimmable(
+            SpillableQueue queue, LongSupplier bytes, BooleanSupplier dropOldest, Supplier<List<String>> filters) {}
+
+    public TenantMaintenance(
+            TenantLedger ledger,
+            SessionTable sessions,
+            GroupTable groups,
+            RetainedStore retained,
+            DelayedStore delayed,
+            OfflineQueueEviction eviction) {
+        this.ledger = ledger;
+        this.sessions = sessions;
+        this.groups = groups;
+        this.retained = retained;
+        this.delayed = delayed;
+        this.eviction = eviction;
+    }
+
+    public Result read(MaintenanceCommand.ReadTenants read) {
+        long digest = ledger.digest();
+        return new Result.TenantUsages(digest, digest == read.knownDigest() ? List.of() : ledger.list());
+    }
+
+    public Result trim(MaintenanceCommand.TrimTenant trim, long nowMillis) {
+        List<Trimmable> queues = queuesOf(trim);
+        long keptBytes = FairShare.of(queues.stream().mapToLong(each -> each.bytes.getAsLong()), trim.keptBytes());
+        int all = 0;
+        for (Trimmable each : queues) {
+            int dropped = 0;
+            while (each.bytes.getAsLong() > keptBytes
+                    && all + dropped < SessionMaintenance.ENTRIES_MAX
+                    && each.dropOldest.getAsBoolean()) {
+                dropped++;
+            }
+            if (dropped > 0) {
+                eviction.countEvicted(each.filters.get(), dropped);
+                all += dropped;
+            }
+            long excess = each.bytes.getAsLong() - keptBytes;
+            SpilledQueue spilled = each.queue.backlog().spilled();
+            if (excess > 0 && spilled != null && each.queue.backlog().first() == null) {
+                spilled.requestEviction(
+                        new QueueRead.Excess(0, excess, QueuePart.Reason.TENANT_QUOTA, trim.quota()), nowMillis);
+            }
+        }
+        return new Result.MessagesDropped(all);
+    }
+
+    private List<Trimmable> queuesOf(MaintenanceCommand.TrimTenant trim) {
+        DropReport.Cause cause = DropReport.Cause.TENANT_QUOTA;
+        List<Trimmable> queues = new ArrayList<>();
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            if (durable != null
+                    && durable.queue().bytes() > 0
+                    && durable.queue().tenant().equals(trim.tenant())) {
+                queues.add(new Trimmable(
+                        durable.queue(),
+                        durable.queue()::bytes,
+                        () -> durable.queue().dropOldestWaiting(cause, trim.quota()),
+                        durable::filters));
+            }
+        }
+        for (GroupBacklog group : groups.backlogs()) {
+            if (group.tenant().equals(trim.tenant())) {
+                queues.add(new Trimmable(
+                        group,
+                        () -> group.bytes() - group.owner().otherBytes(),
+                        () -> group.dropOldest(cause, trim.quota()),
+                        () -> List.of(group.name().name())));
+            }
+        }
+        return queues;
+    }
+
+    /** A group ends when its last member is deleted. */
+    public Result delete(MaintenanceCommand.DeleteTenant delete, long nowMillis) {
+        Namespace tenant = Namespace.of(delete.tenant());
+        int max = SessionMaintenance.DELETIONS_MAX;
+        List<SessionState> offline = sessions.sessions().stream()
+                .filter(session -> session.owner() == null && tenant.owns(session.clientId()))
+                .limit(max)
+                .toList();
+        offline.forEach(session -> sessions.deleteWithoutWill(session, nowMillis));
+        int deleted = offline.size() + delayed.deleteOf(tenant, max);
+        for (String prefix : tenant.prefixes()) {
+            deleted += retained.deleteBelow(prefix, max);
+        }
+        return new Result.SessionsDeleted(deleted, ledger.has(delete.tenant()));
+    }
+}

@@ -1,0 +1,93 @@
+package io.covey.connection.spi;
+
+import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confines a client to its {@link Namespace}, whatever its ACL allows, and lets the ACL decide about the local form of
+ * each topic [tenant isolation]. Publishes and subscriptions have the topics that the client has sent, and all other
+ * checks the scoped ones. Confined to the client's connection.
+ */
+public final class IsolatedPermissions implements Permissions {
+    private final Permissions acl;
+    private final Namespace namespace;
+
+    /** Applies an ACL within a namespace. */
+    public IsolatedPermissions(Permissions acl, Namespace namespace) {
+        this.acl = acl;
+        this.namespace = namespace;
+    }
+
+    /** Returns permissions that enforce their namespace. The broker's own clients stay unrestricted. */
+    public static Permissions of(Permissions granted) {
+        return granted == Permissions.ALL || granted instanceof IsolatedPermissions
+                ? granted
+                : new IsolatedPermissions(granted, Namespace.GLOBAL);
+    }
+
+    @Override
+    public Namespace namespace() {
+        return namespace;
+    }
+
+    private boolean crossesTenants() {
+        return namespace.equals(Namespace.ALL);
+    }
+
+    @Override
+    public boolean mayPublish(String topic, QoS qos, boolean retain) {
+        return Namespace.isScoped(topic)
+                ? crossesTenants() && acl.mayPublish(Namespace.local(topic), qos, retain)
+                : acl.mayPublish(topic, qos, retain);
+    }
+
+    @Override
+    public boolean maySubscribe(String filter, QoS qos, boolean shared) {
+        if (!Namespace.isScoped(filter)) {
+            return acl.maySubscribe(filter, qos, shared);
+        }
+        String local = Namespace.local(filter);
+        return crossesTenants() && !local.isEmpty() && acl.maySubscribe(local, qos, shared);
+    }
+
+    @Override
+    public boolean mayReceive(String topic) {
+        return contains(topic) && acl.mayReceive(Namespace.local(topic));
+    }
+
+    private boolean contains(String topic) {
+        return namespace.isTenant() ? namespace.owns(topic) : !Namespace.isScoped(topic) || crossesTenants();
+    }
+
+    private String outside() {
+        return namespace.isTenant()
+                ? "the topic is outside the tenant " + namespace.tenant()
+                : "only the users in tenancy.backends may use the topics of tenants";
+    }
+
+    @Override
+    public @Nullable String whyNotSubscribe(String topic) {
+        return contains(topic) ? acl.whyNotSubscribe(Namespace.local(topic)) : outside();
+    }
+
+    @Override
+    public @Nullable String whyNotReceive(String topic) {
+        return contains(topic) ? acl.whyNotReceive(Namespace.local(topic)) : outside();
+    }
+
+    @Override
+    public @Nullable String whyNotPublish(String topic) {
+        return contains(topic) ? acl.whyNotPublish(Namespace.local(topic)) : outside();
+    }
+
+    @Override
+    public boolean disconnectsOnDeniedPublish() {
+        return acl.disconnectsOnDeniedPublish();
+    }
+
+    @Override
+    public boolean connectsWithoutDeniedWill() {
+        return acl.connectsWithoutDeniedWill();
+    }
+}

@@ -1,0 +1,198 @@
+package io.covey.auth;
+
+import io.covey.access.AccessControl;
+import io.covey.access.CertificateAttributes;
+import io.covey.access.ClientIdentity;
+import io.covey.auth.AuthenticatorChain.AnonymousAccess;
+import io.covey.auth.AuthenticatorChain.Policy;
+import io.covey.auth.password.ClusterAccounts;
+import io.covey.auth.password.PasswordFileAuthProvider;
+import io.covey.auth.provider.AuthExchange;
+import io.covey.auth.provider.AuthProvider;
+import io.covey.auth.provider.AuthRequest;
+import io.covey.auth.provider.AuthResult;
+import io.covey.connection.spi.AuthenticationStep;
+import io.covey.connection.spi.Credential;
+import io.covey.connection.spi.IsolatedPermissions;
+import io.covey.connection.spi.Permissions;
+import io.covey.protocol.Identity;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Completes a provider's result with the client's tenant, stored user, bans and permissions. Thread-safe. */
+final class ClientAdmission {
+    private final ClusterAccounts accounts;
+    private final Tenancy tenancy;
+    private final AccessControl access;
+    private final boolean bindsSessions;
+    private final boolean isOpen;
+
+    /**
+     * An authenticated client.
+     *
+     * @param subject its identity as the ACL sees it, without the tenant's prefix
+     * @param banName the user name that bans apply to
+     */
+    private record Verified(
+            ClientIdentity subject,
+            Namespace namespace,
+            @Nullable String banName,
+            Map<String, String> storedAttributes) {}
+
+    /** @param isOpen whether no listener has an authentication method */
+    ClientAdmission(
+            ClusterAccounts accounts, Tenancy tenancy, AccessControl access, boolean bindsSessions, boolean isOpen) {
+        this.accounts = accounts;
+        this.tenancy = tenancy;
+        this.access = access;
+        this.bindsSessions = bindsSessions;
+        this.isOpen = isOpen;
+    }
+
+    /** @param provider the one that has decided, or null if none knows the client */
+    void decide(
+            AuthExchange.Reply reply,
+            @Nullable AuthProvider provider,
+            AuthRequest client,
+            Policy policy,
+            Consumer<AuthenticationStep> answer) {
+        if (reply.verdict() instanceof AuthResult.Accepted accepted) {
+            ClientIdentity claimed = subject(client, accepted);
+            Tenancy.Assignment assigned = tenancy.assign(
+                    claimed, client.peer().listener(), provider instanceof PasswordFileAuthProvider, accounts);
+            Verified verified = verified(claimed, assigned.namespace(), client.userName());
+            Identity identity = provider == null && isOpen
+                    ? ReportedIdentity.unchecked(verified.subject, client)
+                    : ReportedIdentity.verified(
+                            verified.subject, client, provider == null ? "" : provider.nameFor(accepted.userName()));
+            AuthenticationStep refusal = assigned.refusal() == null
+                    ? refusal(verified, policy)
+                    : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, assigned.refusal());
+            if (refusal == null) {
+                admit(reply, accepted, verified, client, step -> answer.accept(step.withIdentity(identity)));
+            } else {
+                answer.accept(refusal.withIdentity(identity));
+            }
+        } else if (reply.verdict() instanceof AuthResult.Refused refused) {
+            String method = provider == null ? "" : provider.nameFor(client.userName());
+            answer.accept(AuthenticationStep.refused(refused.reason(), refused.why())
+                    .withIdentity(ReportedIdentity.refused(client, method)));
+        }
+    }
+
+    private static ClientIdentity subject(AuthRequest client, AuthResult.Accepted accepted) {
+        Map<String, String> attributes =
+                new HashMap<>(CertificateAttributes.of(client.peer().certificate()));
+        attributes.putAll(accepted.attributes());
+        return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
+    }
+
+    private Verified verified(ClientIdentity client, Namespace namespace, @Nullable String claimedUser) {
+        String user = client.userName() != null && namespace.owns(client.userName())
+                ? Namespace.local(client.userName())
+                : client.userName();
+        ClusterAccounts.User stored = tenancy.storedUser(user, namespace, accounts);
+        String rules = stored == null ? null : stored.rules();
+        Map<String, String> attributes = new HashMap<>(client.attributes());
+        attributes.putAll(attributesOf(stored));
+        attributes.compute(ClientIdentity.RULES, (name, previous) -> rules);
+        if (namespace.isTenant()) {
+            attributes.put(Tenancy.TENANT, namespace.tenant());
+        }
+        return new Verified(
+                new ClientIdentity(Namespace.local(client.clientId()), user, client.address(), attributes),
+                namespace,
+                user == null ? claimedUser : user,
+                attributesOf(stored));
+    }
+
+    /** See {@link AuthenticatorChain#withStoredRules}. */
+    ClientIdentity withStoredRules(ClientIdentity client) {
+        String user = Objects.requireNonNullElse(client.userName(), "");
+        return verified(client, Namespace.containing(Namespace.isScoped(user) ? user : client.clientId()), null)
+                .subject;
+    }
+
+    private static Map<String, String> attributesOf(ClusterAccounts.@Nullable User stored) {
+        return stored == null ? Map.of() : stored.attributes();
+    }
+
+    private @Nullable AuthenticationStep refusal(Verified client, Policy policy) {
+        if (claimsOtherUsersId(client.subject, policy)) {
+            return AuthenticationStep.refused(
+                    ReasonCode.NOT_AUTHORIZED,
+                    "the user name in CONNECT is not the authenticated user, which user-name-as-client-id requires");
+        }
+        String ban = ban(client);
+        return ban == null ? null : AuthenticationStep.refused(ReasonCode.BANNED, ban);
+    }
+
+    /**
+     * Returns whether the client id comes from a user name that the credentials do not prove. A token or a SCRAM
+     * exchange names its user independently of the User Name in CONNECT.
+     */
+    private static boolean claimsOtherUsersId(ClientIdentity client, Policy policy) {
+        boolean isUnchecked = client.userName() == null && policy.anonymous() == AnonymousAccess.ALL;
+        return policy.userNameIsClientId() && !isUnchecked && !client.clientId().equals(client.userName());
+    }
+
+    /** Describes a client's ban or suspension, or returns null. A ban without a prefix applies in all tenants. */
+    private @Nullable String ban(Verified client) {
+        ClientIdentity subject = client.subject;
+        Namespace namespace = client.namespace;
+        String ban = accounts.ban(subject.clientId(), client.banName, subject.address());
+        if (ban == null && namespace.isTenant()) {
+            String user = client.banName == null ? null : namespace.id(client.banName);
+            ban = accounts.ban(namespace.id(subject.clientId()), user, subject.address());
+        }
+        return ban == null ? tenancy.revocation(namespace, subject.userName()) : ban;
+    }
+
+    private void admit(
+            AuthExchange.Reply reply,
+            AuthResult.Accepted accepted,
+            Verified verified,
+            AuthRequest client,
+            Consumer<AuthenticationStep> answer) {
+        ClientIdentity subject = verified.subject;
+        Credential revocable = untilRevoked(accepted.credential(), verified);
+        Credential credential = client.connect().will() == null
+                ? revocable
+                : new WillAcl.Identified(revocable, client.peer().listener(), subject);
+        String sessionUser = bindsSessions ? Objects.requireNonNullElse(subject.userName(), "") : null;
+        access.ofListener(client.peer().listener()).permit(subject, acl -> {
+            if (acl == null) {
+                answer.accept(AuthenticationStep.refused(
+                        ReasonCode.SERVER_UNAVAILABLE,
+                        "the authorization service (access.http.url) did not return the client's rules"));
+            } else {
+                Permissions permissions = new IsolatedPermissions(acl, verified.namespace);
+                answer.accept(AuthenticationStep.success(reply.data(), permissions, accepted.validMillis())
+                        .identifiedBy(credential, sessionUser));
+            }
+        });
+    }
+
+    /** Extends a provider's credential, so that a ban or a change of the user's rules or attributes also revokes it. */
+    private Credential untilRevoked(Credential credential, Verified client) {
+        return () -> {
+            String ban = ban(client);
+            String reason = ban == null ? credential.revocation() : ban;
+            if (reason != null) {
+                return reason;
+            }
+            ClusterAccounts.User stored = tenancy.storedUser(client.subject.userName(), client.namespace, accounts);
+            if (!Objects.equals(
+                    stored == null ? null : stored.rules(),
+                    client.subject.attributes().get(ClientIdentity.RULES))) {
+                return "the user's ACL rules have changed";
+            }
+            return attributesOf(stored).equals(client.storedAttributes) ? null : "the user's attributes have changed";
+        };
+    }
+}

@@ -1,0 +1,208 @@
+package io.covey.auth;
+
+import io.covey.access.ClientIdentity;
+import io.covey.auth.password.ClusterAccounts;
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.ListenerKeys;
+import io.covey.config.TenantKeys;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which tenant an authenticated client belongs to [tenant isolation]. Thread-safe. */
+public final class Tenancy {
+    /** The attribute in which ACL rules and sinks find a client's tenant. */
+    static final String TENANT = "tenant";
+
+    private final String attribute;
+    private final boolean required;
+    private final Map<String, Namespace> listeners;
+    private final AtomicInteger revision = new AtomicInteger();
+    private volatile Reloadable active = new Reloadable(Set.of(), Set.of());
+
+    private record Reloadable(Set<String> backends, Set<String> suspended) {}
+
+    /** A client's namespace, or else the reason to refuse it. */
+    record Assignment(Namespace namespace, @Nullable String refusal) {
+        private static final Assignment GLOBAL = new Assignment(Namespace.GLOBAL, null);
+
+        private static Assignment refused(String why) {
+            return new Assignment(Namespace.GLOBAL, why);
+        }
+    }
+
+    private Tenancy(String attribute, boolean required, Map<String, Namespace> listeners) {
+        this.attribute = attribute;
+        this.required = required;
+        this.listeners = Map.copyOf(listeners);
+    }
+
+    /** Returns the tenancy of a broker without tenants. */
+    static Tenancy off() {
+        return new Tenancy("", false, Map.of());
+    }
+
+    /** Reads and validates the settings. */
+    static Tenancy of(Configuration configuration) {
+        Map<String, Namespace> listeners = new HashMap<>();
+        for (Configuration.Listener listener : configuration.listeners()) {
+            Key<String> key = ListenerKeys.TENANT.named(listener.name());
+            String tenant = configuration.get(key);
+            if (Namespace.isValidName(tenant)) {
+                listeners.put(listener.name(), Namespace.of(tenant));
+            } else if (!tenant.isEmpty()) {
+                throw configuration.notAllowed(key, tenant, Namespace.NAME_SYNTAX);
+            }
+        }
+        Tenancy tenancy =
+                new Tenancy(configuration.get(TenantKeys.ATTRIBUTE), configuration.get(TenantKeys.REQUIRED), listeners);
+        if (!tenancy.isEnabled()) {
+            rejectIneffectiveKeys(configuration);
+        }
+        tenancy.change(configuration);
+        return tenancy;
+    }
+
+    private static void rejectIneffectiveKeys(Configuration configuration) {
+        List<Key<?>> keys = new ArrayList<>(TenantKeys.DEFAULTS.limits());
+        keys.add(TenantKeys.REQUIRED);
+        for (String tenant : configuration.names(TenantKeys.SECTION)) {
+            keys.addAll(TenantKeys.OWN.named(tenant).limits());
+            keys.add(TenantKeys.SUSPENDED.named(tenant));
+        }
+        for (Key<?> key : keys) {
+            // A stored override must not keep a node from starting after tenants were turned off.
+            boolean isOverride = configuration.source(key).equals(Configuration.RUNTIME_OVERRIDE);
+            if (configuration.isSet(key) && !isOverride && !Set.of("0", "false").contains(configuration.text(key))) {
+                throw configuration.notAllowed(
+                        key,
+                        configuration.text(key),
+                        "no value, unless tenancy.attribute or listeners.NAME.tenant is set");
+            }
+        }
+    }
+
+    /** Applies changed backends and suspensions. */
+    public void change(Configuration now) {
+        Reloadable changed = new Reloadable(
+                Set.copyOf(now.get(TenantKeys.BACKENDS)),
+                now.names(TenantKeys.SECTION).stream()
+                        .filter(name -> now.get(TenantKeys.SUSPENDED.named(name)))
+                        .collect(Collectors.toUnmodifiableSet()));
+        if (!changed.equals(active)) {
+            active = changed;
+            revision.incrementAndGet();
+        }
+    }
+
+    /** Returns whether clients can have a tenant. */
+    public boolean isEnabled() {
+        return !attribute.isEmpty() || !listeners.isEmpty();
+    }
+
+    /** Returns a number that grows whenever {@link #revocation} may have changed. */
+    int revision() {
+        return revision.get();
+    }
+
+    /** Returns the fixed tenant of a listener, or the global namespace. */
+    Namespace ofListener(String listener) {
+        return listeners.getOrDefault(listener, Namespace.GLOBAL);
+    }
+
+    /**
+     * Returns the namespace of an authenticated client. All sources that name a tenant must agree.
+     *
+     * @param hasPassword whether the operator has set the user's password, so that its name can have a tenant's prefix
+     */
+    Assignment assign(ClientIdentity client, String listener, boolean hasPassword, ClusterAccounts accounts) {
+        String user = client.userName();
+        boolean isScoped = user != null && Namespace.isScoped(user);
+        if (isScoped && !(hasPassword && isEnabled())) {
+            return Assignment.refused("user names that start with $tenants/ are reserved for the passwords of tenants");
+        }
+        if (!isEnabled()) {
+            return user != null && active.backends.contains(user)
+                    ? new Assignment(Namespace.ALL, null)
+                    : Assignment.GLOBAL;
+        }
+        Map<String, String> named = new LinkedHashMap<>();
+        if (ofListener(listener).isTenant()) {
+            named.put("the listener", ofListener(listener).tenant());
+        }
+        if (user != null && isScoped) {
+            named.put("the user name", Namespace.tenantOf(user));
+        }
+        String claimed = attribute.isEmpty() ? null : client.attributes().get(attribute);
+        if (claimed != null) {
+            named.put("the attribute " + attribute, claimed);
+        }
+        // Other methods may have users of the same name, whom a stored user must not move to its tenant.
+        String stored = user != null && (hasPassword || claimed == null) ? tenantOf(accounts.user(user)) : null;
+        if (stored != null) {
+            named.put("the stored user", stored);
+        }
+        return named.isEmpty() ? withoutTenant(user) : agreed(named);
+    }
+
+    private Assignment withoutTenant(@Nullable String user) {
+        if (user != null && active.backends.contains(user)) {
+            return new Assignment(Namespace.ALL, null);
+        }
+        return required
+                ? Assignment.refused("tenancy.required is set, but the client has no tenant"
+                        + (attribute.isEmpty() ? "" : ": the attribute " + attribute + " is missing"))
+                : Assignment.GLOBAL;
+    }
+
+    private static Assignment agreed(Map<String, String> named) {
+        Map.Entry<String, String> first = named.entrySet().iterator().next();
+        for (Map.Entry<String, String> each : named.entrySet()) {
+            if (!Namespace.isValidName(each.getValue())) {
+                return Assignment.refused(
+                        each.getKey() + " has an invalid tenant name; expected " + Namespace.NAME_SYNTAX);
+            }
+            if (!each.getValue().equals(first.getValue())) {
+                return Assignment.refused(first.getKey() + " names the tenant " + first.getValue() + ", but "
+                        + each.getKey() + " names " + each.getValue());
+            }
+        }
+        return new Assignment(Namespace.of(first.getValue()), null);
+    }
+
+    private @Nullable String tenantOf(ClusterAccounts.@Nullable User stored) {
+        return stored == null || attribute.isEmpty()
+                ? null
+                : stored.attributes().get(attribute);
+    }
+
+    /** Returns the stored user with the tenant's prefix, or else the one without, unless it is of another tenant. */
+    ClusterAccounts.@Nullable User storedUser(@Nullable String name, Namespace namespace, ClusterAccounts accounts) {
+        ClusterAccounts.User own = name == null ? null : accounts.user(namespace.id(name));
+        if (own != null || name == null || !namespace.isTenant()) {
+            return own;
+        }
+        ClusterAccounts.User common = accounts.user(name);
+        String tenant = tenantOf(common);
+        return tenant == null || tenant.equals(namespace.tenant()) ? common : null;
+    }
+
+    /** Returns why a user may no longer use its namespace, or null. */
+    @Nullable
+    String revocation(Namespace namespace, @Nullable String user) {
+        if (namespace.equals(Namespace.ALL)) {
+            return user != null && active.backends.contains(user) ? null : "the user is no longer in tenancy.backends";
+        }
+        return active.suspended.contains(namespace.tenant())
+                ? "the tenant " + namespace.tenant() + " is suspended"
+                : null;
+    }
+}

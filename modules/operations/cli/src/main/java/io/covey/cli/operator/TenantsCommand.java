@@ -1,0 +1,139 @@
+package io.covey.cli.operator;
+
+import io.covey.api.ConfigurationApi.SettingsChanged;
+import io.covey.api.TenantsApi;
+import io.covey.api.TenantsApi.QuotaUsage;
+import io.covey.api.TenantsApi.TenantDeleted;
+import io.covey.api.TenantsApi.TenantList;
+import io.covey.api.TenantsApi.TenantPath;
+import io.covey.api.TenantsApi.TenantQuery;
+import io.covey.api.TenantsApi.TenantView;
+import io.covey.cli.rest.ApiResponse;
+import io.covey.cli.terminal.Table;
+import io.covey.config.ConfigurationException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code covey tenants}. */
+@Command(
+        name = "tenants",
+        description = {
+            "Lists the usage and quotas of the tenants, or suspends, resumes or deletes one.",
+            "Example: covey tenants acme --suspend"
+        })
+public final class TenantsCommand extends AdminCommand {
+    /** A suspended tenant's connections close within a few seconds, and only then can its sessions be deleted. */
+    private static final int IDLE_ATTEMPTS_MAX = 20;
+
+    private static final long RETRY_MILLIS = 500;
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "show this tenant, or act on it")
+    @Nullable
+    String name;
+
+    @Option(names = "--suspend", description = "disconnect and refuse the tenant's clients")
+    boolean suspend;
+
+    @Option(names = "--resume", description = "let the tenant's clients connect again")
+    boolean resume;
+
+    @Option(names = "--delete", description = "delete all sessions and messages of a suspended tenant")
+    boolean delete;
+
+    @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
+    int limit = 100;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        long actions = Stream.of(suspend, resume, delete).filter(given -> given).count();
+        if (actions > 1 || (actions == 1 && name == null)) {
+            throw new ConfigurationException(
+                    "expected the name of a tenant and one of --suspend, --resume and --delete");
+        }
+        if (name == null) {
+            return list(client().send(TenantsApi.LIST, new TenantQuery(null, limit)));
+        }
+        TenantPath path = new TenantPath(name);
+        if (suspend || resume) {
+            if (suspend) {
+                warnIfUnknown(name);
+            }
+            ApiResponse<SettingsChanged> response =
+                    client().send(suspend ? TenantsApi.SUSPEND : TenantsApi.RESUME, path);
+            return report(response, response.value().status(), (suspend ? "suspended " : "resumed ") + name);
+        }
+        if (delete) {
+            return delete(path);
+        }
+        ApiResponse<TenantView> response = client().send(TenantsApi.SHOW, path);
+        print(response, table(List.of(response.value())));
+        return 0;
+    }
+
+    /** Tenants need no declaration, so a misspelled name is no error. */
+    private void warnIfUnknown(String tenant) throws InterruptedException {
+        TenantList similar =
+                client().send(TenantsApi.LIST, new TenantQuery(tenant, limit)).value();
+        if (similar.enabled()
+                && similar.total() <= limit
+                && similar.tenants().stream().noneMatch(each -> each.name().equals(tenant))) {
+            System.err.println("covey: warning: no tenant of this name has clients, data or settings");
+        }
+    }
+
+    private int list(ApiResponse<TenantList> response) {
+        TenantList list = response.value();
+        if (!list.enabled()) {
+            print(response, "tenants are not enabled; see docs/tenants.md");
+            return 0;
+        }
+        print(response, table(list.tenants()));
+        if (list.total() > list.tenants().size()) {
+            System.err.println("covey: " + list.tenants().size() + " of " + list.total() + " tenants; raise --limit");
+        }
+        return reportMissing(list.missing());
+    }
+
+    private static Table<TenantView> table(List<TenantView> tenants) {
+        Table<TenantView> table = new Table<>(tenants)
+                .column("NAME", TenantView::name)
+                .column("STATE", row -> row.suspended() ? "suspended" : "active");
+        List<QuotaUsage> quotas = tenants.isEmpty() ? List.of() : tenants.get(0).quotas();
+        for (QuotaUsage each : quotas) {
+            int index = quotas.indexOf(each);
+            table = table.column(
+                    each.quota().replace('-', ' ').toUpperCase(Locale.ROOT),
+                    row -> usage(row.quotas().get(index)));
+        }
+        return table.column("REACHED", row -> row.quotas().stream()
+                .filter(QuotaUsage::reached)
+                .map(QuotaUsage::quota)
+                .collect(Collectors.joining(", ")));
+    }
+
+    private static String usage(QuotaUsage usage) {
+        return usage.used() + (usage.limit() == 0 ? "" : "/" + usage.limit());
+    }
+
+    private int delete(TenantPath path) throws InterruptedException {
+        ApiResponse<TenantDeleted> response = client().send(TenantsApi.DELETE, path);
+        for (int idle = 0; !response.value().complete() && idle < IDLE_ATTEMPTS_MAX; ) {
+            Thread.sleep(RETRY_MILLIS);
+            response = client().send(TenantsApi.DELETE, path);
+            idle = response.value().deleted() == 0 ? idle + 1 : 0;
+        }
+        if (response.value().complete()) {
+            print(response, "deleted the data of " + name + ", which stays suspended");
+            return 0;
+        }
+        print(response, "some data of " + name + " is left; retry when its clients are disconnected");
+        reportMissing(response.value().missing());
+        return INCOMPLETE;
+    }
+}

@@ -1,0 +1,161 @@
+package io.covey.management.tenants;
+
+import io.covey.api.ConfigurationApi.SettingsChanged;
+import io.covey.api.Missing;
+import io.covey.api.TenantsApi;
+import io.covey.api.TenantsApi.QuotaUsage;
+import io.covey.api.TenantsApi.TenantDeleted;
+import io.covey.api.TenantsApi.TenantList;
+import io.covey.api.TenantsApi.TenantPath;
+import io.covey.api.TenantsApi.TenantQuery;
+import io.covey.api.TenantsApi.TenantView;
+import io.covey.broker.tenant.TenantQuota;
+import io.covey.broker.tenant.TenantReport;
+import io.covey.broker.tenant.TenantResource;
+import io.covey.broker.tenant.TenantStatus;
+import io.covey.config.Configuration;
+import io.covey.config.Key;
+import io.covey.config.TenantKeys;
+import io.covey.management.admin.OverrideRoutes;
+import io.covey.management.audit.AuditLog;
+import io.covey.management.http.ApiException;
+import io.covey.management.http.ApiRouter;
+import io.covey.management.http.Reply;
+import io.covey.management.http.Routes;
+import io.covey.management.query.RunningBroker;
+import io.covey.management.query.TenantParameter;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that list, suspend and delete tenants. Confined to the management event loop. */
+public final class TenantRoutes implements Routes {
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
+
+    private final Vertx vertx;
+    private final RunningBroker broker;
+    private final Supplier<Configuration> configuration;
+    private final @Nullable OverrideRoutes settings;
+    private final boolean enabled;
+
+    /** @param settings stores suspensions; null if this node's settings cannot change at runtime */
+    public TenantRoutes(
+            Vertx vertx,
+            RunningBroker broker,
+            Supplier<Configuration> configuration,
+            @Nullable OverrideRoutes settings) {
+        this.vertx = vertx;
+        this.broker = broker;
+        this.configuration = configuration;
+        this.settings = settings;
+        this.enabled = TenantKeys.isEnabled(configuration.get());
+    }
+
+    @Override
+    public void mount(Router router) {
+        ApiRouter api = new ApiRouter(router)
+                .on(TenantsApi.LIST, this::list)
+                .on(TenantsApi.SHOW, this::show)
+                .on(TenantsApi.DELETE, this::delete);
+        OverrideRoutes changeable = settings;
+        if (changeable != null) {
+            api.on(TenantsApi.SUSPEND, (path, reply) -> suspend(changeable, path, true, reply))
+                    .on(TenantsApi.RESUME, (path, reply) -> suspend(changeable, path, false, reply));
+        }
+    }
+
+    private void list(TenantQuery query, Reply<TenantList> reply) {
+        if (!enabled) {
+            reply.send(new TenantList(false, List.of(), 0, Missing.NONE));
+            return;
+        }
+        TenantReport report = report();
+        String wanted = Objects.requireNonNullElse(query.contains(), "").toLowerCase(Locale.ROOT);
+        List<TenantStatus> matches = report.byPressure().stream()
+                .filter(each -> each.tenant().toLowerCase(Locale.ROOT).contains(wanted))
+                .toList();
+        reply.send(new TenantList(
+                true,
+                matches.stream()
+                        .limit(query.limit())
+                        .map(each -> view(each, report))
+                        .toList(),
+                matches.size(),
+                Missing.ofPartitions(report.missingPartitions())));
+    }
+
+    private void show(TenantPath path, Reply<TenantView> reply) {
+        String name = nameOf(path);
+        TenantReport report = report();
+        if (!report.tenants().containsKey(name) && !report.quotas().byName().containsKey(name)) {
+            throw new ApiException(NOT_FOUND, "the tenant '" + name + "' has no clients, data or settings");
+        }
+        reply.send(view(report.of(name), report));
+    }
+
+    private String nameOf(TenantPath path) {
+        if (!enabled) {
+            throw new ApiException(CONFLICT, "tenants are not enabled; set tenancy.attribute or listeners.NAME.tenant");
+        }
+        return TenantParameter.namespace(path.name()).tenant();
+    }
+
+    private TenantReport report() {
+        TenantReport report = broker.requireServing().tenants();
+        if (report == null) {
+            throw new ApiException(
+                    RunningBroker.UNAVAILABLE,
+                    "the tenants are not measured yet; retry when the node is ready and an upgrade is complete");
+        }
+        return report;
+    }
+
+    private TenantView view(TenantStatus tenant, TenantReport report) {
+        TenantQuota quota = report.quotas().of(tenant.tenant());
+        return new TenantView(
+                tenant.tenant(),
+                isSuspended(tenant.tenant()),
+                quota.evicts() ? "evict" : "reject",
+                Arrays.stream(TenantResource.values())
+                        .map(each -> new QuotaUsage(
+                                each.label(), tenant.used(each), quota.of(each), tenant.isLimited(each, quota)))
+                        .toList());
+    }
+
+    private boolean isSuspended(String tenant) {
+        Configuration now = configuration.get();
+        Key<Boolean> key = TenantKeys.SUSPENDED.named(tenant);
+        return now.isSet(key) && now.get(key);
+    }
+
+    private void suspend(OverrideRoutes changeable, TenantPath path, boolean suspended, Reply<SettingsChanged> reply) {
+        changeable.change(reply, Map.of(TenantKeys.SUSPENDED.named(nameOf(path)).name(), Boolean.toString(suspended)));
+    }
+
+    private void delete(TenantPath path, Reply<TenantDeleted> reply) {
+        String name = nameOf(path);
+        if (!isSuspended(name)) {
+            throw new ApiException(
+                    CONFLICT, "suspend the tenant '" + name + "' first, or its clients would create new data");
+        }
+        report(); // nodes of an earlier release cannot delete a tenant
+        AuditLog.setWhat(reply.context(), "deletes the data of the tenant " + name);
+        Context own = vertx.getOrCreateContext();
+        broker.requireServing()
+                .tenantDeletion()
+                .run(
+                        name,
+                        page -> own.runOnContext(turn -> reply.send(new TenantDeleted(
+                                page.total(),
+                                page.first().isEmpty() && page.missing().isEmpty(),
+                                Missing.ofPartitions(page.missing())))));
+    }
+}

@@ -1,0 +1,5 @@
+/** The routes for tenants. */
+@NullMarked
+package io.covey.management.tenants;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+// The tenants, with their usage and quotas.
+import {html, useState} from '../common/page.js';
+import {useAnswer, withQuery} from '../common/api.js';
+import {bytes, number, t} from '../i18n/text.js';
+import {Answered, Badge, Card, Field, Notice, Prose, Table, Title, address} from '../common/parts.js';
+import {FilterForm, useLimit} from '../common/controls.js';
+import {Change, write} from '../common/change.js';
+import {Search} from '../common/search.js';
+import {Trace} from './trace.js';
+
+/**
+ * @typedef {{quota: string, used: number, limit: number, reached: boolean}} Usage
+ * @typedef {{name: string, suspended: boolean, quotas: Usage[]}} Tenant
+ */
+
+const REFRESH_SECONDS = 3;
+const PER_PAGE = 50;
+
+/** @type {Record<string, [unknown, (value: number) => unknown]>} */
+const QUOTAS = {
+  'connections': [t('tenants.connections'), number],
+  'sessions': [t('tenants.sessions'), number],
+  'subscriptions': [t('common.subscriptions'), number],
+  'retained-bytes': [t('tenants.retained'), bytes],
+  'queued-bytes': [t('tenants.queued'), bytes],
+  'message-rate': [t('tenants.messageRate'), number],
+  'byte-rate': [t('tenants.byteRate'), bytes],
+};
+
+/**
+ * @param {Tenant} tenant
+ * @returns {object[]} the finding of the overview, if the tenant has reached a quota
+ */
+export function ofTenant({name, quotas}) {
+  const reached = quotas.filter((usage) => usage.reached).map((usage) => usage.quota);
+  return reached.length === 0 ? [] : [{key: `tenant ${name}`, kind: 'warning', title: t('tenants.reached', {name}), text: reached.join(', '),
+    link: t('tenants.show'), href: address('tenants', {contains: name})}];
+}
+
+/** @param {{usage: Usage}} properties */
+function QuotaUsage({usage: {quota, used, limit, reached}}) {
+  const show = QUOTAS[quota][1];
+  return html`${show(used)}${limit > 0 && html`<div class="faint small">${t('tenants.ofLimit', {limit: show(limit)})}</div>`}
+    ${reached && html`<${Badge} kind="bad">${t('tenants.atQuota')}<//>`}`;
+}
+
+/** @param {{tenant: Tenant, done: () => void}} properties */
+function TenantActions({tenant: {name, suspended}, done}) {
+  const path = `tenants/${name}`;
+  async function deleteData() {
+    const result = await write('DELETE', path, {});
+    if (!result.complete) {
+      throw new Error(String(t('tenants.notComplete', {n: result.deleted})));
+    }
+    return {failed: [], missing: result.missing};
+  }
+  const [action, label, effect] = suspended ? ['resume', t('tenants.resume'), t('tenants.resumeEffect', {name})]
+    : ['suspend', t('tenants.suspend'), t('tenants.suspendEffect', {name})];
+  return html`<${Change} text=${label} confirm=${label} send=${() => write('POST', `${path}/${action}`, {})} done=${done}><p>${effect}</p><//>
+    ${suspended && html`<${Change} text=${t('tenants.delete')} confirm=${t('tenants.delete')} kind="small danger" send=${deleteData} done=${done}>
+      <p>${t('tenants.deleteEffect', {name})}</p><//>`}`;
+}
+
+/** @param {{tenant: Tenant, trace: (name: string) => void}} properties */
+function TenantName({tenant: {name, suspended}, trace}) {
+  return html`<b>${name}</b> ${suspended && html`<${Badge} kind="warning">${t('tenants.suspended')}<//>`}
+    <div class="small"><a href=${address('clients', {tenant: name})}>${t('common.clients')}</a>
+      ${' · '}<a href=${address('retained', {filter: `$tenants/${name}/#`})}>${t('tenants.retained')}</a>
+      ${' · '}<a href=${address('topics', {contains: `$tenants/${name}/`})}>${t('topics.title')}</a>
+      ${' · '}<button class="small quiet" onClick=${() => trace(name)}>${t('tenants.trace')}</button></div>`;
+}
+
+/** @param {{parameters: {contains?: string}, mayChange: boolean}} properties */
+export function Tenants({parameters: {contains = ''}, mayChange}) {
+  const [limit, more] = useLimit(PER_PAGE, contains);
+  const found = useAnswer(withQuery('tenants', {contains, limit}), REFRESH_SECONDS);
+  const [traced, trace] = useState('');
+  /** @type {[unknown, (tenant: Tenant) => unknown, string?][]} */
+  const columns = [
+    [t('tenants.tenant'), (tenant) => html`<${TenantName} tenant=${tenant} trace=${trace} />`],
+    ...Object.values(QUOTAS).map(([title], i) => /** @type {[unknown, (tenant: Tenant) => unknown, string]} */ (
+      [title, (tenant) => html`<${QuotaUsage} usage=${tenant.quotas[i]} />`, 'number'])),
+    ['', (tenant) => mayChange && html`<div class="actions"><${TenantActions} tenant=${tenant} done=${found.reload} /></div>`],
+  ];
+  /** @param {{enabled: boolean, tenants: Tenant[], total: number}} response */
+  const show = ({enabled, tenants, total}) => enabled
+    ? html`<${Table} label=${t('tenants.title')} rows=${tenants} columns=${columns} keyOf=${(/** @type {Tenant} */ tenant) => tenant.name}
+        empty=${t('tenants.none')} />${total > tenants.length && more}`
+    : html`<${Notice}><${Prose} text=${t('tenants.off')} /><//>`;
+  return html`<${Title} text=${t('tenants.title')}>
+      <a class="button" href=${address('configuration', {search: 'tenan'})}>${t('configuration.settings')}</a><//>
+    <${Card}><${FilterForm}><${Field} label=${t('tenants.tenant')}><${Search} value=${contains}
+      set=${(/** @type {string} */ value) => location.replace(address('tenants', {contains: value}))} /><//><//><//>
+    <${Card}><${Answered} from=${found}>${show}<//><//>
+    ${traced && html`<${Card} title=${t('tenants.traceOf', {name: traced})}
+      actions=${html`<button class="small" onClick=${() => trace('')}>${t('common.close')}</button>`}><${Trace} key=${traced} tenant=${traced} running /><//>`}`;
+}
