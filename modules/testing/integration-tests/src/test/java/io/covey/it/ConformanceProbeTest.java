@@ -21,25 +21,39 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @BesideOthers
 class ConformanceProbeTest {
     private static NodeProcess node;
-    private static ProbeTarget target;
+
+    /** The clients of the second target belong to a tenant. */
+    private static List<ProbeTarget> targets;
 
     @BeforeAll
     static void startNode() throws Exception {
         String elsewhere = System.getProperty("covey.probe.target", "");
         if (!elsewhere.isEmpty()) {
-            target = new ProbeTarget(
-                    address(elsewhere), address(System.getProperty("covey.probe.websocket", elsewhere)), true);
+            targets = List.of(new ProbeTarget(
+                    address(elsewhere), address(System.getProperty("covey.probe.websocket", elsewhere)), true));
             return;
         }
-        int[] ports = LoopbackPorts.free(3);
+        int[] ports = LoopbackPorts.free(5);
         node = NodeProcess.start(
                 "probed",
                 ports[0],
                 ports[1],
-                List.of("listeners.ws.type=websocket", "listeners.ws.port=" + ports[2], "mqtt.receive-maximum=50"));
+                List.of(
+                        "listeners.ws.type=websocket",
+                        "listeners.ws.port=" + ports[2],
+                        "mqtt.receive-maximum=50",
+                        "listeners.acme.port=" + ports[3],
+                        "listeners.acme.tenant=acme",
+                        "listeners.acme-ws.type=websocket",
+                        "listeners.acme-ws.port=" + ports[4],
+                        "listeners.acme-ws.tenant=acme"));
         node.awaitReady();
-        target = new ProbeTarget(
-                new InetSocketAddress("127.0.0.1", ports[0]), new InetSocketAddress("127.0.0.1", ports[2]), false);
+        targets = List.of(local(ports[0], ports[2]), local(ports[3], ports[4]));
+    }
+
+    private static ProbeTarget local(int port, int webSocketPort) {
+        return new ProbeTarget(
+                new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.1", webSocketPort), false);
     }
 
     private static InetSocketAddress address(String hostAndPort) {
@@ -58,7 +72,7 @@ class ConformanceProbeTest {
     private static Stream<DynamicTest> ask(Consumer<Cases> table) {
         Cases cases = new Cases();
         table.accept(cases);
-        return cases.list().stream().map(each -> each.against(target));
+        return targets.stream().flatMap(target -> cases.list().stream().map(each -> each.against(target)));
     }
 
     @Execution(ExecutionMode.CONCURRENT)

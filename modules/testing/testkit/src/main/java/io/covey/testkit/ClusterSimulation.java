@@ -6,6 +6,7 @@ import io.covey.testkit.client.BadNeighbours;
 import io.covey.testkit.client.ClientPopulation;
 import io.covey.testkit.client.SimulatedClient;
 import io.covey.testkit.client.SimulatedEventReader;
+import io.covey.testkit.client.SimulatedTenants;
 import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
 import io.covey.testkit.cluster.SimulatedHosts;
@@ -71,6 +72,7 @@ public final class ClusterSimulation {
     private Consumer<String> trace = line -> {};
     private boolean chunksSettled;
     private @Nullable BadNeighbours neighbours;
+    private @Nullable SimulatedTenants tenants;
 
     /** @param tampering the bug to inject into this run, or NONE */
     public ClusterSimulation(long seed, Tampering tampering) {
@@ -157,6 +159,10 @@ public final class ClusterSimulation {
             runUntil(ACTIVE_MICROS);
             population.stopActivity();
             disturbances.end();
+            if (tenants != null) {
+                tenants.stopActivity();
+                disturbances.finishUpgrade(); // tenants are refused until then
+            }
             if (!population.sharedGroups().isEmpty()) {
                 disturbances.finishUpgrade(); // groups may stall at the previous format version
                 settle();
@@ -192,6 +198,11 @@ public final class ClusterSimulation {
     private void start() {
         if (SimulatedReleases.isMixed(seed, tampering)) {
             hosts.grid().releases().mix(seed, tampering, this::note);
+        }
+        if (addOn == SimulationAddOn.NONE && SimulatedTenants.arePartOf(seed, tampering, scenario, workers)) {
+            tenants = new SimulatedTenants(new SimulatedClient.Environment(events, history, hosts), tampering);
+            hosts.use(tenants);
+            tenants.start();
         }
         hosts.form(scenario.hosts() - (scenario.has(Scenario.Feature.GROWTH) ? 1 : 0));
         if (tampering == Tampering.NONE ? SimulatedEventReader.isPartOf(seed) : tampering.concernsEvents()) {
@@ -238,7 +249,7 @@ public final class ClusterSimulation {
                         + missing.size() + " " + missing.subList(0, Math.min(5, missing.size())) + "; clients "
                         + population.unsettled() + "; in sync and serving: " + hosts.allServe()
                         + "; upgraded: " + hosts.isUpgraded() + "; chunks copied and collected: "
-                        + hosts.spill().isSettled() + " " + addOn.unsettled());
+                        + hosts.spill().isSettled() + " " + unsettledAddOns());
     }
 
     /** Checks the progress of all groups, and returns false if they are still waiting for the cluster to recover. */
@@ -251,11 +262,15 @@ public final class ClusterSimulation {
         return recovered;
     }
 
+    private String unsettledAddOns() {
+        return addOn.unsettled() + (tenants == null ? "" : tenants.unsettled());
+    }
+
     private boolean isSettled() {
         if (!population.isSettled() || !hosts.allServe() || (neighbours != null && !neighbours.isSettled())) {
             return false;
         }
-        if (!addOn.unsettled().isEmpty()) {
+        if (!unsettledAddOns().isEmpty()) {
             return false;
         }
         List<Missing> missing = history.missing();

@@ -34,6 +34,7 @@ enum SoakAction {
     STORM(SoakFleetActions::storm),
     REBALANCE(SoakFleetActions::rebalance),
     BAD_NEIGHBOURS(SoakNeighbours::misbehave),
+    GREEDY_TENANT(SoakNeighbours::exceedQuotas),
     FILL_DISK(SoakAdminActions::fillDisk),
     SETTINGS(SoakAdminActions::changeSettings),
     ACL(SoakAdminActions::changeAcl),

@@ -7,6 +7,7 @@ import io.covey.it.ConnectBytes;
 import io.covey.it.Mqtt;
 import io.covey.it.Packet;
 import io.covey.it.Wire;
+import io.covey.it.tenant.GreedyTenant;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +45,20 @@ final class SoakNeighbours implements AutoCloseable {
             site.tasks.sleep(STALLED_MILLIS);
             neighbours.checkWindow(source);
             neighbours.recover();
+        }
+    }
+
+    /** Lets a tenant exceed all its quotas. The distribution of an earlier release may have no tenants. */
+    static void exceedQuotas(SoakSite site) throws IOException, InterruptedException {
+        if (site.options.distribution != null) {
+            site.log("  skipped, because the run has its own distribution");
+            return;
+        }
+        try (GreedyTenant tenant = new GreedyTenant(site.cluster.node(site.drawNode()))) {
+            tenant.exceedQuotas();
+            tenant.use(site.cluster.node(site.drawNode()));
+            tenant.recover();
+            tenant.delete();
         }
     }
 

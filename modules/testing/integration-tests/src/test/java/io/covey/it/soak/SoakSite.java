@@ -93,6 +93,7 @@ final class SoakSite {
         settings.addAll(options.hasDefaultStallTimeout() ? List.of(SoakGroup.NAMES) : SoakGroup.SETTINGS);
         if (options.distribution == null) {
             settings.add(SoakGroup.SPREAD_EARLY);
+            settings.add("tenancy.attribute=tenant");
             settings.addAll(targets.plugin.install());
         }
         settings.addAll(options.settings);

@@ -181,7 +181,25 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
                         .build()
                 : Properties.EMPTY;
         return new Connect(
-                version, false, sessionOptions.cleanStart(), 0, properties, id, sessionOptions.will(), null, null);
+                version,
+                false,
+                sessionOptions.cleanStart(),
+                0,
+                properties,
+                idInConnect(),
+                sessionOptions.will(),
+                userName(),
+                null);
+    }
+
+    /** Returns the client id that the client sends. The checks know it by {@link #id}, which is unique in the run. */
+    protected String idInConnect() {
+        return id;
+    }
+
+    /** Returns the User Name, which the nodes take as the client's tenant, or null. */
+    protected @Nullable String userName() {
+        return null;
     }
 
     /** Aborts the connection and reconnects after a random delay. */

@@ -1,7 +1,10 @@
 package io.covey.testkit.cluster;
 
+import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.QoS;
+import io.covey.protocol.packet.Connect;
+import io.covey.protocol.topic.Namespace;
 import io.covey.testkit.check.History;
 
 /** Allows everything, except that a client receives nothing while the run has revoked its read right. */
@@ -22,7 +25,11 @@ record RevocablePermissions(History history, String clientId) implements Permiss
     }
 
     /** Returns a client's permissions. Only group members get an ACL, so that the path without one is covered too. */
-    static Permissions of(History history, String clientId) {
+    static Permissions of(History history, Connect connect) {
+        String clientId = connect.clientId();
+        if (connect.userName() != null) {
+            return new IsolatedPermissions(ALL, Namespace.of(connect.userName()));
+        }
         return history.isGroupMember(clientId) ? new RevocablePermissions(history, clientId) : ALL;
     }
 }

@@ -209,7 +209,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
                         events, network, grid, member, process, this::clusterMillis, bugInjector, calls, spill),
                 link(process),
                 (connect, address, answer) ->
-                        answer.accept(AuthenticationStep.success(RevocablePermissions.of(history, connect.clientId()))),
+                        answer.accept(AuthenticationStep.success(RevocablePermissions.of(history, connect))),
                 new TracedEvents(what -> trace(process.host(), what)),
                 lifecycle(member, process));
         addOns.put(node, addOn.attach(node));

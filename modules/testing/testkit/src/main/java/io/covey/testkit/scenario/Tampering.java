@@ -93,6 +93,8 @@ public enum Tampering {
     SKIPPED_LOAN_LOCKS,
     /** The format version is raised while a node with the previous release is down or isolated. */
     ABSENT_RELEASE_IGNORED,
+    /** One tenant's retained messages are stored under the prefix of another. */
+    TENANT_LEAK,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
     STALE_SIDE_RESUMES;
 
