@@ -67,6 +67,12 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
     /**
+     * After closing, more input of an MQTT 3 client is left unread. It has no DISCONNECT to miss, and one that a quota
+     * disconnects again and again could otherwise keep the event loop busy.
+     */
+    private static final long DISCARDED_BYTES_MAX = 8 << 20;
+
+    /**
      * Reading pauses while the write buffer exceeds this multiple of the high-water mark. Only responses to the
      * client's own packets can fill it that far.
      */
@@ -105,6 +111,8 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
 
     /** Whether the channel is queued in {@link CloseThrottle}. */
     private boolean leaving;
+
+    private long discardedBytes;
 
     private @Nullable ScheduledFuture<?> closeTimeout;
     private Phase phase = Phase.OPEN;
@@ -200,7 +208,11 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             decode();
             holdUntilAnswered();
         } else {
+            discardedBytes += ((ByteBuf) bytes).readableBytes();
             ((ByteBuf) bytes).release();
+            if (discardedBytes >= DISCARDED_BYTES_MAX && !version().isV5()) {
+                updateAutoRead();
+            }
         }
     }
 
@@ -416,7 +428,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     void updateAutoRead() {
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
-        boolean on = phase != Phase.OPEN || mayRead();
+        boolean on = phase == Phase.OPEN ? mayRead() : version().isV5() || discardedBytes < DISCARDED_BYTES_MAX;
         if (channel.config().isAutoRead() != on) {
             channel.config().setAutoRead(on);
         }

@@ -4,6 +4,7 @@ import static io.covey.wire.TestClient.connectPacket;
 import static io.covey.wire.TestClient.encode;
 import static io.covey.wire.TestClient.publish;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.control.EventLoop;
@@ -81,6 +82,20 @@ class TcpTest {
         server.run(() -> server.wire.send(new ConnAck(false, ReasonCode.SUCCESS, Properties.EMPTY)));
 
         assertThat(client.receive()).isEqualTo(new ConnAck(false, ReasonCode.SUCCESS, Properties.EMPTY));
+    }
+
+    @Test
+    void aClosedMqtt3ConnectionIsNotReadWithoutLimit() throws Exception {
+        client.send(connectPacket(ProtocolVersion.V3_1_1));
+        server.event();
+        server.run(server.wire::close);
+        byte[] mebibyte = new byte[1 << 20];
+
+        assertThatIOException().isThrownBy(() -> {
+            for (int i = 0; i < 128; i++) {
+                client.send(mebibyte);
+            }
+        });
     }
 
     @Test
