@@ -1,9 +1,9 @@
 package io.covey.local;
 
-import io.covey.bucket.model.FairShare;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.spill.SpillPlanner.Summary;
+import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.pacing.LogThrottle;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;

@@ -21,6 +21,10 @@ public final class ShardTenants {
     private Map<String, TenantStatus> cluster = Map.of();
     private long reportedMillis;
 
+    // Publishes arrive in batches of one client, so the latest result saves most lookups.
+    private String latestName = "";
+    private @Nullable LocalTenant latest;
+
     /** @param enforced the rejections and pauses since the shard's start, by resource */
     record Report(List<TenantLoad> loads, List<Long> enforced) {}
 
@@ -31,12 +35,17 @@ public final class ShardTenants {
 
     /** Returns the tenant of a client id or topic, or null if it has none. Do not keep the result for long. */
     public @Nullable LocalTenant of(String name) {
+        if (latest != null && name.equals(latestName)) {
+            return latest;
+        }
         String tenant = Namespace.isScoped(name) ? Namespace.tenantOf(name) : "";
         if (tenant.isEmpty()) {
             return null;
         }
         LocalTenant known = active.get(tenant);
-        return known != null ? known : activate(tenant);
+        latest = known != null ? known : activate(tenant);
+        latestName = name;
+        return latest;
     }
 
     private LocalTenant activate(String name) {
@@ -60,6 +69,7 @@ public final class ShardTenants {
         loop.submit(() -> {
             long millis = Math.max(1, loop.monotonicMillis() - reportedMillis);
             reportedMillis += millis;
+            latest = null; // it may be removed below
             List<TenantLoad> loads = new ArrayList<>();
             for (Iterator<LocalTenant> tenants = active.values().iterator(); tenants.hasNext(); ) {
                 LocalTenant tenant = tenants.next();

@@ -1,7 +1,7 @@
 package io.covey.broker.tenant;
 
 import io.covey.broker.link.TenantLoad;
-import io.covey.bucket.model.TenantUsage;
+import io.covey.bucket.tenant.TenantUsage;
 
 /** What a tenant uses in the whole cluster: the sums of all buckets and of all shards. */
 public record TenantStatus(TenantUsage stored, TenantLoad load) {

@@ -4,7 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.model.TenantUsage;
+import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;

@@ -1,6 +1,6 @@
 package io.covey.bucket.memory;
 
-import io.covey.bucket.model.TenantUsage;
+import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.topic.Namespace;
 import java.util.Arrays;
 import java.util.HashMap;

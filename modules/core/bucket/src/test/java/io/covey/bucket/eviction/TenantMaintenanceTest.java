@@ -9,7 +9,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.model.TenantUsage;
+import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;

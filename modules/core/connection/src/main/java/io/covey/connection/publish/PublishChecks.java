@@ -3,6 +3,7 @@ package io.covey.connection.publish;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.settings.TextLength;
+import io.covey.connection.spi.IsolatedPermissions;
 import io.covey.connection.spi.Permissions;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -36,6 +37,11 @@ public final class PublishChecks {
     private final SessionSettings settings;
     private final String clientId;
     private Permissions permissions;
+
+    // The previous topic of a tenant's client. Reusing its string also reuses its hash code for routing.
+    private String localTopic = "";
+    private String scopedTopic = "";
+
     private String acceptedTopic = "";
 
     PublishChecks(SessionSettings settings, String clientId, Permissions permissions) {
@@ -75,7 +81,19 @@ public final class PublishChecks {
 
     /** Returns an accepted message with the topic under which the broker routes it. */
     Message scoped(Message message) {
-        return permissions.namespace().message(message);
+        Namespace namespace = permissions.namespace();
+        if (!namespace.isTenant() || message.properties().contains(Property.RESPONSE_TOPIC)) {
+            return namespace.message(message);
+        }
+        if (message.topic().equals(localTopic)) {
+            return message.withTopic(scopedTopic, message.properties());
+        }
+        Message scoped = namespace.message(message);
+        if (message.topic().length() <= IsolatedPermissions.CACHED_CHARS_MAX) {
+            localTopic = message.topic();
+            scopedTopic = scoped.topic();
+        }
+        return scoped;
     }
 
     boolean mayPublish(WillAuthorization will) {

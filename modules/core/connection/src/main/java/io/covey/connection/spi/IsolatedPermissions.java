@@ -10,8 +10,15 @@ import org.jspecify.annotations.Nullable;
  * checks the scoped ones. Confined to the client's connection.
  */
 public final class IsolatedPermissions implements Permissions {
+    /** A connection does not keep a longer topic just to save its conversion. */
+    public static final int CACHED_CHARS_MAX = 256;
+
     private final Permissions acl;
     private final Namespace namespace;
+
+    // The previous topic that a tenant's client has received.
+    private String scopedTopic = "";
+    private String localTopic = "";
 
     /** Applies an ACL within a namespace. */
     public IsolatedPermissions(Permissions acl, Namespace namespace) {
@@ -53,7 +60,18 @@ public final class IsolatedPermissions implements Permissions {
 
     @Override
     public boolean mayReceive(String topic) {
-        return contains(topic) && acl.mayReceive(Namespace.local(topic));
+        if (topic.equals(scopedTopic)) {
+            return acl.mayReceive(localTopic);
+        }
+        if (!contains(topic)) {
+            return false;
+        }
+        String local = Namespace.local(topic);
+        if (namespace.isTenant() && topic.length() <= CACHED_CHARS_MAX) {
+            scopedTopic = topic;
+            localTopic = local;
+        }
+        return acl.mayReceive(local);
     }
 
     private boolean contains(String topic) {

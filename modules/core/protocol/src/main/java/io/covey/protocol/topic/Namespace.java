@@ -134,6 +134,9 @@ public final class Namespace {
 
     /** A backend may have set a Response Topic in another tenant, whose name must stay hidden. */
     private static Message localCopy(Message scoped) {
+        if (!scoped.properties().contains(Property.RESPONSE_TOPIC)) {
+            return scoped.withTopic(local(scoped.topic()), scoped.properties());
+        }
         return rename(scoped, topic -> tenantOf(topic).isEmpty() || local(topic).isEmpty() ? topic : local(topic));
     }
 
