@@ -152,7 +152,10 @@ public final class RandomCommands {
         String clientIds = random.nextBoolean() ? "c*" : CLIENTS[random.nextInt(CLIENTS.length)];
         long absent = random.nextBoolean() ? SessionSelection.ALSO_CONNECTED : random.nextInt(10);
         SessionSelection selection = new SessionSelection(clientIds, true, absent);
-        return switch (random.nextInt(18)) {
+        return switch (random.nextInt(21)) {
+            case 18 -> new MaintenanceCommand.ReadTenants(random.nextLong());
+            case 19 -> new MaintenanceCommand.TrimTenant("acme", random.nextInt(900), 1_000);
+            case 20 -> new MaintenanceCommand.DeleteTenant("acme");
             case 16 -> new MaintenanceCommand.ListPendingSessions(shard());
             case 15 -> new MaintenanceCommand.IndexRetained();
             case 14 -> new MaintenanceCommand.ReadWills(random.nextInt(3), random.nextLong());
