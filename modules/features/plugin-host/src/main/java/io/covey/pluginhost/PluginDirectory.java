@@ -12,10 +12,13 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Driver;
+import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
@@ -23,6 +26,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The code of one plugin.
@@ -31,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param checksum of the jars, to detect nodes with different builds of one version
  */
 record PluginDirectory(URLClassLoader loader, String checksum) {
+    private static final Logger LOG = LoggerFactory.getLogger(PluginDirectory.class);
+
     /** Opens the directory that a key names, or throws a {@link ConfigurationException}. */
     static PluginDirectory open(Configuration configuration, String plugin) {
         Key<String> key = PluginKeys.DIRECTORY.named(plugin);
@@ -39,6 +46,8 @@ record PluginDirectory(URLClassLoader loader, String checksum) {
         if (name.isEmpty() || !Files.isDirectory(directory)) {
             throw configuration.notAllowed(key, name, "an existing directory with the plugin's jars");
         }
+        // DriverManager searches for drivers once, with the loader of its first caller, which must not be a plugin.
+        DriverManager.getDrivers();
         Path current = directory;
         try (Stream<Path> files = Files.list(directory)) {
             List<URL> urls = new ArrayList<>();
@@ -79,7 +88,36 @@ record PluginDirectory(URLClassLoader loader, String checksum) {
                                             .map(each -> each.type().getName())
                                             .collect(Collectors.joining(", "))));
         }
+        rejectSeveralVersions(found.get(0).type(), configuration, PluginKeys.DIRECTORY.named(plugin));
+        registerJdbcDrivers(plugin);
         return found.get(0).get();
+    }
+
+    /** Each driver registers itself when its class is initialized. The plugin may not need a broken one. */
+    private void registerJdbcDrivers(String plugin) {
+        try {
+            ServiceLoader.load(Driver.class, loader)
+                    .forEach(driver -> LOG.debug(
+                            "loaded a JDBC driver; plugin={} class={}",
+                            plugin,
+                            driver.getClass().getName()));
+        } catch (ServiceConfigurationError | LinkageError broken) {
+            LOG.warn("cannot load a JDBC driver; plugin={} reason={}", plugin, broken.toString());
+        }
+    }
+
+    /** The jar whose name sorts first would win, which is usually the older one. */
+    private void rejectSeveralVersions(Class<?> type, Configuration configuration, Key<String> key) {
+        List<String> jars = loader.resources(type.getName().replace('.', '/') + ".class")
+                .filter(url -> url.getProtocol().equals("jar"))
+                .map(url -> url.getPath().replaceFirst("!/.*", "").replaceFirst(".*/", ""))
+                .toList();
+        if (jars.size() > 1) {
+            throw configuration.notAllowed(
+                    key,
+                    configuration.get(key),
+                    "one version of the plugin, but " + type.getName() + " is in " + String.join(" and ", jars));
+        }
     }
 
     /**

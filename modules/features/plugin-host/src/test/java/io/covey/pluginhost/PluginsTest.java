@@ -14,6 +14,7 @@ import io.covey.plugin.PluginContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +109,56 @@ class PluginsTest extends PluginFixture {
                     .hasMessageContaining("ClassNotFoundException");
         }
         assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
+    }
+
+    /** Builds a plugin that needs its own JDBC driver. */
+    private void buildDriverPlugin(String jar) throws Exception {
+        String classes = directory.resolve("classes").toString();
+        String source =
+                """
+                import java.sql.*;
+                public class Lookup implements io.covey.plugin.Plugin {
+                    public void configure(io.covey.plugin.PluginContext context) {
+                        context.registerFunction("driver", 0, 0, none -> DriverManager.getDriver("jdbc:plant:").getMajorVersion());
+                    }
+                    public static class Plant implements Driver {
+                        static { try { DriverManager.registerDriver(new Plant()); } catch (SQLException e) { throw new Error(e); } }
+                        public boolean acceptsURL(String url) { return url.startsWith("jdbc:plant:"); }
+                        public Connection connect(String url, java.util.Properties info) { return null; }
+                        public DriverPropertyInfo[] getPropertyInfo(String url, java.util.Properties info) { return null; }
+                        public int getMajorVersion() { return 7; }
+                        public int getMinorVersion() { return 0; }
+                        public boolean jdbcCompliant() { return false; }
+                        public java.util.logging.Logger getParentLogger() { return null; }
+                    }
+                }
+                """;
+        Path api = Path.of(
+                Plugin.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        run("javac", "-cp", api.toString(), "-d", classes, write("Lookup.java", source));
+        write("classes/" + SERVICES, "Lookup");
+        write("classes/META-INF/services/java.sql.Driver", "Lookup$Plant");
+        run("jar", "cf", directory.resolve(jar).toString(), "-C", classes, ".");
+    }
+
+    @Test
+    void aPluginFindsItsJdbcDriverAfterCoveyHasUsedItsOwn() throws Exception {
+        buildDriverPlugin("lookup.jar");
+        DriverManager.getDrivers();
+
+        load(directory);
+
+        assertThat(GuardedFunctionTest.select(plugins.functions(), "driver() AS x"))
+                .isEqualTo("{\"x\":7}");
+    }
+
+    @Test
+    void twoVersionsOfAPluginAreAConfigurationError() throws Exception {
+        buildDriverPlugin("lookup-1.0.jar");
+        Files.copy(directory.resolve("lookup-1.0.jar"), directory.resolve("lookup-1.1.jar"));
+
+        assertThatThrownBy(() -> load(directory))
+                .hasMessageContainingAll("plugins.p.directory", "Lookup is in lookup-1.0.jar and lookup-1.1.jar");
     }
 
     @Test
