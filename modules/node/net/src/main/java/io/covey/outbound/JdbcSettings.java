@@ -7,6 +7,7 @@ import io.covey.config.Key;
 import io.covey.config.Secret;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Locale;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -26,6 +27,9 @@ public record JdbcSettings(
 
     /** Neither driver supports {@code user:password@host}, and both would quote parts of it as a bad host or port. */
     private static final Pattern SUPPORTED = Pattern.compile("jdbc:(postgresql|mariadb):[^@?]+(\\?.*)?");
+
+    private static final Pattern MYSQL_SSL_MODE =
+            Pattern.compile("(?i)(?<=[?&])ssl[-_]mode=(required|verify_ca|verify_identity)(?=&|$)");
 
     public JdbcSettings(String url, String user, Secret password, int connections, int timeoutMillis) {
         this(url, user, password, connections, timeoutMillis, false);
@@ -54,6 +58,7 @@ public record JdbcSettings(
         String given = configuration.get(key);
         // MariaDB's driver also serves MySQL, but only under its own scheme.
         String url = given.startsWith(MYSQL) ? "jdbc:mariadb:" + given.substring(MYSQL.length()) : given;
+        url = url.startsWith("jdbc:mariadb:") ? withSslMode(url) : url;
         if (!SUPPORTED.matcher(url).matches() || !hasDriver(url)) {
             throw configuration.notAllowed(
                     key,
@@ -64,6 +69,18 @@ public record JdbcSettings(
                             + user + " and " + password);
         }
         return url;
+    }
+
+    /** Translates the TLS option in the URLs of MySQL hosting providers. The driver would ignore it, and not encrypt. */
+    private static String withSslMode(String url) {
+        return MYSQL_SSL_MODE
+                .matcher(url)
+                .replaceAll(option -> "sslMode="
+                        + switch (option.group(1).toLowerCase(Locale.ROOT)) {
+                            case "required" -> "trust";
+                            case "verify_ca" -> "verify-ca";
+                            default -> "verify-full";
+                        });
     }
 
     private static synchronized boolean hasDriver(String url) {
