@@ -37,6 +37,7 @@ final class KafkaClients {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaClients.class);
 
     private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+    private static final String OAUTH_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final Set<String> RESERVED = Set.of(
             ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
             ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,
@@ -230,6 +231,9 @@ final class KafkaClients {
             if (text.indexOf(message) < 0) {
                 text.append(": ").append(message);
             }
+        }
+        if (text.indexOf(OAUTH_URLS) >= 0) { // the client's own remedy comes too late for one line
+            return "Kafka's client does not allow the OAUTHBEARER URL; add -D" + OAUTH_URLS + "=URL to COVEY_JAVA_OPTS";
         }
         if (text.indexOf("not present in metadata") >= 0) { // the client reports both problems with these words
             text.append(" Check that the servers are reachable and that the topic exists.");

@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -41,6 +42,11 @@ final class SqlParameters {
     private static final int ZONE_STEP_SECONDS = 900;
 
     private static final int MYSQL_TABLE_ACCESS_DENIED = 1142;
+
+    private static final String BASE_TYPE = "WITH RECURSIVE chain AS ("
+            + "SELECT typname, typbasetype FROM pg_type WHERE oid = to_regtype(?::text) UNION ALL "
+            + "SELECT base.typname, base.typbasetype FROM pg_type base JOIN chain ON base.oid = chain.typbasetype"
+            + ") SELECT typname FROM chain WHERE typbasetype = 0";
 
     private final SqlTargetSettings settings;
     private final Connection connection;
@@ -70,7 +76,19 @@ final class SqlParameters {
         try (PreparedStatement statement = connection.prepareStatement(settings.statement.sql(1))) {
             ParameterMetaData described = statement.getParameterMetaData();
             for (int i = 0; i < types.length; i++) {
-                types[i] = described.getParameterTypeName(i + 1);
+                String type = described.getParameterTypeName(i + 1);
+                types[i] = described.getParameterType(i + 1) == Types.DISTINCT ? baseTypeOf(type) : type;
+            }
+        }
+    }
+
+    /** Returns the type on which a domain is based, also through other domains. */
+    private String baseTypeOf(String domain) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(BASE_TYPE)) {
+            // The driver quotes a name only together with its schema.
+            query.setString(1, domain.startsWith("\"") ? domain : '"' + domain.replace("\"", "\"\"") + '"');
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? row.getString(1) : domain;
             }
         }
     }

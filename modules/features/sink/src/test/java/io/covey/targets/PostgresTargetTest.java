@@ -84,6 +84,21 @@ class PostgresTargetTest extends SqlTargetContract {
     }
 
     @Test
+    void aDomainHasTheConversionsOfItsBaseType() throws Exception {
+        database.run(
+                "CREATE DOMAIN whole AS integer; CREATE DOMAIN \"Count\" AS whole; CREATE DOMAIN list AS integer[];"
+                        + " CREATE SCHEMA other; CREATE DOMAIN other.doc AS jsonb; GRANT USAGE ON SCHEMA other TO PUBLIC");
+        createTable("n \"Count\", a list, d other.doc");
+
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${payload.n}, ${payload.a}, ${payload.d})")) {
+            assertThat(sink.write(List.of(message(1, "c", "{\"n\":21.0,\"a\":[1,2],\"d\":\"on\"}"))))
+                    .isEqualTo(WriteResult.DELIVERED);
+        }
+
+        assertThat(database.rows("SELECT concat_ws(' ', n, a, d) FROM t")).containsExactly("21 {1,2} \"on\"");
+    }
+
+    @Test
     void aJsonArrayFitsAnArrayColumn() throws Exception {
         createTable("grid bigint[], words text[]");
         String words = "[\"a,b\",\"NULL\",null,\"\\\"}\\\\\"]";

@@ -1,11 +1,15 @@
 package io.covey.targets;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.config.ConfigurationException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -100,6 +104,25 @@ class TargetConfigurationTest {
                     """)
     void kafka(String keys, String key, String message) {
         assertRejected("kafka", List.of("servers=localhost", "topic=plant"), keys, key, message);
+    }
+
+    @Test
+    void anOauthUrlThatKafkaDoesNotAllowHasARemedy(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("kafka.properties"),
+                """
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=OAUTHBEARER
+                sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+                sasl.oauthbearer.token.endpoint.url=%s
+                sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;
+                """
+                        .formatted(directory.resolve("token").toUri()));
+
+        try (TestSink sink = new TestSink("kafka", "servers=localhost", "topic=plant", "properties-file=" + file)) {
+            assertThat(((WriteResult.Retry) sink.check()).reason())
+                    .endsWith("-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL to COVEY_JAVA_OPTS");
+        }
     }
 
     @Test
