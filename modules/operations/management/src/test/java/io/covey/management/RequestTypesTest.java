@@ -125,7 +125,7 @@ class RequestTypesTest {
 
     private static List<Object> invalidValues(Slot slot, boolean isInBody) {
         JsonObject schema = slot.schema();
-        if (Boolean.TRUE.equals(schema.getValue("items"))) {
+        if (new JsonObject().equals(schema.getValue("items"))) {
             return List.of(); // a payload takes any JSON value; see JsonPayloadTest
         }
         List<Object> values = new ArrayList<>();
