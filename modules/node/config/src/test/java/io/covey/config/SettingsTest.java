@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,13 +50,25 @@ class SettingsTest {
         boolean needsEntry = setting.key().startsWith("bridges.")
                 || setting.key().startsWith("validations.")
                 || setting.key().startsWith("sinks.")
+                || setting.key().startsWith("tenants.")
                 || setting.key().startsWith("plugins.");
         Configuration configuration =
                 ConfigurationLoader.load(null, Map.of(), needsEntry ? List.of(anotherKey(setting)) : List.of());
 
         String expected = setting.key().equals("listeners.*.port") ? "1883" : setting.defaultValue();
         assertThat(configuration.text(concrete(setting))).isEqualTo(expected);
-        assertThat(configuration.source(concrete(setting))).isEqualTo("default");
+        String common = setting.key().replace("tenants.*.", "tenancy.");
+        boolean inherits = !common.equals(setting.key()) && Settings.find(common) != null;
+        assertThat(configuration.source(concrete(setting))).isEqualTo(inherits ? "default with " + common : "default");
+    }
+
+    @Test
+    void aTenantInheritsTheQuotasThatItDoesNotSet() {
+        Configuration configuration = ConfigurationLoader.load(
+                null, Map.of(), List.of("tenancy.sessions=5", "tenancy.connections=6", "tenants.Big_Co.connections=0"));
+
+        assertThat(configuration.number("tenants.Big_Co.sessions")).isEqualTo(5);
+        assertThat(configuration.number("tenants.Big_Co.connections")).isZero();
     }
 
     @ParameterizedTest
@@ -105,6 +118,9 @@ class SettingsTest {
 
     /** An assignment to another key of the same bridge or sink, since there is none by default. */
     private static String anotherKey(Setting setting) {
+        if (setting.key().startsWith("tenants.")) {
+            return setting.key().endsWith(".sessions") ? "tenants.tcp.connections=1" : "tenants.tcp.sessions=1";
+        }
         if (setting.key().startsWith("validations.")) {
             return setting.key().endsWith(".topics") ? "validations.tcp.schema=x" : "validations.tcp.topics=x";
         }

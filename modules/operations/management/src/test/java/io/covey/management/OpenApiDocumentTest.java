@@ -98,6 +98,11 @@ class OpenApiDocumentTest {
         }
         String type = String.valueOf(schema.getValue("type"));
         JsonObject properties = schema.getJsonObject("properties", new JsonObject());
+        if (Stream.of("string", "number", "boolean", "object", "array").allMatch(type::contains)
+                && schema.containsKey("items")
+                && schema.containsKey("additionalProperties")) {
+            return; // a payload, whose elements have no particular type
+        }
         if (!schema.containsKey("type")) {
             incomplete.add(place + " has no type");
         } else if (type.contains("object") && properties.isEmpty() && !schema.containsKey("additionalProperties")) {
