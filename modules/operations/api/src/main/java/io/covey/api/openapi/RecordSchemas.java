@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.victools.jsonschema.generator.CustomDefinition;
+import com.github.victools.jsonschema.generator.CustomPropertyDefinition;
 import com.github.victools.jsonschema.generator.FieldScope;
 import com.github.victools.jsonschema.generator.Option;
 import com.github.victools.jsonschema.generator.OptionPreset;
@@ -49,6 +50,10 @@ final class RecordSchemas {
                 .withTypeAttributeOverride((schema, scope, context) ->
                         describe(schema, scope.getType().getErasedType()));
         config.forFields()
+                // Without this, the type of the Java field would narrow the types that constrain() lists.
+                .withCustomDefinitionProvider((scope, context) -> field(scope).has(AnyJson.class)
+                        ? new CustomPropertyDefinition(mapper.createObjectNode())
+                        : null)
                 .withRequiredCheck(scope ->
                         !field(scope).has(OmitIfNull.class) && !field(scope).has(Default.class))
                 .withNullableCheck(scope -> !scope.isFakeContainerItemScope()
