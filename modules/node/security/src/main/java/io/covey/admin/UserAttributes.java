@@ -1,8 +1,8 @@
 package io.covey.admin;
 
 import io.covey.access.ClientIdentity;
+import io.covey.auth.provider.AttributePairs;
 import io.covey.config.ConfigurationException;
-import io.covey.config.TextFile;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -17,26 +17,10 @@ public final class UserAttributes {
 
     private UserAttributes() {}
 
-    /** Parses pairs of the form {@code name=value}. Blank ones are skipped. */
-    public static Map<String, String> ofPairs(List<String> pairs) {
-        Map<String, String> attributes = new TreeMap<>();
-        for (String pair : pairs.stream().filter(text -> !text.isBlank()).toList()) {
-            int equals = pair.indexOf('=');
-            if (equals < 0) {
-                throw new ConfigurationException("an attribute has no value; expected NAME=VALUE, such as site=oslo");
-            }
-            String name = TextFile.strip(pair.substring(0, equals));
-            if (attributes.put(name, TextFile.strip(pair.substring(equals + 1))) != null) {
-                throw new ConfigurationException("the attribute '" + name + "' is given twice");
-            }
-        }
-        return attributes;
-    }
-
     /** Parses a cell of a file: a JSON object, or pairs that are separated by semicolons or line breaks. */
     static Map<String, String> ofCell(String cell) {
         if (!cell.startsWith("{")) {
-            return ofPairs(List.of(cell.split("[;\n]", -1)));
+            return AttributePairs.parse(List.of(cell.split("[;\n]", -1)));
         }
         try {
             return ofJson(new JsonObject(cell));

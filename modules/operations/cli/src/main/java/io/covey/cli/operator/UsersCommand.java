@@ -2,7 +2,6 @@ package io.covey.cli.operator;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
-import io.covey.admin.UserAttributes;
 import io.covey.api.UsersApi;
 import io.covey.api.UsersApi.ImportChange;
 import io.covey.api.UsersApi.ImportTally;
@@ -16,6 +15,7 @@ import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
+import io.covey.auth.provider.AttributePairs;
 import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
@@ -192,7 +192,7 @@ public final class UsersCommand extends AdminCommand {
                 rules == null ? null : nonEmpty(rules),
                 roles == null ? null : nonEmpty(roles),
                 noPassword ? true : null,
-                attributes == null ? null : UserAttributes.ofPairs(attributes));
+                attributes == null ? null : AttributePairs.parse(attributes));
         ApiResponse<UserSaved> response = client().send(UsersApi.SAVE, new UserUpdate(user, fields));
         if (response.value().anonymousAllowed()) {
             System.err.println("covey: clients can still connect without a password; see auth.allow-anonymous");
