@@ -25,6 +25,9 @@ public final class PasswordFile {
 
     private static final int USER_BYTES_MAX = 65_535;
 
+    /** More than any supported hash has. Trying every colon of a line would take quadratic time. */
+    private static final int HASH_COLONS_MAX = 8;
+
     /** Java decodes an invalid byte as this replacement character. */
     private static final char LOST_LETTER = '\uFFFD';
 
@@ -97,13 +100,14 @@ public final class PasswordFile {
 
     /** Finds the separator of a line. Both a user name, such as a MAC address, and a SCRAM hash can contain colons. */
     private static int colonBeforeHash(String line) {
-        int first = line.indexOf(':');
-        for (int at = first; at >= 0; at = line.indexOf(':', at + 1)) {
-            if (PasswordHash.isHash(TextFile.strip(line.substring(at + 1)))) {
+        int at = line.length();
+        for (int colons = 0; colons <= HASH_COLONS_MAX && at >= 0; colons++) {
+            at = line.lastIndexOf(':', at - 1);
+            if (at >= 0 && PasswordHash.isHash(TextFile.strip(line.substring(at + 1)))) {
                 return at;
             }
         }
-        return first;
+        return line.indexOf(':');
     }
 
     @Override
