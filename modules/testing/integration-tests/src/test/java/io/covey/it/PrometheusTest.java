@@ -59,8 +59,13 @@ class PrometheusTest {
     static void startNode() throws Exception {
         int[][] ports = LoopbackPorts.free(1, 2);
         work = NodeProcess.newData("metered");
-        List<String> sink = List.of("sinks.copy.type=republish", "sinks.copy.topics=in", "sinks.copy.topic=out");
-        node = NodeProcess.start("prometheus", ports[0][0], ports[0][1], sink);
+        List<String> features = List.of(
+                "sinks.copy.type=republish",
+                "sinks.copy.topics=in",
+                "sinks.copy.topic=out",
+                "tenancy.attribute=tenant",
+                "tenants.acme.sessions=10");
+        node = NodeProcess.start("prometheus", ports[0][0], ports[0][1], features);
         node.awaitReady();
         Setup setup = Setup.clean(node.mqttPort(), "metered");
         try (LibraryClient client = Library.PAHO_V5.connected(setup)) {
