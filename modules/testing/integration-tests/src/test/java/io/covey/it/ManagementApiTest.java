@@ -45,6 +45,8 @@ class ManagementApiTest {
                         "auth.allow-anonymous=true",
                         "bridges.copy.address=127.0.0.1:" + remote.getLocalPort(),
                         "bridges.copy.topics=copy/bridged out 1",
+                        "tenancy.attribute=tenant",
+                        "tenants.copy.sessions=1",
                         "sinks.copy.type=republish",
                         "sinks.copy.topics=copy/in",
                         "sinks.copy.topic=copy/out"));
@@ -158,6 +160,12 @@ class ManagementApiTest {
                 200 POST /sinks/copy/dead-letters/replay
                 200 DELETE /sinks/copy/dead-letters
                 404 GET /sinks/none
+                404 GET /tenants/none
+                409 DELETE /tenants/copy
+                200 POST /tenants/copy/suspend
+                200 DELETE /tenants/copy
+                200 POST /tenants/copy/resume
+                200 DELETE /configuration?key=tenants.copy
                 200 POST /rules/test {"sql": "SELECT * FROM \\"t\\"", "topic": "t", "payload": "{}"}
                 200 POST /publish {"topic": "schema", "payload": "x"}
                 400 POST /node/drain?deadline=1
