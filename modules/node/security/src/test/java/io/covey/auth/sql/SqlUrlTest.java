@@ -1,13 +1,14 @@
-package io.covey.outbound;
+package io.covey.auth.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.ConfigurationLoader;
+import io.covey.outbound.JdbcSettings;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class JdbcSettingsTest {
+class SqlUrlTest {
     @ParameterizedTest
     @CsvSource({
         "ssl-mode=REQUIRED, sslMode=trust",
