@@ -114,12 +114,6 @@ class ConsoleTest {
         browser.named("Close").click();
     }
 
-    /** Resets the list of clients, which keeps its dialog and selection when only the filter changes. */
-    private static void closeAndDeselect() {
-        browser.find("dialog .notice ~ button.main").click();
-        browser.find(".selected-rows > button.quiet").click();
-    }
-
     @Test
     @Order(1) // its retained message must precede the counting, which any visit to the tree starts
     void theTreeMergesLiveAndRetainedTopicsAndComparesValues() throws Exception {
@@ -313,7 +307,11 @@ class ConsoleTest {
             submit();
             browser.awaitText("58 clients");
             assertThat(list("clients?clientId=meter&queued=true", "clients")).isEmpty();
-            closeAndDeselect();
+
+            browser.go("clients?clientId=meter1");
+            Waiting.until("another filter has cleared the selection", () -> browser.driver
+                    .findElements(By.cssSelector(".selected-rows"))
+                    .isEmpty());
         }
     }
 
@@ -336,7 +334,8 @@ class ConsoleTest {
             browser.find("dialog .notice.good");
             browser.driver.executeScript("releaseResponse()");
             browser.awaitText("2 clients");
-            closeAndDeselect();
+            browser.find("dialog .notice ~ button.main").click();
+            browser.find(".selected-rows > button.quiet").click();
         }
     }
 

@@ -104,11 +104,11 @@ export function Clients({parameters, mayChange, hasTenants}) {
   const query = withQuery('clients', {...chosen, sort: order.replace('-', ''), descending: order.startsWith('-')});
   const [limit, more] = useLimit(PER_PAGE, query);
   const found = useAnswer(`${query}&limit=${limit}`, refreshSeconds);
-  const [selected, select] = useState([]);
-  const set = (change) => {
-    select([]);
-    location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
-  };
+  // A selection belongs to its query, so that an action never reaches clients that another filter hides.
+  const [selection, setSelection] = useState({query, ids: []});
+  const selected = selection.query === query ? selection.ids : [];
+  const select = (ids) => setSelection({query, ids});
+  const set = (change) => location.replace(address('clients', {...chosen, order: parameters.order, ...change}));
   return html`<${Title} text=${t('common.clients')}><${ExportCsv} path="clients" list="clients" query=${chosen} paged /><//>
     <${Card}><${Filters} hasTenants=${hasTenants} chosen=${chosen} order=${order} set=${set} /><//>
     <${Card}>
