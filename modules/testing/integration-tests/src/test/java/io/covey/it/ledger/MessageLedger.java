@@ -1,12 +1,17 @@
 package io.covey.it.ledger;
 
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,16 +30,21 @@ public final class MessageLedger {
 
     private static final int VIOLATIONS_MAX = 20;
 
+    private record Wait(long millis, long endMillis) {
+        static final BinaryOperator<Wait> LONGER = BinaryOperator.maxBy(Comparator.comparingLong(Wait::millis));
+    }
+
     private static final class Inbox {
         final LedgerReceiver receiver;
         final Map<Integer, LedgerAccount> accounts = new TreeMap<>();
         long waitingSinceMillis;
-        long longestWaitMillis;
+        Wait longestWait;
         boolean checksEachStream;
 
         Inbox(LedgerReceiver receiver, long nowMillis) {
             this.receiver = receiver;
             this.waitingSinceMillis = nowMillis;
+            this.longestWait = new Wait(0, nowMillis);
         }
     }
 
@@ -160,7 +170,7 @@ public final class MessageLedger {
                             ? Math.max(inbox.waitingSinceMillis, account.oldestSince(first, now))
                             : inbox.waitingSinceMillis;
                     long waited = now - since;
-                    inbox.longestWaitMillis = Math.max(inbox.longestWaitMillis, waited);
+                    inbox.longestWait = Wait.LONGER.apply(inbox.longestWait, new Wait(waited, now));
                     if (waited > STALL_MILLIS) {
                         violation(describe("stalled or lost", inbox, account, first));
                     }
@@ -298,13 +308,17 @@ public final class MessageLedger {
         return List.copyOf(violations);
     }
 
-    /** Formats a table with one row for each feature. */
+    /** Formats a table with one row for each feature, and the time of day by which to find its longest wait in logs. */
     public synchronized String table() {
-        String row = "%-14s %12s %9s %8s %8s %12s %13s%n";
+        return table(LocalTime.now(ZoneId.systemDefault()));
+    }
+
+    synchronized String table(LocalTime timeOfDay) {
+        String row = "%-14s %12s %9s %8s %8s %12s %13s %9s%n";
         StringBuilder table = new StringBuilder(row.formatted(
-                "feature", "acknowledged", "arrived", "dropped", "missing", "redelivered", "longest wait"));
-        Map<String, Long> waits = new LinkedHashMap<>();
-        inboxes.values().forEach(inbox -> waits.merge(inbox.receiver.feature(), inbox.longestWaitMillis, Math::max));
+                "feature", "acknowledged", "arrived", "dropped", "missing", "redelivered", "longest wait", "until"));
+        Map<String, Wait> waits = new LinkedHashMap<>();
+        inboxes.values().forEach(inbox -> waits.merge(inbox.receiver.feature(), inbox.longestWait, Wait.LONGER));
         long now = clockMillis.getAsLong();
         waits.forEach((feature, wait) -> {
             List<LedgerAccount> all =
@@ -319,7 +333,9 @@ public final class MessageLedger {
             long redelivered =
                     all.stream().mapToLong(LedgerAccount::redelivered).sum();
             long arrived = acknowledged - dropped - missing;
-            table.append(row.formatted(feature, acknowledged, arrived, dropped, missing, redelivered, wait + " ms"));
+            String until = "%tT".formatted(timeOfDay.minus(Duration.ofMillis(now - wait.endMillis())));
+            table.append(row.formatted(
+                    feature, acknowledged, arrived, dropped, missing, redelivered, wait.millis() + " ms", until));
         });
         return table
                 + "rejected publishes: %d; reported drops: %s; reports waived after node failures: %s"

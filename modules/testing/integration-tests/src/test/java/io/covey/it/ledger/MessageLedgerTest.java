@@ -3,6 +3,7 @@ package io.covey.it.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.BesideOthers;
+import java.time.LocalTime;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,18 @@ class MessageLedgerTest {
         pass(1);
 
         assertThat(ledger.violations()).containsExactly("stalled or lost: receiver=r topic=t number=1");
+    }
+
+    @Test
+    void reportsWhenTheLongestWaitEnded() {
+        MessageStream stream = threeMessages(QOS_1);
+        pass(7_000);
+        receive(stream, 0);
+        pass(3_000);
+        receive(stream, 1, 2);
+        pass(60_000);
+
+        assertThat(ledger.table(LocalTime.of(12, 1, 10))).containsPattern("plain .* 7000 ms +12:00:07");
     }
 
     @Test
