@@ -11,8 +11,8 @@
   <name>Covey :: testkit</name>
 
   <properties>
-    <!-- Half of the simulation's processor time would be the second compiler's, which a run of this length does not pay back. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
+    <!-- The full profile simulates for minutes, so the optimising compiler saves more CPU time than it takes. -->
+    <test.jvm.args>-XX:+UseSerialGC</test.jvm.args>
   </properties>
 
   <dependencies>
