@@ -2,6 +2,7 @@ package io.covey.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.storage.disk.DiskReserve;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -42,16 +42,20 @@ class StoredConfigurationTest {
         }
     }
 
-    /** Retries while the node creates or renames files, as it does for snapshots. */
+    /**
+     * Retries if the node created, renamed or extended a file meanwhile. Otherwise the copy could hold a manifest that
+     * is newer than its log, which no crash leaves.
+     */
     private static Map<Path, byte[]> readConsistently(Path directory) {
         Exception changed = null;
         for (int attempt = 0; attempt < 1_000; attempt++) {
             try {
+                Map<Path, Long> sizes = fileSizes(directory);
                 Map<Path, byte[]> contents = new HashMap<>();
-                for (Path file : filesIn(directory)) {
+                for (Path file : sizes.keySet()) {
                     contents.put(file, Files.readAllBytes(file));
                 }
-                if (contents.keySet().equals(filesIn(directory))) {
+                if (sizes.equals(fileSizes(directory))) {
                     return contents;
                 }
             } catch (IOException | UncheckedIOException e) {
@@ -61,9 +65,12 @@ class StoredConfigurationTest {
         throw new AssertionError("the files keep changing", changed);
     }
 
-    private static Set<Path> filesIn(Path directory) throws IOException {
+    private static Map<Path, Long> fileSizes(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile).collect(Collectors.toSet());
+            return files.filter(Files::isRegularFile)
+                    .filter(file -> !file.endsWith(DiskReserve.FILE)) // slow to read, and recreated at the start
+                    .collect(
+                            Collectors.toMap(file -> file, file -> file.toFile().length()));
         }
     }
 
