@@ -41,6 +41,7 @@
     <module>modules/public/plugin-api</module>
     <module>modules/public/embedded</module>
     <module>modules/testing/testkit</module>
+    <module>modules/testing/simulation</module>
     <module>modules/testing/integration-tests</module>
     <module>modules/testing/benchmarks</module>
   </modules>

@@ -233,7 +233,7 @@
     </profile>
     <profile>
       <id>full</id>
-      <!-- These only order the parallel build: tests that assert timing must not share the CPU with another module. -->
+      <!-- These only order the parallel build: tests that assert timing must not compete with another module for the CPU. -->
       <dependencies>
         <dependency>
           <groupId>io.covey</groupId>
@@ -284,6 +284,8 @@
                 </goals>
                 <configuration>
                   <excludedGroups>beside-others</excludedGroups>
+                  <!-- Containers come last, after the module simulation: a nice level does not apply across cgroups. -->
+                  <runOrder>reversealphabetical</runOrder>
                   <excludes>
                     <exclude>io/covey/helm/**</exclude>
                     <exclude>**/*$*</exclude>

@@ -10,11 +10,6 @@
   <artifactId>covey-testkit</artifactId>
   <name>Covey :: testkit</name>
 
-  <properties>
-    <!-- The full profile simulates for minutes, so the optimising compiler saves more CPU time than it takes. -->
-    <test.jvm.args>-XX:+UseSerialGC</test.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>
