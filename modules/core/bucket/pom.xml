@@ -10,6 +10,11 @@
   <artifactId>covey-bucket</artifactId>
   <name>Covey :: bucket</name>
 
+  <properties>
+    <!-- Most other modules wait for this one, so its tests use a second core. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>
