@@ -10,6 +10,11 @@
   <artifactId>covey-cluster</artifactId>
   <name>Covey :: cluster</name>
 
+  <properties>
+    <!-- Only the optimising compiler has SHA-256 intrinsics, which make a member's key derivation four times as fast. The thresholds limit it to the hottest code. -->
+    <test.jvm.args>-XX:Tier4InvocationThreshold=200000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=600000 -XX:Tier4BackEdgeThreshold=1000000</test.jvm.args>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>
