@@ -60,6 +60,10 @@ final class Crowd implements Closeable {
         int next = (leaving + 1) % cluster.size();
         List<Member> moving =
                 members.stream().filter(member -> member.node == leaving).toList();
+        // A node disconnects its oldest connections first. Reading them in another order would reconnect them in a
+        // burst.
+        members.removeIf(member -> member.node == leaving);
+        members.addAll(moving);
         for (Member member : moving) {
             assertThat(member.wire.next(Packet.DISCONNECT).code())
                     .as("DISCONNECT of %s", member.id)
