@@ -324,9 +324,10 @@ public final class Node {
      * {@link #stop}. Call once, from any thread.
      *
      * @param spreadMillis the period over which many connections are closed
+     * @param slowStartMillis the period over which the rate rises to its maximum, where {@code spreadMillis} allows it
      * @param done runs once, on one of the node's event loops, when the buckets know of all closes or on timeout
      */
-    public void disconnect(int spreadMillis, Runnable done) {
+    public void disconnect(int spreadMillis, int slowStartMillis, Runnable done) {
         int[] busy = {shards.size()};
         Runnable disconnected = () -> {
             if (--busy[0] == 0) {
@@ -334,8 +335,8 @@ public final class Node {
             }
         };
         // Shards finish independently, so count them on the control's event loop.
-        eachShard(shard ->
-                shard.shutdown.disconnect(spreadMillis, () -> loops.get(0).submit(disconnected)));
+        eachShard(shard -> shard.shutdown.disconnect(
+                spreadMillis, slowStartMillis, () -> loops.get(0).submit(disconnected)));
     }
 
     /**

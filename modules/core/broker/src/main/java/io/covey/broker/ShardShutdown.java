@@ -20,9 +20,9 @@ final class ShardShutdown {
 
     private static final int DISCONNECT_STEP_MICROS = 10_000;
     /**
-     * A drain keeps at least this many disconnects in progress, so that a few clients are not spread over the whole
-     * period. The limit adapts to the other nodes: if they are busy with reconnecting clients, the close reports slow
-     * down.
+     * After the slow start, at least this many disconnects are in progress, so that a few clients are not spread over
+     * the whole period. The rate adapts to the other nodes: if they are busy with reconnecting clients, the close
+     * reports slow down.
      */
     private static final int DISCONNECTS_PER_STEP = 10;
 
@@ -33,6 +33,21 @@ final class ShardShutdown {
     private final Channels channels;
     private final OutboxDelivery outbox;
     private final Runnable release;
+
+    private record Pace(long begunMillis, int spreadMillis, int slowStartMillis) {
+        /** Returns how many connections must be closed by now. A busy loop that runs a step late closes more in it. */
+        int due(int connections, long nowMillis) {
+            return (int) (connections * Math.min(spreadMillis, nowMillis - begunMillis) / spreadMillis);
+        }
+
+        /** Returns how many disconnects may be in progress ahead of {@link #due}. */
+        int window(long nowMillis) {
+            long elapsed = nowMillis - begunMillis;
+            return elapsed >= slowStartMillis
+                    ? DISCONNECTS_PER_STEP
+                    : (int) (1 + DISCONNECTS_PER_STEP * elapsed / slowStartMillis);
+        }
+    }
 
     /** @param release cancels the shard's other pending requests and its timers */
     ShardShutdown(
@@ -63,23 +78,23 @@ final class ShardShutdown {
      * Closes every connection and waits, with a timeout, until the buckets know. Connections are closed gradually, so
      * that the other nodes do not get a reconnect storm. New clients are refused; bucket commands continue.
      */
-    void disconnect(int spreadMillis, Runnable done) {
+    void disconnect(int spreadMillis, int slowStartMillis, Runnable done) {
         status.markStopping();
-        disconnect(registry.all(), 0, loop.monotonicMillis(), Math.max(1, spreadMillis), done);
+        Pace pace = new Pace(loop.monotonicMillis(), Math.max(1, spreadMillis), slowStartMillis);
+        disconnect(registry.all(), 0, pace, done);
     }
 
-    private void disconnect(
-            List<? extends SessionHandle> leaving, int from, long begunMillis, int spreadMillis, Runnable done) {
-        // Based on elapsed time, so that a busy loop that runs a step late closes more connections in it.
-        long elapsed = Math.min(spreadMillis, loop.monotonicMillis() - begunMillis);
-        int due = (int) (leaving.size() * elapsed / spreadMillis);
-        int more = Math.max(0, DISCONNECTS_PER_STEP - registry.ending());
-        int to = Math.min(leaving.size(), Math.max(due, from + more));
+    private void disconnect(List<? extends SessionHandle> leaving, int from, Pace pace, Runnable done) {
+        long now = loop.monotonicMillis();
+        // The first step is a full one, so that a shard with a few clients is done immediately.
+        int window = from == 0 ? DISCONNECTS_PER_STEP : pace.window(now);
+        int more = Math.max(0, window - registry.ending());
+        int to = Math.min(leaving.size(), Math.max(pace.due(leaving.size(), now), from + more));
         for (SessionHandle connection : leaving.subList(from, to)) {
             connection.shutDown(ReasonCode.SERVER_SHUTTING_DOWN);
         }
         if (to < leaving.size() && !status.isOver()) {
-            loop.schedule(DISCONNECT_STEP_MICROS, () -> disconnect(leaving, to, begunMillis, spreadMillis, done));
+            loop.schedule(DISCONNECT_STEP_MICROS, () -> disconnect(leaving, to, pace, done));
         } else {
             awaitReported(loop.monotonicMillis() + REPORTED_MILLIS_MAX, done);
         }

@@ -84,7 +84,7 @@ class NodeTest {
         boolean[] gone = {false};
         cluster.time.lateMicros = 15_000;
 
-        node.node.disconnect(500, () -> gone[0] = true);
+        node.node.disconnect(500, 500, () -> gone[0] = true);
         pass(250);
         assertThat(crowd).filteredOn(client -> client.closed).hasSizeBetween(400, 600);
         pass(300);
@@ -104,7 +104,7 @@ class NodeTest {
         pass(100);
         cluster.buckets.script = submission -> TestBuckets.Fault.ANSWER_HELD;
 
-        node.node.disconnect(10_000, () -> {});
+        node.node.disconnect(10_000, 0, () -> {});
         pass(1_000);
         assertThat(crowd).filteredOn(client -> client.closed).hasSize(10);
 
@@ -112,6 +112,37 @@ class NodeTest {
         cluster.buckets.release();
         pass(1_000);
         assertThat(crowd).allMatch(client -> client.closed);
+    }
+
+    @Test
+    void disconnectsStartSlowlyAndSpeedUp() {
+        List<TestClient> clients = connectIdleClients(3_000);
+
+        node.node.disconnect(60_000, 5_000, () -> {});
+        pass(1_000);
+        assertThat(clients).filteredOn(client -> client.closed).hasSizeBetween(100, 400);
+
+        pass(5_000);
+        assertThat(clients).allMatch(client -> client.closed);
+    }
+
+    @Test
+    void aSlowStartDoesNotDelayAFewClients() {
+        List<TestClient> clients = connectIdleClients(10);
+
+        node.node.disconnect(60_000, 5_000, () -> {});
+        pass(5);
+
+        assertThat(clients).allMatch(client -> client.closed);
+    }
+
+    private List<TestClient> connectIdleClients(int count) {
+        List<TestClient> clients = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            clients.add(node.client().connect("c" + i, true, 0));
+        }
+        pass(100);
+        return clients;
     }
 
     @Test

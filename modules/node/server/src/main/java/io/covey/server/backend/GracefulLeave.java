@@ -30,10 +30,19 @@ public final class GracefulLeave {
     private static final long SPREAD_MILLIS_MAX = 30_000;
 
     /**
-     * The longest period over which client disconnects are spread after SIGTERM. Docker kills the process after 10 s,
-     * and the node needs that time to persist and migrate data. A client loses nothing by being disconnected early.
+     * The longest period over which a cluster node spreads the client disconnects after SIGTERM. Docker kills the
+     * process after 10 s by default, and the node needs the rest to persist and migrate data.
      */
-    private static final long SHUTDOWN_SPREAD_MILLIS_MAX = 2_000;
+    private static final long SHUTDOWN_SPREAD_MILLIS_MAX = 5_000;
+
+    /** A standalone node has no other nodes to protect from a reconnect storm. */
+    private static final long STANDALONE_SPREAD_MILLIS_MAX = 2_000;
+
+    /**
+     * The period over which the rate of disconnects rises. In a rolling restart, the clients reconnect to a node that
+     * has just started, which accepts connections slowly until the JIT compiler has compiled that code.
+     */
+    private static final int SLOW_START_MILLIS = 5_000;
 
     /** Disconnecting clients may take a quarter of the remaining time. */
     private static final int SPREAD_SHARE = 4;
@@ -200,7 +209,9 @@ public final class GracefulLeave {
         if (state == State.SERVING && partitionDrain != null) {
             partitionDrain.announce(); // so that nodes stopping together do not migrate data to each other
         }
-        long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : SHUTDOWN_SPREAD_MILLIS_MAX;
+        boolean standalone = partitionDrain == null;
+        long shutdownMax = standalone ? STANDALONE_SPREAD_MILLIS_MAX : SHUTDOWN_SPREAD_MILLIS_MAX;
+        long spreadMax = state == State.DRAINING ? SPREAD_MILLIS_MAX : shutdownMax;
         long spread = Math.min(spreadMax, millisLeft() / SPREAD_SHARE);
         beginStep("disconnecting clients over at most " + spread + " ms");
         if (listeners != null) {
@@ -208,7 +219,7 @@ public final class GracefulLeave {
             var unused = listeners.close(Duration.ofMillis(spread + RESERVE_MILLIS));
         }
         CountDownLatch gone = new CountDownLatch(1);
-        node.disconnect((int) spread, gone::countDown);
+        node.disconnect((int) spread, standalone ? 0 : SLOW_START_MILLIS, gone::countDown);
         if (!gone.await(spread + RESERVE_MILLIS, TimeUnit.MILLISECONDS)) {
             LOG.warn("timed out persisting client disconnects; migrating partitions anyway");
         }
