@@ -111,8 +111,8 @@ public final class NodeProcess {
         Path log = Files.createTempFile(work(), name + "-", ".log");
         List<String> command = new ArrayList<>(withDefaultSighup());
         command.addAll(program);
+        command.addAll(NodeJvm.selected().command());
         command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea:io.covey...",
                 "-Xmx512m",
                 "-XX:+UseG1GC",

@@ -1,7 +1,11 @@
 package io.covey.it;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +27,15 @@ final class SharedClasses {
      * are shipped without the one of their own classes that ours builds upon.
      */
     static synchronized List<String> options(Path work) throws IOException {
-        Path archive = work.resolve("classes.jsa");
+        NodeJvm jvm = NodeJvm.selected();
+        Path archive = work.resolve("classes-" + jvm.version() + ".jsa");
         if (isSupported && !isNewest(archive)) {
-            isSupported = make(work, archive);
+            try (FileChannel lock = FileChannel.open(work.resolve("classes.lock"), CREATE, WRITE)) {
+                lock.lock(); // another test JVM may be creating the same archive
+                isSupported = isNewest(archive) || make(jvm, work, archive);
+            }
         }
-        return isSupported ? List.of("-XX:SharedArchiveFile=" + archive) : List.of();
+        return isSupported ? List.of(jvm.optionToUse(archive)) : List.of();
     }
 
     /** The JVM does not use an archive of other jars. */
@@ -46,7 +54,7 @@ final class SharedClasses {
         return true;
     }
 
-    private static boolean make(Path work, Path archive) throws IOException {
+    private static boolean make(NodeJvm jvm, Path work, Path archive) throws IOException {
         Path made = Files.createTempDirectory(work, "classes-").resolve("made.jsa");
         int[] ports = LoopbackPorts.free(4);
         // A member of a cluster, alone and without backups: it loads everything and waits for nobody.
@@ -64,10 +72,11 @@ final class SharedClasses {
                 ports[1],
                 NodeProcess.newData("classes"),
                 assignments,
-                List.of("-XX:ArchiveClassesAtExit=" + made));
+                List.of(jvm.optionToCreate(made)));
         try {
             node.awaitReady();
-            node.terminate();
+            node.signalTerminate();
+            node.awaitEnd(); // the JVM writes the archive when it exits
         } catch (InterruptedException e) {
             node.signalKill();
             Thread.currentThread().interrupt();

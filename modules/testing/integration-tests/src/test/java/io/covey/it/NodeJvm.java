@@ -1,0 +1,47 @@
+package io.covey.it;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+
+/** The JVM of a {@link NodeProcess}: the one in {@code TEST_NODE_JAVA_HOME}, or else that of the tests. */
+record NodeJvm(Path home, int version) {
+    private static final int FIRST_WITH_NATIVE_ACCESS_WARNINGS = 24;
+    private static final int FIRST_WITH_AOT_CACHE = 25;
+
+    static NodeJvm selected() throws IOException {
+        String home = System.getenv().getOrDefault("TEST_NODE_JAVA_HOME", "");
+        if (home.isEmpty()) {
+            return new NodeJvm(
+                    Path.of(System.getProperty("java.home")), Runtime.version().feature());
+        }
+        Properties release = new Properties();
+        try (Reader reader = Files.newBufferedReader(Path.of(home, "release"))) {
+            release.load(reader);
+        }
+        String version = release.getProperty("JAVA_VERSION").replace("\"", "");
+        return new NodeJvm(Path.of(home), Runtime.Version.parse(version).feature());
+    }
+
+    /** Returns the executable, with the options that bin/covey also adds for this version. */
+    List<String> command() {
+        List<String> command = new ArrayList<>();
+        command.add(home.resolve("bin/java").toString());
+        if (version >= FIRST_WITH_NATIVE_ACCESS_WARNINGS) {
+            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        }
+        return command;
+    }
+
+    String optionToCreate(Path archive) {
+        return (version >= FIRST_WITH_AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + archive;
+    }
+
+    String optionToUse(Path archive) {
+        return (version >= FIRST_WITH_AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + archive;
+    }
+}
