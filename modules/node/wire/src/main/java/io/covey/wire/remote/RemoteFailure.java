@@ -60,7 +60,8 @@ final class RemoteFailure {
             all.append('\n').append(cause.getMessage());
             last = cause;
         }
-        String messageText = all.toString().toLowerCase(Locale.ROOT);
+        // Java 25 puts the alert that this side sends in parentheses. It must not be taken for the remote broker's.
+        String messageText = all.toString().toLowerCase(Locale.ROOT).replaceAll("\\(\\w+\\) ", "");
         if (messageText.contains("no subject alternative")
                 || messageText.contains("no name matching")
                 || messageText.contains("hostname")) {

@@ -29,11 +29,13 @@ record HandshakeFailure(String why, String remedy) {
                     "the client sent plaintext to a TLS listener",
                     "Enable TLS in the client, or connect to a listener of type tcp or websocket");
         }
-        String messageText = messages(cause).toLowerCase(Locale.ROOT);
-        // A TLS 1.3 client may send its alert unencrypted. Java and BoringSSL then report the two bytes as an encrypted
-        // record that is too short.
-        boolean isPlainAlert =
-                messageText.contains("aead cipher fragment (2)") || messageText.contains("bad_packet_length");
+        // Java 25 starts a message with the alert that this side sends, which must not be taken for the client's.
+        String messageText = messages(cause).toLowerCase(Locale.ROOT).replaceAll("(?m)^\\(\\w+\\) ", "");
+        // A TLS 1.3 client may send its alert unencrypted. Java 17 and BoringSSL then report the two bytes as an
+        // encrypted record that is too short.
+        boolean isPlainAlert = messageText.contains("unexpected plaintext alert")
+                || messageText.contains("aead cipher fragment (2)")
+                || messageText.contains("bad_packet_length");
         if (isPlainAlert
                 || messageText.contains("unknown_ca")
                 || messageText.contains("certificate_unknown")

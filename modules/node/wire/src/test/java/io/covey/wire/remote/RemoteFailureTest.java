@@ -25,6 +25,16 @@ class RemoteFailureTest {
     }
 
     @Test
+    void onlyAReceivedAlertMeansThatTheClientCertificateWasRejected() {
+        SSLHandshakeException sent = new SSLHandshakeException("(bad_certificate) Empty server certificate chain");
+        SSLHandshakeException received =
+                new SSLHandshakeException("(bad_certificate) Received fatal alert: bad_certificate");
+
+        assertThat(RemoteFailure.describe(sent)).startsWith("TLS failed");
+        assertThat(RemoteFailure.describe(received)).contains("did not accept client certificate");
+    }
+
+    @Test
     void aPortWithoutTlsIsSuspectedWhereItCloses() {
         assertThat(RemoteFailure.describe(handshake(new ClosedChannelException())))
                 .contains("check that this port uses TLS");

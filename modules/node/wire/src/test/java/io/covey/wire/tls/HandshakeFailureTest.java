@@ -30,7 +30,12 @@ class HandshakeFailureTest {
         "error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA, the client does not trust",
         "error:100000b8:SSL routines:OPENSSL_internal:NO_SHARED_CIPHER, offers no cipher suite",
         "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL, offers no TLS version",
-        "certificate revoked, has been revoked"
+        "certificate revoked, has been revoked",
+        "(certificate_unknown) certificate revoked, has been revoked",
+        "(certificate_unknown) PKIX path validation failed: signature check failed, not signed by a trusted CA",
+        "(bad_certificate) Empty client certificate chain, sent no certificate",
+        "(unknown_ca) Received fatal alert: unknown_ca, the client does not trust",
+        "Unexpected plaintext alert received: Level: fatal; Alert: internal_error, the client does not trust"
     })
     void whatTheClientDidIsToldInWords(String message, String words) {
         HandshakeFailure failure = HandshakeFailure.of(new DecoderException(new SSLHandshakeException(message)));
