@@ -193,7 +193,7 @@
             <SE_OFFLINE>true</SE_OFFLINE>
             <SE_AVOID_STATS>true</SE_AVOID_STATS>
             <!-- The chart's tests must not use the developer's cluster. -->
-            <KUBECONFIG>${project.build.directory}/kubeconfig</KUBECONFIG>
+            <KUBECONFIG>${project.build.directory}/kubeconfig-${surefire.forkNumber}</KUBECONFIG>
           </environmentVariables>
           <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
             <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
@@ -293,13 +293,14 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- Helm's native library gets a JVM of its own. Only one, because KUBECONFIG names one fake cluster. -->
+                <!-- Helm's native library gets JVMs of its own. Each has its own fake cluster and KUBECONFIG. -->
                 <id>helm</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <phase>${helm.phase}</phase>
                 <configuration>
+                  <forkCount>2</forkCount>
                   <includes>
                     <include>io/covey/helm/*Test.java</include>
                   </includes>

@@ -115,7 +115,9 @@ final class Chart {
         static final Path DIRECTORY = copy();
 
         private static Path copy() {
-            Path target = Path.of("target", "chart-without-hooks", "covey").toAbsolutePath();
+            // One for each test JVM, so that none reads a file that another is writing.
+            String name = "chart-without-hooks-" + ProcessHandle.current().pid();
+            Path target = Path.of("target", name, "covey").toAbsolutePath();
             try (Stream<Path> files = Files.walk(SOURCE, FileVisitOption.FOLLOW_LINKS)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Path copy = target.resolve(SOURCE.relativize(file));
