@@ -77,10 +77,7 @@ class NodeTest {
 
     @Test
     void aCrowdIsSentAwayInTheTimeThatIsSaidAlsoByABusyLoop() {
-        List<TestClient> crowd = new ArrayList<>();
-        for (int i = 0; i < 1_000; i++) {
-            crowd.add(node.client().connect("c" + i, true, 0));
-        }
+        List<TestClient> crowd = connectIdleClients(1_000, 0);
         boolean[] gone = {false};
         cluster.time.lateMicros = 15_000;
 
@@ -97,10 +94,7 @@ class NodeTest {
     /** Whoever is still connected is served, and whoever was sent away waits for a busy node. */
     @Test
     void noMoreClientsAreSentAwayThanBusyNodesKeepUpWith() {
-        List<TestClient> crowd = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
-            crowd.add(node.client().connect("c" + i, true, 60));
-        }
+        List<TestClient> crowd = connectIdleClients(100, 60);
         pass(100);
         cluster.buckets.script = submission -> TestBuckets.Fault.ANSWER_HELD;
 
@@ -116,7 +110,8 @@ class NodeTest {
 
     @Test
     void disconnectsStartSlowlyAndSpeedUp() {
-        List<TestClient> clients = connectIdleClients(3_000);
+        List<TestClient> clients = connectIdleClients(3_000, 0);
+        pass(100);
 
         node.node.disconnect(60_000, 5_000, () -> {});
         pass(1_000);
@@ -128,7 +123,8 @@ class NodeTest {
 
     @Test
     void aSlowStartDoesNotDelayAFewClients() {
-        List<TestClient> clients = connectIdleClients(10);
+        List<TestClient> clients = connectIdleClients(10, 0);
+        pass(100);
 
         node.node.disconnect(60_000, 5_000, () -> {});
         pass(5);
@@ -136,12 +132,11 @@ class NodeTest {
         assertThat(clients).allMatch(client -> client.closed);
     }
 
-    private List<TestClient> connectIdleClients(int count) {
+    private List<TestClient> connectIdleClients(int count, int expirySeconds) {
         List<TestClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            clients.add(node.client().connect("c" + i, true, 0));
+            clients.add(node.client().connect("c" + i, true, expirySeconds));
         }
-        pass(100);
         return clients;
     }
 
