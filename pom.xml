@@ -28,7 +28,6 @@
     <module>modules/node/cluster</module>
     <module>modules/node/security</module>
     <module>modules/node/observability</module>
-    <module>modules/node/server</module>
     <module>modules/features/bridge</module>
     <module>modules/features/dead-letters</module>
     <module>modules/features/rules</module>
@@ -37,6 +36,7 @@
     <module>modules/features/plugin-host</module>
     <module>modules/operations/api</module>
     <module>modules/operations/management</module>
+    <module>modules/operations/server</module>
     <module>modules/operations/cli</module>
     <module>modules/public/plugin-api</module>
     <module>modules/public/embedded</module>

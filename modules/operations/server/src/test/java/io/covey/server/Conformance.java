@@ -24,7 +24,7 @@ final class Conformance {
     /** The path of the document in the repository. */
     static final String DOCUMENT = "docs/reference/conformance.md";
 
-    private static final String STATEMENTS = "modules/node/server/src/test/resources/conformance/";
+    private static final String STATEMENTS = "modules/operations/server/src/test/resources/conformance/";
     private static final String MQTT_5 = "MQTT-";
     private static final String MQTT_3_1_1 = "MQTT311-";
 
