@@ -31,5 +31,10 @@
       <groupId>io.covey</groupId>
       <artifactId>covey-connection</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,72 @@
+package io.covey.testkit;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Records wall-clock measurements with their bounds. A busy machine can exceed any bound, so they are asserted only
+ * with {@code -Dcovey.timing=true}, which the build sets where a test runs alone. A test fails after it has finished, so
+ * that a missed bound cannot hide a loss.
+ */
+public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
+    /** Static, because a test may measure on any thread. Timed tests of one JVM therefore run one at a time. */
+    private static volatile @Nullable Measurements current;
+
+    /** Records a duration that should be less than {@code boundMillis}. The running test must be {@link Timed}. */
+    public static void check(String what, long millis, long boundMillis) {
+        Measurements measurements = current;
+        if (measurements == null) {
+            throw new IllegalStateException("no suite would assert the bound of '" + what + "'; add @Timed to the test");
+        }
+        measurements.add(what, millis, boundMillis);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        current = new Measurements(context.getRequiredTestClass().getSimpleName());
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        Measurements measurements = current;
+        current = null;
+        if (measurements != null && context.getExecutionException().isEmpty()) {
+            measurements.verify(Boolean.getBoolean("covey.timing"));
+        }
+    }
+
+    /** The measurements of one test. */
+    static final class Measurements {
+        private final String test;
+        private final List<String> missed = new ArrayList<>();
+        private int count;
+
+        Measurements(String test) {
+            this.test = test;
+        }
+
+        synchronized void add(String what, long millis, long boundMillis) {
+            boolean met = millis < boundMillis;
+            String line = "time bound %s: test=%s millis=%d bound=%d what=%s"
+                    .formatted(met ? "met" : "missed", test, millis, boundMillis, what);
+            System.out.println(line);
+            count++;
+            if (!met) {
+                missed.add(line);
+            }
+        }
+
+        synchronized void verify(boolean asserted) {
+            if (count == 0) {
+                throw new AssertionError("the test is @Timed, but has checked no bound");
+            }
+            if (asserted && !missed.isEmpty()) {
+                throw new AssertionError(String.join("\n", missed));
+            }
+        }
+    }
+}
