@@ -3,6 +3,8 @@ package io.covey.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.testkit.LoopbackPorts;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * abuse is followed by one with it, and medians of the rounds are compared, since other processes take processor time at any moment.
  */
 @Timeout(180)
+@Timed
 class AbuseTest {
     private static final int ROUNDS = 7;
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
@@ -143,7 +146,7 @@ class AbuseTest {
         System.out.printf(
                 "%s, %d times a second: the others' p99 is %.2f ms, and %.2f ms without%n",
                 abuser, times.get() * 1_000_000_000L / ROUNDS / ROUND_NANOS, under, before);
-        assertThat(under).isLessThanOrEqualTo(Math.max(FLOOR_MILLIS, RATIO_MAX * before));
+        TimeBounds.check("p99 beside " + abuser, under, Math.max(FLOOR_MILLIS, RATIO_MAX * before));
     }
 
     private static double roundWith(Abuse abuse, AtomicLong times) throws Exception {

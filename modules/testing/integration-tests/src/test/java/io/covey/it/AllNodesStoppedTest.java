@@ -2,12 +2,15 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What an operator does where nodes of two releases cannot work together (docs/guides/operate/upgrading.md): all nodes stop, and start again upon their disks. */
 @Timeout(120)
+@Timed
 class AllNodesStoppedTest {
     private static final int EACH = 200;
 
@@ -37,8 +40,7 @@ class AllNodesStoppedTest {
             traffic.finishAndVerify(2 * EACH);
             assertThat(traffic.subscribers()).allSatisfy(subscriber -> assertThat(subscriber.sessionsLost())
                     .isZero());
-            System.out.println("three nodes that stop together took " + stop.toMillis() + " ms");
-            assertThat(stop).isLessThan(STOP_MAX);
+            TimeBounds.check("stop of all nodes", stop.toMillis(), STOP_MAX.toMillis());
         }
     }
 }

@@ -2,6 +2,8 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +35,7 @@ class AnyNodeSessionTest {
     @EnumSource(
             value = Mqtt.class,
             names = {"V311", "V5"})
+    @Timed
     void aSessionIsContinuedAtAnyNode(Mqtt mqtt) throws Exception {
         List<Long> firstMicros = new ArrayList<>();
         for (int left = 0; left < NODES; left++) {
@@ -52,8 +55,7 @@ class AnyNodeSessionTest {
         System.out.printf(
                 "%s: first message after CONNACK: median %d us, longest %d us%n",
                 mqtt, median, firstMicros.get(firstMicros.size() - 1));
-        // 50 ms on a machine that does nothing else; the tests share theirs.
-        assertThat(median).isLessThan(TimeUnit.MILLISECONDS.toMicros(500));
+        TimeBounds.check("median from CONNACK to the first message", median / 1_000.0, 500);
     }
 
     private static String payload(int i) {

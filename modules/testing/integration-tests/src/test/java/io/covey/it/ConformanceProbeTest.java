@@ -1,6 +1,7 @@
 package io.covey.it;
 
 import io.covey.testkit.LoopbackPorts;
+import io.covey.testkit.Timed;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
@@ -137,6 +138,7 @@ class ConformanceProbeTest {
 
     @Execution(ExecutionMode.CONCURRENT)
     @TestFactory
+    @Timed
     Stream<DynamicTest> sessions() {
         return ask(SessionCases::fill);
     }

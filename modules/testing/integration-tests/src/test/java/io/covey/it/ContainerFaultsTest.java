@@ -2,9 +2,12 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timed
 class ContainerFaultsTest {
     private static final int HEAL_SECONDS_MAX = 30;
     private static final int START_SECONDS_MAX = 90;
@@ -100,7 +104,7 @@ class ContainerFaultsTest {
         cluster.node(1).pause();
         TimeUnit.SECONDS.sleep(5);
         cluster.node(1).unpause();
-        long healMillis = cluster.awaitReady(HEAL_SECONDS_MAX);
+        long healMillis = cluster.awaitReady(2 * HEAL_SECONDS_MAX);
         traffic.awaitProgress(50);
 
         verify("paused for 5 s", traffic.longestGapMillis(), PAUSED_GAP_MILLIS_MAX, healMillis);
@@ -127,14 +131,17 @@ class ContainerFaultsTest {
                 Probe there = cluster.probe(0, Mqtt.V5)) {
             ConnectBytes owned = new ConnectBytes(Mqtt.V5, here.id("owned")).persistent();
             Wire before = here.accepted(owned, false).subscribe(here.topic("owned"), 1);
+            Wire subscriber = there.client("subscriber");
 
             traffic.mark();
             cluster.cut(2);
             long cutNanos = System.nanoTime();
+            Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"));
             TimeUnit.MILLISECONDS.sleep(LEASE_MILLIS);
             List<Integer> counts = acknowledged(faithful);
             refuses(2);
-            Wire after = takenOver(there, owned);
+            Wire after = FailoverRequests.takeOver(there, owned, CUT_GAP_MILLIS_MAX);
+            subscribed.get();
             ends(before);
             pauseUntil(cutNanos, GIVEN_UP_MILLIS);
             traffic.awaitProgress(50, publisher -> !faithful.contains(publisher));
@@ -193,8 +200,8 @@ class ContainerFaultsTest {
         System.out.printf("%s: gap %d ms, healed after %d ms; %s%n", fault, gapMillis, healMillis, tally);
         assertThat(tally.faults()).as("lost, twice, out of order, or not MQTT").isEmpty();
         assertThat(tally.isKept()).as("promises kept: %s", tally).isTrue();
-        assertThat(gapMillis).as("gap of publishing; %s", traffic.gaps()).isLessThan(gapMillisMax);
-        assertThat(healMillis).as("healed").isLessThan(TimeUnit.SECONDS.toMillis(HEAL_SECONDS_MAX));
+        TimeBounds.check(fault + ": gap " + traffic.gaps(), gapMillis, gapMillisMax);
+        TimeBounds.check(fault + ": recovery", healMillis, TimeUnit.SECONDS.toMillis(HEAL_SECONDS_MAX));
     }
 
     private static List<Integer> acknowledged(List<NumberedPublisher> publishers) {
@@ -219,28 +226,6 @@ class ContainerFaultsTest {
             assertThat(cluster.isReady(node)).isFalse();
         }
         assertThat(cluster.isReady(node)).as("ready without a majority").isFalse();
-    }
-
-    /** The client of a connection at the cut-off node comes back at another one. */
-    private static Wire takenOver(Probe there, ConnectBytes owned) throws Exception {
-        long limit = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CUT_GAP_MILLIS_MAX);
-        while (true) {
-            Packet connack = null;
-            try {
-                Wire wire = there.send(owned);
-                connack = wire.nextOrEnd();
-                if (connack != null && connack.code() == 0) {
-                    assertThat(connack.sessionPresent()).isTrue();
-                    return wire;
-                }
-            } catch (Wire.BrokenOff | IOException notYet) {
-                // It is tried again.
-            }
-            assertThat(System.nanoTime())
-                    .as("taken over in time, last %s", connack)
-                    .isLessThan(limit);
-            Probe.elapse(200);
-        }
     }
 
     /** The connection of before has ended, with or without a word why. */

@@ -3,10 +3,13 @@ package io.covey.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.testkit.LoopbackPorts;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The questions of Kubernetes' probes are answered while clients give the event loops more than they can do. */
 @Timeout(120)
+@Timed
 class HealthUnderLoadTest {
     private static final int PUBLISHERS = 4;
     private static final int MESSAGES_IN_A_ROW = 200;
@@ -38,23 +42,22 @@ class HealthUnderLoadTest {
             Waiting.until("the flood has begun", () -> received(node) > 10_000);
 
             long before = received(node);
-            List<String> slow = new ArrayList<>();
+            List<Long> waits = new ArrayList<>();
             for (int i = 0; i < QUESTIONS; i++) {
                 for (String question : List.of("live", "ready", "started")) {
                     long asked = System.nanoTime();
                     String answer = node.get("/health/" + question).replace(" ", "");
                     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked);
                     assertThat(answer).contains("\"" + question + "\":true");
-                    if (millis > PROMISED_MILLIS) {
-                        slow.add(question + " after " + millis + " ms");
-                    }
+                    waits.add(millis);
                 }
                 TimeUnit.MILLISECONDS.sleep(50);
             }
             System.out.printf("asked while %d messages came%n", received(node) - before);
             // The one who asks shares the processors with the flood and with whatever else runs here: one delay may be
             // his own.
-            assertThat(slow).hasSizeLessThanOrEqualTo(1);
+            waits.sort(Comparator.reverseOrder());
+            TimeBounds.check("second slowest health check", waits.get(1), PROMISED_MILLIS);
         } finally {
             enough.set(true);
             node.kill();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import io.covey.testkit.LoopbackPorts;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -119,6 +121,7 @@ class ImageTest {
     }
 
     @Test
+    @Timed
     void aNodeRunsShutInAndEndsByTheSignal() throws Exception {
         int[][] ports = LoopbackPorts.free(1, 2);
         try (Network network = Network.newNetwork();
@@ -138,10 +141,7 @@ class ImageTest {
                     "the node is ready", () -> READY.matcher(node.getLogs()).find());
             Matcher ready = READY.matcher(node.getLogs());
             assertThat(ready.find()).isTrue();
-            System.out.printf("a node in a container was ready after %s ms%n", ready.group(1));
-            assertThat(Long.parseLong(ready.group(1)))
-                    .as("with two processors: 2 to 3 s where they are its own, 5 s are promised")
-                    .isLessThan(READY_MILLIS_MAX);
+            TimeBounds.check("start in a container", Long.parseLong(ready.group(1)), READY_MILLIS_MAX);
 
             assertThat(node.getLogs()).as("half of its gibibyte").contains("heapMaxMiB=512");
             assertThat(run(node, "id", "-u").getStdout().strip()).isEqualTo("10001");

@@ -2,6 +2,7 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +38,7 @@ final class NewClients {
             }
         }
         String told = "new clients: " + clients.waits;
-        System.out.println(told);
-        assertThat(clients.longestMillis).as(told).isLessThan(ANSWER_MILLIS_MAX);
+        TimeBounds.check(told, clients.longestMillis, ANSWER_MILLIS_MAX);
         return told;
     }
 

@@ -2,8 +2,11 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * again; nothing acknowledged is missing, nothing at QoS 2 comes twice, order is kept, no client id has two owners [durable before ack, single session owner, exactly once, message ordering, lease required to serve].
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timed
 class NodeFrozenTest {
     private static final int FROZEN = 0;
 
@@ -34,6 +38,7 @@ class NodeFrozenTest {
                     Probe there = cluster.probe(1, Mqtt.V5)) {
                 ConnectBytes owned = new ConnectBytes(Mqtt.V5, here.id("owned")).persistent();
                 Wire before = here.accepted(owned, false).subscribe(here.topic("owned"), 1);
+                Wire subscriber = there.client("subscriber");
                 traffic.awaitProgress(200);
 
                 // Nothing of theirs is under way when the node freezes: an acknowledgement that was due, and true, but
@@ -45,6 +50,7 @@ class NodeFrozenTest {
                 cluster.node(FROZEN).freeze();
                 long thawNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
                 traffic.mark();
+                Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"));
                 List<Integer> counts =
                         stuck.stream().map(NumberedPublisher::acknowledgedCount).toList();
                 stuck.forEach(NumberedPublisher::resume);
@@ -53,7 +59,9 @@ class NodeFrozenTest {
                             "publishes wait in the buffers",
                             () -> publisher.pending().size() > NumberedPublisher.WINDOW / 2);
                 }
-                Wire after = seconds < GAP_MILLIS_MAX / 1_000 ? null : takenOver(there, owned);
+                Wire after = seconds < GAP_MILLIS_MAX / 1_000
+                        ? null
+                        : FailoverRequests.takeOver(there, owned, GAP_MILLIS_MAX);
                 TimeUnit.NANOSECONDS.sleep(thawNanos - System.nanoTime());
                 long gapMillis = traffic.longestGapMillis(publisher -> publisher.port() != frozenPort);
                 List<String> gaps = traffic.gaps();
@@ -81,8 +89,9 @@ class NodeFrozenTest {
                             .isEqualTo(counts.get(i));
                 }
                 traffic.finishAndVerify(250);
-                assertThat(gapMillis).as("gap of the others; %s", gaps).isLessThan(GAP_MILLIS_MAX);
-                assertThat(healMillis).as("healed").isLessThan(HEAL_MILLIS_MAX);
+                subscribed.get();
+                TimeBounds.check("gap on the other nodes", gapMillis, GAP_MILLIS_MAX);
+                TimeBounds.check("recovery", healMillis, HEAL_MILLIS_MAX);
             }
         }
     }
@@ -97,21 +106,6 @@ class NodeFrozenTest {
             stuck.add(publisher);
         }
         return stuck;
-    }
-
-    /** The client of a connection at the frozen node comes back at another one. */
-    private static Wire takenOver(Probe there, ConnectBytes owned) throws Exception {
-        long limit = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GAP_MILLIS_MAX);
-        while (true) {
-            Wire wire = there.send(owned);
-            Packet connack = wire.nextOrEnd();
-            if (connack != null && connack.code() == 0) {
-                assertThat(connack.sessionPresent()).isTrue();
-                return wire;
-            }
-            assertThat(System.nanoTime()).as("taken over in time").isLessThan(limit);
-            Probe.elapse(200);
-        }
     }
 
     /** The server ends a connection, with or without saying why, and says nothing else on it. */

@@ -2,6 +2,8 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * of each publisher is kept, and the wills of the dead nodes' clients are published once [durable before ack, exactly once, message ordering].
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timed
 class NodeKilledTest {
     private static final int WILLS = 40;
     private static final long GAP_MILLIS_MAX = 5_000;
@@ -48,7 +51,7 @@ class NodeKilledTest {
 
             traffic.finishAndVerify(500);
             watcher.quiet();
-            assertThat(Math.max(gapMillis, secondGapMillis)).as("gap").isLessThan(GAP_MILLIS_MAX);
+            TimeBounds.check("gap, one of three killed", Math.max(gapMillis, secondGapMillis), GAP_MILLIS_MAX);
         }
     }
 
@@ -63,9 +66,7 @@ class NodeKilledTest {
             cluster.node(0).kill();
             subscriber.subscribe(survivor.topic("late/#"), 1);
             long suback = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed);
-            System.out.printf("SUBACK %d ms after SIGKILL of another node%n", suback);
-
-            assertThat(suback).as("SUBACK after SIGKILL").isLessThan(SUBACK_MILLIS_MAX);
+            TimeBounds.check("SUBACK after SIGKILL", suback, SUBACK_MILLIS_MAX);
         }
     }
 
@@ -84,7 +85,7 @@ class NodeKilledTest {
             cluster.node(0).signalKill();
             cluster.node(1).kill();
             traffic.awaitProgress(100);
-            System.out.printf("two of five killed: gap of %d ms%n", traffic.longestGapMillis());
+            TimeBounds.check("gap, two of five killed", traffic.longestGapMillis(), GAP_MILLIS_MAX);
 
             expectOnce(watcher, expected);
             traffic.finishAndVerify(250);

@@ -2,6 +2,8 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code mqtt.bucket.bytes} is out of the way: at it publishes are refused, and MQTT 3.1.1 can only say so by ending the connection.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timed
 class RebalanceTest {
     private static final int BUCKET_MIB = Integer.getInteger("covey.bucket.mib", 8);
 
@@ -26,7 +29,7 @@ class RebalanceTest {
     private static final int PARTITIONS = 5;
 
     /** For so much more in the buckets some things take longer: a bucket is not served while it moves. */
-    private static final long GAP_MILLIS_MAX = 4_000 + 60L * BUCKET_MIB;
+    private static final long GAP_MILLIS_MAX = 4_000 + 60L * (BUCKET_MIB - 8);
 
     private static final int FIRST = 3;
     private static final int JOINING = 3;
@@ -135,6 +138,6 @@ class RebalanceTest {
     private static void served(String when, NumberedTraffic traffic) {
         long gap = traffic.longestGapMillis();
         System.out.printf("%s: buckets of %d MiB, longest gap %d ms; %s%n", when, BUCKET_MIB, gap, traffic.gaps());
-        assertThat(gap).as("%s; gaps: %s", when, traffic.gaps()).isLessThan(GAP_MILLIS_MAX);
+        TimeBounds.check("gap, a node " + when, gap, GAP_MILLIS_MAX);
     }
 }

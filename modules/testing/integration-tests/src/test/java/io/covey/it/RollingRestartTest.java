@@ -2,9 +2,10 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * twice, orders are kept, each client is sent away once per node at most, and whoever comes anew while a node is away is served at once.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timed
 class RollingRestartTest {
     /** The promise, docs/concepts/guarantees.md. */
     private static final long GAP_MILLIS_MAX = 2_000;
@@ -47,10 +49,10 @@ class RollingRestartTest {
             traffic.awaitProgress(200);
             Wire sentAway = modern.client("sent-away");
             Wire closed = old.client("closed");
-            List<String> gaps = new ArrayList<>();
+
             for (int node = 0; node < cluster.size(); node++) {
                 List<Integer> before = reconnects(traffic);
-                restart(cluster, node, traffic, crowd, gaps);
+                restart(cluster, node, traffic, crowd);
                 List<Integer> after = reconnects(traffic);
                 for (int client = 0; client < after.size(); client++) {
                     assertThat(after.get(client) - before.get(client))
@@ -68,21 +70,17 @@ class RollingRestartTest {
             assertThat(closed.nextOrEnd()).isNull();
             traffic.finishAndVerify(300);
             ballast.isThere(modern);
-            assertThat(gaps).as("gaps of %d ms and more", GAP_MILLIS_MAX).isEmpty();
         }
     }
 
-    /** The longest time without an acknowledgement since the last mark; told with its time where it is too long. */
-    private static long gap(String when, NumberedTraffic traffic, List<String> tooLong) {
+    /** Checks and returns the longest time without an acknowledgement since the last mark. */
+    private static long gap(String when, NumberedTraffic traffic) {
         long millis = traffic.longestGapMillis();
-        if (millis >= GAP_MILLIS_MAX) {
-            tooLong.add(when + ": " + millis + " ms " + traffic.gaps());
-        }
+        TimeBounds.check(when + ": gap " + traffic.gaps(), millis, GAP_MILLIS_MAX);
         return millis;
     }
 
-    private static void restart(
-            ClusterProcesses cluster, int node, NumberedTraffic traffic, Crowd crowd, List<String> tooLong)
+    private static void restart(ClusterProcesses cluster, int node, NumberedTraffic traffic, Crowd crowd)
             throws Exception {
         traffic.mark();
         long begun = System.nanoTime();
@@ -93,18 +91,18 @@ class RollingRestartTest {
         // It has said that it is gone: nobody waits for the rest of its lease.
         NewClients.areServed(2, next -> cluster.probe((node + 1 + next) % cluster.size(), Mqtt.V5));
         traffic.awaitProgress(100);
-        long gapAtEnd = gap("node " + (node + 1) + " ended", traffic, tooLong);
+        long gapAtEnd = gap("node " + (node + 1) + " ended", traffic);
 
         traffic.mark();
         begun = System.nanoTime();
         cluster.restart(node);
         long readyMillis = millisSince(begun);
         traffic.awaitProgress(100);
-        long gapAtStart = gap("node " + (node + 1) + " came back", traffic, tooLong);
+        long gapAtStart = gap("node " + (node + 1) + " came back", traffic);
         System.out.printf(
                 "node %d: ended after %d ms with %d idle clients, ready %d ms after its start, longest gaps %d and %d ms%n",
                 node + 1, stoppedMillis, sentAway, readyMillis, gapAtEnd, gapAtStart);
-        assertThat(readyMillis).as("ready after the start").isLessThan(READY_MILLIS_MAX);
+        TimeBounds.check("ready after the start", readyMillis, READY_MILLIS_MAX);
     }
 
     private static int follow(Crowd crowd, int leaving) {

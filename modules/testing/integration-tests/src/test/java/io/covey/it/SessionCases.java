@@ -5,6 +5,7 @@ import static io.covey.it.Bytes.of;
 import static io.covey.it.Bytes.packet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -164,7 +165,8 @@ final class SessionCases {
             Wire wire = probe.accepted(probe.connect("c").keepAlive(1));
             wire.refused(0x8D);
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-            assertThat(millis).isBetween(1500L, 10_000L);
+            assertThat(millis).isGreaterThanOrEqualTo(1500L);
+            TimeBounds.check("close of a silent client", millis, 10_000);
         });
         cases.all("3.1.2-24|3.1.2-22", "any packet counts: PUBACK, PUBLISH, SUBSCRIBE, PINGREQ", probe -> {
             Wire wire = probe.accepted(probe.connect("c").keepAlive(4));
@@ -188,7 +190,10 @@ final class SessionCases {
                 Probe.elapse(700);
             }
             wire.refused(0x8D);
-            assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isLessThan(10_000);
+            TimeBounds.check(
+                    "close of a client that only receives",
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start),
+                    10_000);
         });
         cases.all("3.1.2-24|3.1.2-22", "half a packet is none", probe -> {
             Wire wire = probe.accepted(probe.connect("c").keepAlive(1));

@@ -3,6 +3,7 @@ package io.covey.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.testkit.LoopbackPorts;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -132,6 +133,7 @@ class WallClocksTest {
 
     @ParameterizedTest
     @ValueSource(longs = {15, HOUR})
+    @Timed
     void nodesWhoseOldestIsBehindServeAllClients(long seconds) throws Exception {
         ShiftedClock behind = ShiftedClock.of(-seconds);
         try (ClusterProcesses cluster =

@@ -2,6 +2,8 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +19,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(240)
 @BesideOthers
 @ExtendWith(HealthyCluster.class)
+@Timed
 class WillsAcrossNodesTest {
     private static final int DELAY_SECONDS = 2;
+
+    /** How long after its delay the will of a killed node's client may arrive: docs/concepts/guarantees.md. */
+    private static final long LATE_MILLIS_MAX = 5_000;
 
     /** How a connection ends. */
     private enum End {
@@ -83,13 +89,14 @@ class WillsAcrossNodesTest {
                             each.will() + " is recorded", () -> cluster.node(1).isAway(each.again().clientId));
                 }
             }
+            long killedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             cluster.node(0).kill();
             for (Doomed each : all) {
                 if (each.isBackInTime()) {
                     comeBack(each, there);
                 }
             }
-            expect(watcher, all, start);
+            expect(watcher, all, start, killedMillis);
             Probe.elapse(1_000);
             watcher.quiet();
         }
@@ -137,7 +144,7 @@ class WillsAcrossNodesTest {
         });
     }
 
-    private static void expect(Wire watcher, List<Doomed> all, long startNanos) throws IOException {
+    private static void expect(Wire watcher, List<Doomed> all, long startNanos, long killedMillis) throws IOException {
         List<Doomed> due = all.stream().filter(each -> each.due() != Due.NEVER).toList();
         List<String> seen = new ArrayList<>();
         while (seen.size() < due.size()) {
@@ -147,7 +154,11 @@ class WillsAcrossNodesTest {
             seen.add(will.text());
             boolean later = due.stream()
                     .anyMatch(each -> each.due() == Due.LATER && each.will().equals(will.text()));
-            assertThat(millis).as("delay of " + will).isGreaterThanOrEqualTo(later ? DELAY_SECONDS * 1_000L : 0);
+            long delayMillis = later ? DELAY_SECONDS * 1_000L : 0;
+            assertThat(millis).as("delay of " + will).isGreaterThanOrEqualTo(delayMillis);
+            if (will.text().startsWith(End.NODE_DIES.name())) {
+                TimeBounds.check("will " + will.text(), millis - killedMillis - delayMillis, LATE_MILLIS_MAX);
+            }
         }
         assertThat(seen)
                 .containsExactlyInAnyOrderElementsOf(

@@ -2,6 +2,7 @@ package io.covey.testkit;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -13,14 +14,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * that a missed bound cannot hide a loss.
  */
 public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
-    /** Static, because a test may measure on any thread. Timed tests of one JVM therefore run one at a time. */
+    /** Static, because a test may measure on any thread. Two timed tests must not overlap in one JVM. */
     private static volatile @Nullable Measurements current;
 
     /** Records a duration that should be less than {@code boundMillis}. The running test must be {@link Timed}. */
-    public static void check(String what, long millis, long boundMillis) {
+    public static void check(String what, double millis, double boundMillis) {
         Measurements measurements = current;
         if (measurements == null) {
-            throw new IllegalStateException("no suite would assert the bound of '" + what + "'; add @Timed to the test");
+            throw new IllegalStateException(
+                    "no suite would assert the bound of '" + what + "'; add @Timed to the test");
         }
         measurements.add(what, millis, boundMillis);
     }
@@ -49,10 +51,16 @@ public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
             this.test = test;
         }
 
-        synchronized void add(String what, long millis, long boundMillis) {
+        synchronized void add(String what, double millis, double boundMillis) {
             boolean met = millis < boundMillis;
-            String line = "time bound %s: test=%s millis=%d bound=%d what=%s"
-                    .formatted(met ? "met" : "missed", test, millis, boundMillis, what);
+            String line = String.format(
+                    Locale.ROOT,
+                    "time bound %s: test=%s millis=%.1f bound=%.1f what=%s",
+                    met ? "met" : "missed",
+                    test,
+                    millis,
+                    boundMillis,
+                    what);
             System.out.println(line);
             count++;
             if (!met) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Allows a test to use {@link TimeBounds}, and adds it to the suite {@code timing}. It also stays in its own tier. */
-@Tag("timing")
+@Tag("timed")
 @ExtendWith(TimeBounds.class)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,7 +15,7 @@ class TimeBoundsTest {
 
         assertThatCode(() -> measurements.verify(false)).doesNotThrowAnyException();
         assertThatThrownBy(() -> measurements.verify(true))
-                .hasMessage("time bound missed: test=TimeBoundsTest millis=5000 bound=5000 what=failover");
+                .hasMessage("time bound missed: test=TimeBoundsTest millis=5000.0 bound=5000.0 what=failover");
     }
 
     @Test

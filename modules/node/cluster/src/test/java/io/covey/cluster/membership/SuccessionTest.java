@@ -1,11 +1,12 @@
 package io.covey.cluster.membership;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Which member leads when several die together. */
 @Timeout(180)
+@Timed
 class SuccessionTest {
     /** Hazelcast by itself looks after five seconds. */
     private static final long MILLIS_MAX = 4_000;
@@ -28,7 +30,7 @@ class SuccessionTest {
             millis.add(millisUntilTheNextOldestLeads());
         } while (millis.get(millis.size() - 1) >= MILLIS_MAX && millis.size() < TRIES_MAX);
 
-        assertThat(millis).anyMatch(took -> took < MILLIS_MAX);
+        TimeBounds.check("succession, best of " + millis, Collections.min(millis), MILLIS_MAX);
     }
 
     private static long millisUntilTheNextOldestLeads() throws Exception {

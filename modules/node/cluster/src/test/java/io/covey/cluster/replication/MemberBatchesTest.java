@@ -15,6 +15,8 @@ import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
 import io.covey.testkit.GatewayResponse;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +109,7 @@ class MemberBatchesTest {
 
     /** It is sent by the thread that read the backup's answer, and more than the connection takes at once. */
     @Test
+    @Timed
     void aLargeAnswerArrivesWithoutWaitingForAHeartbeat() throws Exception {
         ClusterSettings.Timing rare = new ClusterSettings.Timing(4, 20, 1_000, 2, 1, 10, 5_000);
         try (TestCluster cluster = TestCluster.of(3, 1, rare)) {
@@ -124,33 +127,31 @@ class MemberBatchesTest {
                 sender.confirm(0, open(sender, "client"));
                 shortestMillis = Math.min(shortestMillis, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
             }
-            assertThat(shortestMillis)
-                    .as("milliseconds: some 20, or 700 to the next beat")
-                    .isLessThan(500);
+            TimeBounds.check("large response; 700 ms if it waits for a heartbeat", shortestMillis, 500);
         }
     }
 
     /** A thread that reads sends an answer while other threads send to the same member: one of them writes for the others. */
     @Test
+    @Timed
     void answersThatAreSentAtTheSameTimeDoNotWaitForAHeartbeat() {
         ClusterSettings.Timing rare = new ClusterSettings.Timing(4, 20, 1_000, 2, 1, 10, 5_000);
         try (TestCluster cluster = TestCluster.of(3, 1, rare)) {
             int turns = 200;
 
-            long late = cluster.members.parallelStream()
-                    .mapToLong(sender -> IntStream.range(0, turns)
-                            .filter(turn -> !isConfirmedSoon(sender))
-                            .count())
-                    .sum();
+            long[] millis = cluster.members.parallelStream()
+                    .flatMapToLong(sender -> IntStream.range(0, turns).mapToLong(turn -> millisOfTurn(sender)))
+                    .sorted()
+                    .toArray();
 
-            assertThat(late).as("turns with an answer after half a second").isLessThan(3 * turns / 50);
+            TimeBounds.check("p98 of concurrent responses", millis[millis.length - 3 * turns / 50], 500);
         }
     }
 
-    private static boolean isConfirmedSoon(TestMember sender) {
+    private static long millisOfTurn(TestMember sender) {
         long begun = System.nanoTime();
         turn(sender);
-        return System.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(500);
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
     }
 
     /** Sends a batch for each partition to the owner of one of them. */

@@ -19,6 +19,8 @@ import io.covey.cluster.Replicas;
 import io.covey.cluster.TestCluster;
 import io.covey.cluster.TestMember;
 import io.covey.testkit.GatewayResponse;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -328,6 +330,7 @@ class MembersLeaveTest {
     }
 
     @Test
+    @Timed
     void withoutTheBackupsThatWerePromisedABatchIsRefused() {
         assertThat(cluster.members.stream()
                         .mapToInt(member -> member.node.ownedPartitions())
@@ -357,7 +360,7 @@ class MembersLeaveTest {
         // It can also leave alone, within the bound.
         long begun = System.nanoTime();
         alone.node.stop(3_000);
-        assertThat(System.nanoTime() - begun).isLessThan(TimeUnit.SECONDS.toNanos(10));
+        TimeBounds.check("stop of the last member", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), 10_000);
     }
 
     @Test

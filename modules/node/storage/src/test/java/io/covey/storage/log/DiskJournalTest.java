@@ -11,6 +11,8 @@ import io.covey.storage.StorageSettings;
 import io.covey.storage.StorageStatistics;
 import io.covey.storage.recovery.StorageDirectory;
 import io.covey.storage.recovery.TestNode;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -104,6 +106,7 @@ class DiskJournalTest {
 
     /** The thread that syncs rests each time, since nothing new is written. */
     @Test
+    @Timed
     void whoeverAsksForASyncDoesNotWaitForThePeriod() throws InterruptedException {
         TestNode node = new TestNode(disk, 3, FSYNC, 6);
         int questions = 30;
@@ -112,7 +115,7 @@ class DiskJournalTest {
             node.awaitDurable();
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        assertThat(millis).isLessThan(questions * LogSyncer.PERIOD_MILLIS / 2);
+        TimeBounds.check(questions + " syncs", millis, questions * LogSyncer.PERIOD_MILLIS / 2.0);
         node.abandon();
     }
 

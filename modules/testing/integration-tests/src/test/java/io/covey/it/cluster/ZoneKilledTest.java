@@ -8,6 +8,8 @@ import io.covey.it.NodeProcess;
 import io.covey.it.NumberedTraffic;
 import io.covey.it.Probe;
 import io.covey.it.Waiting;
+import io.covey.testkit.TimeBounds;
+import io.covey.testkit.Timed;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +18,15 @@ import org.junit.jupiter.api.Timeout;
 
 /** Kills a whole zone under load. With one backup, two dead nodes would otherwise take some partitions with them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timed
 class ZoneKilledTest {
     private static final List<String> ZONES = List.of("a", "a", "b", "b", "c");
 
     /** Enough client ids to have a session in every one of the 31 partitions. */
     private static final int SESSIONS = 150;
+
+    /** Promised in docs/concepts/guarantees.md. */
+    private static final long GAP_MILLIS_MAX = 5_000;
 
     private static String zones(NodeProcess node) {
         return Objects.requireNonNull(node.conditions().get("zones")).detail();
@@ -44,7 +50,7 @@ class ZoneKilledTest {
             cluster.node(1).kill();
             cluster.node(0).kill();
             traffic.awaitProgress(50);
-            System.out.printf("zone with two of five nodes killed: gap of %d ms%n", traffic.longestGapMillis());
+            TimeBounds.check("gap, zone killed", traffic.longestGapMillis(), GAP_MILLIS_MAX);
 
             traffic.finishAndVerify(100);
             for (int i = 0; i < SESSIONS; i++) {
