@@ -2,7 +2,7 @@ package io.covey.it;
 
 import org.jspecify.annotations.NullMarked;
 
-/** One scrape of a node's metrics, which is empty if the node did not respond. */
+/** One scrape of a node's metrics. */
 @NullMarked
 public record NodeMetrics(String text) {
     public static NodeMetrics of(NodeProcess node) {

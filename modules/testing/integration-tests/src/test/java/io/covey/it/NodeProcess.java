@@ -1,6 +1,7 @@
 package io.covey.it;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -240,7 +241,7 @@ public final class NodeProcess {
 
     /** Whether the node says of itself that it serves clients. */
     public boolean isReady() {
-        return get("/health/ready").replace(" ", "").contains("\"ready\":true");
+        return readiness().replace(" ", "").contains("\"ready\":true");
     }
 
     /** Whether the node says that a client id has no connection in the cluster: the last one's end has been recorded. */
@@ -285,14 +286,30 @@ public final class NodeProcess {
     public Map<String, Condition> conditions() {
         Map<String, Condition> conditions = new LinkedHashMap<>();
         CONDITION
-                .matcher(get("/health/ready"))
+                .matcher(readiness())
                 .results()
                 .forEach(found -> conditions.put(
                         found.group(1), new Condition(Boolean.parseBoolean(found.group(2)), found.group(3))));
         return conditions;
     }
 
-    /** The body of what the management interface answers, whatever its status; the empty string where it does not. */
+    /** Returns the readiness report, or the empty string while a running node does not respond. Fails for a dead node. */
+    private String readiness() {
+        try {
+            return get("/health/ready");
+        } catch (UncheckedIOException noResponse) {
+            if (!process.isAlive()) {
+                throw noResponse;
+            }
+            return "";
+        }
+    }
+
+    /**
+     * Sends a GET request and returns the body of the response, whatever its status.
+     *
+     * @throws UncheckedIOException if the node does not respond, like all requests of this class
+     */
     public String get(String path) {
         return ask(HttpRequest.newBuilder(uri(path)));
     }
@@ -326,15 +343,17 @@ public final class NodeProcess {
         return URI.create("http://127.0.0.1:" + managementPort + path);
     }
 
-    private static String ask(HttpRequest.Builder request) {
+    private String ask(HttpRequest.Builder request) {
         try {
             return HTTP.send(request.timeout(ANSWER_LIMIT).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
-        } catch (IOException notThere) {
-            return "";
+        } catch (IOException failure) {
+            String state = process.isAlive() ? "running" : "exited with status " + process.exitValue();
+            throw new UncheckedIOException(
+                    "no response from %s (%s) to %s; see %s".formatted(name, state, request.build(), log), failure);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "";
+            throw new IllegalStateException("interrupted during a request to " + name, e);
         }
     }
 
