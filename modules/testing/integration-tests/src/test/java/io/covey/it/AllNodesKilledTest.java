@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** All three nodes are killed at once under load, and started again: whatever was acknowledged is there [durable before ack, exactly once, message ordering]. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -14,10 +15,11 @@ class AllNodesKilledTest {
     /** What each publisher has had acknowledged before each kill. */
     private static final int EACH = 200;
 
-    /** {@link SoakTest} covers the default durability. */
-    @Test
-    void theWholeClusterIsKilledAndLosesNothingThatWasAcknowledged() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of("storage.durability=fsync"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theWholeClusterIsKilledAndLosesNothingThatWasAcknowledged(boolean fsync) throws Exception {
+        List<String> settings = fsync ? List.of("storage.durability=fsync") : List.of();
+        try (ClusterProcesses cluster = ClusterProcesses.start(3, settings);
                 NumberedTraffic traffic = new NumberedTraffic()) {
             for (int i = 0; i < 2; i++) {
                 traffic.subscribe("reader-" + i, cluster.portsFrom(i));
