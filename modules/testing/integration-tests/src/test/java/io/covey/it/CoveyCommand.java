@@ -2,6 +2,7 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.cli.Main;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,12 +10,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the command line of the distribution under test as a process. */
+/** Runs the {@code covey} command. */
 public final class CoveyCommand {
     private CoveyCommand() {}
 
-    /** Runs a command with this standard input, asserts its exit status, and returns its output and errors. */
-    public static String run(int status, String input, List<String> arguments)
+    /** Runs a command in this JVM with this standard input, asserts its exit status, and returns its output and errors. */
+    public static String run(int status, String input, List<String> arguments) {
+        try (ThreadConsole console = new ThreadConsole(input)) {
+            int actual = Main.commandLine()
+                    .setOut(console.writer())
+                    .setErr(console.writer())
+                    .execute(arguments.toArray(String[]::new));
+            String output = console.output();
+            assertThat(actual).as(output).isEqualTo(status);
+            return output;
+        }
+    }
+
+    /**
+     * Like {@link #run}, but starts the distribution under test as a process. Use it for another build, and for a command
+     * that loads plugins, prints from another thread or relies on its exit to close files.
+     */
+    public static String runAsProcess(int status, String input, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -41,7 +41,7 @@ final class FormatChecks {
 
     Path backUp() throws IOException, InterruptedException {
         Path file = NodeProcess.newData("backup").resolve("covey.backup");
-        CoveyCommand.run(
+        CoveyCommand.runAsProcess(
                 0,
                 "",
                 List.of(
@@ -54,7 +54,7 @@ final class FormatChecks {
     static void restore(Path file) throws IOException, InterruptedException {
         List<String> command =
                 List.of("restore", "--from=" + file, "--data=" + NodeProcess.newData("restored"), "--node=restored");
-        assertThat(CoveyCommand.run(0, "", command)).containsPattern("restored [1-9]\\d* sessions");
+        assertThat(CoveyCommand.runAsProcess(0, "", command)).containsPattern("restored [1-9]\\d* sessions");
     }
 
     /** Starts the first node, which must exit with this error. */

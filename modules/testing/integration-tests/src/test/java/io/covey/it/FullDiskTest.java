@@ -201,7 +201,7 @@ class FullDiskTest {
     private void assertRestoreDoesNotFit(Path backup) throws Exception {
         ReleasedDataTest.covey("backup", "--data", mount + "/data", "--to", backup.toString());
         List<String> restore = List.of("restore", "--from", backup.toString(), "--data", mount + "/new", "--node", "n");
-        assertThat(CoveyCommand.run(2, "", restore)).contains("cannot restore", "No space left");
+        assertThat(CoveyCommand.runAsProcess(2, "", restore)).contains("cannot restore", "No space left");
         assertThat(mount.resolve("new")).doesNotExist();
     }
 }

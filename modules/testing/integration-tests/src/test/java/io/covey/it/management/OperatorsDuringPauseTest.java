@@ -52,7 +52,7 @@ class OperatorsDuringPauseTest {
             browser.awaitText("The cluster has no quorum");
 
             node.freeze();
-            assertThat(CoveyCommand.run(
+            assertThat(CoveyCommand.runAsProcess(
                             2, "", List.of("status", "--management", "http://127.0.0.1:" + node.managementPort())))
                     .contains("covey: waiting for the node at http://127.0.0.1:");
             browser.go("subscriptions");
