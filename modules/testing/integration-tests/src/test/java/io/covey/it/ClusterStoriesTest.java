@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The sessions of story S3 in a cluster of three processes: takeover and Keep Alive across nodes, and the end of a node by SIGKILL. */
 @Timeout(240)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@BesideOthers
 @ExtendWith(HealthyCluster.class)
 @Tag("smoke")
 class ClusterStoriesTest {

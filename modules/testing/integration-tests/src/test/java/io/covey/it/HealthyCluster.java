@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Shares one cluster of three nodes with default settings between test classes. A class may kill one node, which is
- * restarted for the next class.
+ * restarted for the next class. Do not combine it with {@link BesideOthers}: each JVM would start its own cluster.
  */
 final class HealthyCluster implements ParameterResolver {
     private static final int NODES = 3;

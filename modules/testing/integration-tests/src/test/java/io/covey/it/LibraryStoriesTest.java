@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.LibraryClient.Arrived;
 import io.covey.it.LibraryClient.Setup;
-import io.covey.testkit.LoopbackPorts;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -20,21 +18,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(240)
 @BesideOthers
+@ExtendWith(SharedNode.class)
 class LibraryStoriesTest {
     private static final int QUEUED = 200;
 
     private static NodeProcess node;
 
     @BeforeAll
-    static void startNode() throws IOException, InterruptedException {
-        int[] ports = LoopbackPorts.free(2);
-        node = NodeProcess.start("stories", ports[0], ports[1], List.of());
-        node.awaitReady();
-    }
-
-    @AfterAll
-    static void stopNode() throws InterruptedException {
-        node.kill();
+    static void useNode(NodeProcess shared) {
+        node = shared;
     }
 
     private static String name(String base, Library library) {

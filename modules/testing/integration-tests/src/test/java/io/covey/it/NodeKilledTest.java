@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Nodes are killed with SIGKILL in the middle of steady publishing. Nothing acknowledged may be missing, nothing at QoS 2 may come twice, the order
@@ -57,9 +58,10 @@ class NodeKilledTest {
 
     /** SIGKILL closes the port of the node, so the others need not wait until its lease is over. */
     @Test
-    void whoSubscribesAfterItIsAnsweredLongBeforeTheLeaseOfTheKilledNodeIsOver() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.start(3);
-                Probe survivor = cluster.probe(2, Mqtt.V5)) {
+    @ExtendWith(HealthyCluster.class)
+    void whoSubscribesAfterItIsAnsweredLongBeforeTheLeaseOfTheKilledNodeIsOver(ClusterProcesses cluster)
+            throws Exception {
+        try (Probe survivor = cluster.probe(2, Mqtt.V5)) {
             Wire subscriber = survivor.client("late");
 
             long killed = System.nanoTime();

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 @BesideOthers
+@ExtendWith(SharedNode.class)
 class SessionExpiryStoryTest {
     private static final long GRANTED_SECONDS = 90;
     private static final long LONGEST_SECONDS = 120;
@@ -27,23 +29,21 @@ class SessionExpiryStoryTest {
     private static NodeProcess generous;
 
     @BeforeAll
-    static void startNodes() throws IOException, InterruptedException {
-        int[][] ports = LoopbackPorts.free(2, 2);
-        plain = NodeProcess.start("expiry-plain", ports[0][0], ports[0][1], List.of());
+    static void startNodes(NodeProcess shared) throws IOException, InterruptedException {
+        int[] ports = LoopbackPorts.free(2);
+        plain = shared;
         generous = NodeProcess.start(
                 "expiry-generous",
-                ports[1][0],
-                ports[1][1],
+                ports[0],
+                ports[1],
                 List.of(
                         "mqtt.session.expiry.default-when-absent=" + GRANTED_SECONDS,
                         "mqtt.session.expiry.max=" + LONGEST_SECONDS));
-        plain.awaitReady();
         generous.awaitReady();
     }
 
     @AfterAll
     static void stopNodes() throws InterruptedException {
-        plain.kill();
         generous.kill();
     }
 

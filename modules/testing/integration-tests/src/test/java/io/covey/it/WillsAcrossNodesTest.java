@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * for every way in which a connection can end. Each is published when it is due, once, or never.
  */
 @Timeout(240)
-@BesideOthers
 @ExtendWith(HealthyCluster.class)
 @Timed
 class WillsAcrossNodesTest {

@@ -9,54 +9,48 @@ import io.covey.it.ExternalTools;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeProcess;
 import io.covey.it.Packet;
+import io.covey.it.SharedNode;
 import io.covey.it.Wire;
-import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Timeout(120)
 @BesideOthers
+@ExtendWith(SharedNode.class)
 class DashboardGroupsTest {
 
     @Test
-    void declaresAGroupReplaysItsDeadLettersAndDeletesIt() throws Exception {
+    void declaresAGroupReplaysItsDeadLettersAndDeletesIt(NodeProcess node) throws Exception {
         ExternalTools.require("chromium", "chromedriver");
-        int[] ports = LoopbackPorts.free(2);
-        NodeProcess node = NodeProcess.start("groups-dashboard", ports[0], ports[1], List.of());
-        try {
-            node.awaitReady();
-            try (DashboardBrowser browser = DashboardBrowser.open(ports[1], "en-US")) {
-                browser.go("declared");
-                browser.named("Declare a group").click();
-                browser.type("Name", "jobs");
-                browser.type("Topic filter", "jobs/#");
-                confirm(browser, "Save");
-                browser.awaitText("$share/jobs/jobs/#");
-                browser.named("Edit").click();
-                browser.type("Maximum deliveries", "1");
-                confirm(browser, "Save");
+        try (DashboardBrowser browser = DashboardBrowser.open(node.managementPort(), "en-US")) {
+            browser.go("declared");
+            browser.named("Declare a group").click();
+            browser.type("Name", "jobs");
+            browser.type("Topic filter", "jobs/#");
+            confirm(browser, "Save");
+            browser.awaitText("$share/jobs/jobs/#");
+            browser.named("Edit").click();
+            browser.type("Maximum deliveries", "1");
+            confirm(browser, "Save");
 
-                failOneJob(node);
-                browser.go("overview");
-                browser.awaitText("Dead letters in the group jobs: 1");
-                browser.go("declared?id=jobs");
-                browser.awaitText("delivery 1 failed");
-                browser.named("Replay").click();
-                browser.awaitText("1 (");
+            failOneJob(node);
+            browser.go("overview");
+            browser.awaitText("Dead letters in the group jobs: 1");
+            browser.go("declared?id=jobs");
+            browser.awaitText("delivery 1 failed");
+            browser.named("Replay").click();
+            browser.awaitText("1 (");
 
-                browser.named("Delete").click();
-                browser.awaitText("The messages (1) are deleted");
-                browser.find("dialog button.danger").click();
-                browser.named("Close").click();
-                browser.awaitText("No group is declared");
-                assertThat(browser.complaints()).isEmpty();
-            }
-        } finally {
-            node.kill();
+            browser.named("Delete").click();
+            browser.awaitText("The messages (1) are deleted");
+            browser.find("dialog button.danger").click();
+            browser.named("Close").click();
+            browser.awaitText("No group is declared");
+            assertThat(browser.complaints()).isEmpty();
         }
     }
 

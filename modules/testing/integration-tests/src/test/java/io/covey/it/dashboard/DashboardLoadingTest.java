@@ -8,8 +8,8 @@ import io.covey.it.BesideOthers;
 import io.covey.it.DashboardBrowser;
 import io.covey.it.ExternalTools;
 import io.covey.it.NodeProcess;
+import io.covey.it.SharedNode;
 import io.covey.it.Waiting;
-import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,11 +22,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Loads the dashboard through a proxy that fails the requests for one file. */
 @NullMarked
 @Timeout(120)
 @BesideOthers
+@ExtendWith(SharedNode.class)
 class DashboardLoadingTest {
     private static final String MESSAGE = "The dashboard failed to load";
 
@@ -39,15 +41,12 @@ class DashboardLoadingTest {
             List.of("main.js", "main.js", "main.js", "main.js", "parts.css", "english.js");
 
     @Test
-    void reloadsAfterAFailedFileAndShowsAMessageAfterThreeReloads() throws Exception {
+    void reloadsAfterAFailedFileAndShowsAMessageAfterThreeReloads(NodeProcess node) throws Exception {
         ExternalTools.require("chromium", "chromedriver");
-        int[] ports = LoopbackPorts.free(2);
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        proxy.createContext("/", exchange -> forward(exchange, ports[1]));
+        proxy.createContext("/", exchange -> forward(exchange, node.managementPort()));
         proxy.start();
-        NodeProcess node = NodeProcess.start("loading", ports[0], ports[1], List.of());
         try (DashboardBrowser browser = DashboardBrowser.open(proxy.getAddress().getPort(), "en-US")) {
-            node.awaitReady();
             browser.go("clients");
             Waiting.until("the page has reloaded three times", () -> pageLoads.get() >= 4);
             Waiting.untilDone(
@@ -62,7 +61,6 @@ class DashboardLoadingTest {
             assertThat(pageLoads).hasValue(7);
         } finally {
             proxy.stop(0);
-            node.kill();
         }
     }
 
