@@ -99,8 +99,13 @@
     <palantir.version>2.74.0</palantir.version>
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
-    <!-- `mvn verify` leaves out slow tests and runs few simulation seeds; the profile `full` overrides both. -->
-    <test.excluded.tags>slow</test.excluded.tags>
+    <!-- The tiers of CONTRIBUTING.md. The gate runs every test that no suite claims, so no test is left out. -->
+    <suite.tags>faults|integrations|packaging|search|timing</suite.tags>
+    <test.tags>!(slow|${suite.tags})</test.tags>
+    <!-- Whether TimeBounds asserts its bounds, and which integration tests may run beside another. -->
+    <covey.timing>false</covey.timing>
+    <concurrent.tags>beside-others</concurrent.tags>
+    <cluster.forks>3</cluster.forks>
     <covey.sim.seeds>30</covey.sim.seeds>
     <japicmp.phase>verify</japicmp.phase>
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</errorprone.args>
@@ -692,9 +697,10 @@
         <configuration>
           <argLine>-ea -Djava.util.concurrent.ForkJoinPool.common.parallelism=4 ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <excludedGroups>${test.excluded.tags}</excludedGroups>
+          <groups>${test.tags}</groups>
           <systemPropertyVariables>
             <covey.sim.seeds>${covey.sim.seeds}</covey.sim.seeds>
+            <covey.timing>${covey.timing}</covey.timing>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -729,10 +735,78 @@
 
   <profiles>
     <profile>
-      <!-- All tests. The module integration-tests adds its own in a profile of the same name. -->
+      <!-- -Dsuite=NAME runs the tests with that tag. The next two profiles override this for their names. -->
+      <id>suite</id>
+      <activation>
+        <property>
+          <name>suite</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>${suite}</test.tags>
+        <covey.sim.seeds>250</covey.sim.seeds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- A misspelt name would select no test, and pass. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>suite</property>
+                      <regex>gate|${suite.tags}</regex>
+                      <regexMessage>suite: '${suite}' is not allowed; expected gate|${suite.tags}</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>suite-gate</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>gate</value>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>!(${suite.tags})</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>suite-timing</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>timing</value>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>timing|timed</test.tags>
+        <covey.timing>true</covey.timing>
+        <concurrent.tags>beside-others &amp; !timed</concurrent.tags>
+        <cluster.forks>1</cluster.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every test once. Some modules add to this in a profile of the same name. -->
       <id>full</id>
       <properties>
-        <test.excluded.tags />
+        <test.tags>any()|none()</test.tags>
+        <covey.timing>true</covey.timing>
+        <concurrent.tags>beside-others &amp; !timed</concurrent.tags>
         <covey.sim.seeds>250</covey.sim.seeds>
       </properties>
     </profile>

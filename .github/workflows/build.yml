@@ -49,33 +49,7 @@ jobs:
           test "$(mosquitto_sub -p 1885 -i reader -c -q 1 -t 'orders/#' -C 1 -W 60)" = two
           /bin/bash scripts/cluster down
 
-  full:
-    name: All tests
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v5
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 22
-      # .ci/run installs servers and creates network namespaces, which needs root.
-      - run: |
-          sudo git config --system --add safe.directory "$PWD"
-          sudo env "PATH=$RUNNER_TEMP/bin:$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
-      - if: failure()
-        run: sudo chown -R "$USER" modules
-      - if: failure()
-        uses: actions/upload-artifact@v4
-        with:
-          name: test-logs
-          path: |
-            modules/*/*/target/surefire-reports
-            modules/testing/integration-tests/target/nodes/*.log
-            modules/testing/integration-tests/target/nodes/*-state.txt
+  gate:
+    uses: ./.github/workflows/suites.yml
+    with:
+      suites: '["gate"]'

@@ -9,6 +9,9 @@ permissions:
   contents: read
 
 jobs:
+  suites:
+    uses: ./.github/workflows/suites.yml
+
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -28,8 +31,6 @@ jobs:
   upgrade:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    env:
-      PREVIOUS_RELEASE: 748889b84a3e7f4c3d998440a879fea13a7b35f5 # 0.2.0
     steps:
       - uses: actions/checkout@v5
         with:
@@ -39,8 +40,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: scripts/upgrade-test "$PREVIOUS_RELEASE"
-      - run: scripts/upgrade-test "$PREVIOUS_RELEASE" --at-once
+      - run: scripts/upgrade-test previous --at-once
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

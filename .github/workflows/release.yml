@@ -9,11 +9,14 @@ permissions:
   contents: read
 
 jobs:
+  suites:
+    uses: ./.github/workflows/suites.yml
+
   test:
     uses: ./.github/workflows/build.yml
 
   publish:
-    needs: test
+    needs: [test, suites]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:

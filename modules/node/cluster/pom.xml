@@ -71,7 +71,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- These tests mostly wait for members, so they can use more JVMs than there are cores. -->
-          <forkCount>3</forkCount>
+          <forkCount>${cluster.forks}</forkCount>
           <!-- The two longest classes come early in the alphabet, so each gets its own fork. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

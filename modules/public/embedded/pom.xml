@@ -288,6 +288,12 @@
   <profiles>
     <profile>
       <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>gate</value>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>

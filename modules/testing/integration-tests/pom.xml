@@ -15,7 +15,7 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the order of the build: the tests run the distribution as processes. -->
+    <!-- Nodes run from its distribution, as processes. Other commands run in the test's JVM. -->
     <dependency>
       <groupId>io.covey</groupId>
       <artifactId>covey-cli</artifactId>
@@ -233,6 +233,11 @@
     </profile>
     <profile>
       <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+        </property>
+      </activation>
       <!-- These only order the parallel build: tests that assert timing must not compete with another module for the CPU. -->
       <dependencies>
         <dependency>
@@ -272,18 +277,18 @@
                 <!-- Classes that mostly wait run two at a time. -->
                 <id>default-test</id>
                 <configuration>
-                  <groups>beside-others</groups>
+                  <groups>(${test.tags}) &amp; (${concurrent.tags})</groups>
                   <forkCount>2</forkCount>
                 </configuration>
               </execution>
               <execution>
-                <!-- Classes that measure time run alone. -->
+                <!-- All other classes run alone, and so does a test whose time bounds are asserted. -->
                 <id>alone</id>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <excludedGroups>beside-others</excludedGroups>
+                  <groups>(${test.tags}) &amp; !(${concurrent.tags})</groups>
                   <!-- Containers come last, after the module simulation: a nice level does not apply across cgroups. -->
                   <runOrder>reversealphabetical</runOrder>
                   <excludes>

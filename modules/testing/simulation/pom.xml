@@ -29,6 +29,11 @@
     <profile>
       <!-- The seeds use virtual time, so they can run on the CPU time that the integration tests leave idle. -->
       <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+        </property>
+      </activation>
       <properties>
         <!-- Nice level 19. The last option hides the warning that only root can raise priorities. -->
         <thread.priorities>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=19 -XX:CompilerThreadPriority=19 -XX:VMThreadPriority=19 -XX:-PrintWarnings</thread.priorities>

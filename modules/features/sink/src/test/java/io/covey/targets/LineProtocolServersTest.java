@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes awkward values to a real InfluxDB and a real VictoriaMetrics, and reads them back. */
-@Tag("slow")
+@Tag("integrations")
 class LineProtocolServersTest {
     private static final List<String> VALUES =
             List.of("plain", "a b", "a,b=c", "x temp=99 1", "say \"hi\"", "\"", "DOMAIN\\user", "#1", "温度'", " edge ");

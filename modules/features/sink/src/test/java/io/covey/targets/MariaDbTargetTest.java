@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("integrations")
 class MariaDbTargetTest extends SqlTargetContract {
     MariaDbTargetTest() {
         super(SqlDialect.MYSQL);

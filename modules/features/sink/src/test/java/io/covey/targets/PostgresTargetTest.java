@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("integrations")
 class PostgresTargetTest extends SqlTargetContract {
     PostgresTargetTest() {
         super(SqlDialect.POSTGRESQL);

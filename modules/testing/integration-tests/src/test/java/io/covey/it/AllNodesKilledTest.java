@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All three nodes are killed at once under load, and started again: whatever was acknowledged is there [durable before ack, exactly once, message ordering]. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
+@Tag("faults")
 class AllNodesKilledTest {
     /** What each publisher has had acknowledged before each kill. */
     private static final int EACH = 200;

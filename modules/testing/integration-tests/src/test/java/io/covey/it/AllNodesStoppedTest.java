@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.testkit.TimeBounds;
 import io.covey.testkit.Timed;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What an operator does where nodes of two releases cannot work together (docs/guides/operate/upgrading.md): all nodes stop, and start again upon their disks. */
 @Timeout(120)
 @Timed
+@Tag("faults")
+@BesideOthers
 class AllNodesStoppedTest {
     private static final int EACH = 200;
 

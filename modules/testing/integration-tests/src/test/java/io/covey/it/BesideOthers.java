@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A class of tests that mostly wait, and that promise no times: the build runs two such classes at once, each in a JVM of its own. Whoever measures gaps, rates
- * or delays has the machine for itself, and so has whoever is not marked.
+ * Lets the build run this class beside one other, each in its own JVM. A test whose time bounds are asserted still runs
+ * alone.
  */
 @Tag("beside-others")
 @Target(ElementType.TYPE)

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Bridges to a real Mosquitto that rejects messages or is down, as the operator sees them. */
 @Timeout(180)
 @BesideOthers
+@Tag("integrations")
 class BridgeRejectionsTest {
     private static final String DEAD_LETTERS = "/api/v1/clients/%24bridge%2Fhub%2Fdead-letters";
 

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Grafana has no package here and is not started: what it is given is tried elsewhere, query by query.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("packaging")
 class ComposeTest {
     private static final String PORT = "COVEY_PORT";
     private static final String HAPROXY = "covey-it-haproxy:local";

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Users in a real PostgreSQL and MariaDB, in the tables of other brokers. The database comes late, stands still and starts again. */
 @Timeout(120)
 @BesideOthers
+@Tag("integrations")
 class DatabaseLogInTest {
     private static final int CROWD = 300;
     private static final int ACCEPTED = 0;

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Runs alone: together with another class, its browser and device processes can starve the nodes of CPU for longer than their lease.
  */
 @Timeout(180)
+@Tag("integrations")
 class DeviceDayTest {
     private static final int PICTURE_BYTES = 300_000;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node on a small file system of its own that something else fills to the last byte, or that is read-only. Skipped where none can be mounted. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @BesideOthers
+@Tag("faults")
 class FullDiskTest {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final List<String> SMALL_RESERVE = List.of("storage.reserve=" + (8 << 20));

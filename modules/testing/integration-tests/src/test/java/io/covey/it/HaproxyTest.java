@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The configuration in deploy/haproxy, before a broker that this test plays; its times are shorter. */
 @Timeout(60)
 @BesideOthers
+@Tag("packaging")
 class HaproxyTest {
     private static final int END = -1;
 

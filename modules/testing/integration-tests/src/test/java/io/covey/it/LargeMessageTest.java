@@ -12,12 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A 10 MB message reaches 100 persistent sessions and 30 connected readers on nodes with 512 MiB of heap, also after all nodes were killed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
+@Tag("faults")
 class LargeMessageTest {
     private static final int SESSIONS = 100;
     private static final int READERS = 30;

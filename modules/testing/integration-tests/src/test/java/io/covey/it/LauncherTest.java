@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands as services and cron run them: without a locale. */
 @Timeout(300)
 @BesideOthers
+@Tag("packaging")
 class LauncherTest {
     private static final String LAUNCHER = Path.of(System.getProperty("covey.dist"))
             .resolveSibling("bin/covey")

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node that has joined and holds its lease lets nobody in while routes are missing or partitions lack copies, says so, and opens when all is there. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @BesideOthers
+@Tag("faults")
 class ListenersClosedTest {
     private static final long CLOSED_MILLIS = 3_000;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The management API of three nodes keeps to its OpenAPI document, and answers an operator's everyday questions from any node. */
 @Timeout(180)
+@BesideOthers
 class ManagementApiTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static ClusterProcesses cluster;

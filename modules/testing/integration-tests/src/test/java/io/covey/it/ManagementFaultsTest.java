@@ -17,11 +17,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What operators get from one node while another one is silent or gone, or while they do not read themselves. */
 @Timeout(300)
+@Tag("faults")
 class ManagementFaultsTest {
     /** Enough that the buckets of some do not need the silent node. */
     private static final int CLIENTS = 16;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Timed
+@Tag("faults")
 class NodeKilledTest {
     private static final int WILLS = 40;
     private static final long GAP_MILLIS_MAX = 5_000;

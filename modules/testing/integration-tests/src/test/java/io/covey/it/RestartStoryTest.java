@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -152,6 +153,7 @@ class RestartStoryTest {
     }
 
     @Test
+    @Tag("faults")
     void aWholeClusterIsKilledUnderItsClients() throws Exception {
         ClusterProcesses cluster = ClusterProcesses.start(3);
         nodes.add(cluster);

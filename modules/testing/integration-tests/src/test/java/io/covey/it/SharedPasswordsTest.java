@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a client can wait for: whoever gets in all the same was not compared.
  */
 @Timeout(300)
+@Tag("faults")
 class SharedPasswordsTest {
     /** Each takes half a second or more, and a client waits 9 s at most. */
     private static final int COMPARISONS = 40;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Wall clocks that are wrong, and are set while nodes run: clients, sessions and messages go on, and expire when it is time. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
+@Tag("faults")
 class WallClocksTest {
     private static final long HOUR = 3_600;
     private static final long DECADES = 50L * 365 * 24 * HOUR;

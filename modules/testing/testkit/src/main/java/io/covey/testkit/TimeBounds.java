@@ -24,7 +24,7 @@ public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
             throw new IllegalStateException(
                     "no suite would assert the bound of '" + what + "'; add @Timed to the test");
         }
-        measurements.add(what, millis, boundMillis);
+        System.out.println(measurements.add(what, millis, boundMillis));
     }
 
     @Override
@@ -51,7 +51,8 @@ public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
             this.test = test;
         }
 
-        synchronized void add(String what, double millis, double boundMillis) {
+        /** Adds a measurement, and returns its line for the log. */
+        synchronized String add(String what, double millis, double boundMillis) {
             boolean met = millis < boundMillis;
             String line = String.format(
                     Locale.ROOT,
@@ -61,11 +62,11 @@ public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
                     millis,
                     boundMillis,
                     what);
-            System.out.println(line);
             count++;
             if (!met) {
                 missed.add(line);
             }
+            return line;
         }
 
         synchronized void verify(boolean asserted) {

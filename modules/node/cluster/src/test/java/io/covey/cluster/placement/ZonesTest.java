@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that Hazelcast reaches the partition tables that {@link ZonePolicy} computes. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class ZonesTest {
     private final List<TestMember> members = new ArrayList<>();
 

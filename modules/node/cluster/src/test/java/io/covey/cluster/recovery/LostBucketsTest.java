@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Partitions all of whose holders were down, while other members stayed up. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class LostBucketsTest {
     @TempDir
     Path disks;

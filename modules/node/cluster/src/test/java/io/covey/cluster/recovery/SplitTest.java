@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A split that leaves some partitions with none of their copies on the larger side, in memory. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class SplitTest {
     @Test // [durable before ack]
     void whatOnlyTheSmallerSideHadComesBackOnceAllButTheBackupsAreThere() {

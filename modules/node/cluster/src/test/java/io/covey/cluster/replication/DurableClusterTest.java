@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members with disks: all of them end at once, and come back in any order. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class DurableClusterTest {
     @TempDir
     Path disks;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves buckets that are large enough to be copied in the background (ADR 0026). */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class LargeReplicaTest {
     private static final int SESSIONS = 2_500;
 

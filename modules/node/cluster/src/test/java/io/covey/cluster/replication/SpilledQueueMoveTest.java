@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member joins or rejoins a cluster whose queues are on disk. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class SpilledQueueMoveTest {
     private static final int BATCH_MESSAGES = 200;
     private static final SpillSettings NORMAL = new SpillSettings(true, 64 << 20, 128 << 10, 0, 1L << 30, false, 100);

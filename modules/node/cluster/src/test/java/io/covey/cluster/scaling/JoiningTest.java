@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What holds for a member that comes to a cluster that is there already. */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class JoiningTest {
     @Test
     void aMemberThatDiffersInWhatMustBeTheSameDoesNotStart() {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
  * until they are at rest again any of these may move on.
  */
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class MembersLeaveTest {
     private TestCluster cluster;
 

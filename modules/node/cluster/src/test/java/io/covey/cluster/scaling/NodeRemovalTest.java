@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-@Tag("slow")
+@Tag("faults")
 class NodeRemovalTest {
     @TempDir
     Path disks;

@@ -14,12 +14,14 @@ import io.covey.it.RoamingClient;
 import io.covey.it.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Rebalances three nodes under traffic. A disconnected client reconnects to the next node. */
 @Timeout(180)
 @BesideOthers
+@Tag("integrations")
 class ConnectionRebalanceTest {
     @Test
     void theCommandAndTheDashboardSpreadClientsWithoutLoss() throws Exception {

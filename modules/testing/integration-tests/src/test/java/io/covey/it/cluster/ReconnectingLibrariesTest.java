@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.sun.net.httpserver.HttpServer;
+import io.covey.it.BesideOthers;
 import io.covey.it.ClusterProcesses;
 import io.covey.it.ExternalTools;
 import io.covey.it.NodeProcess;
@@ -24,11 +25,14 @@ import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Client libraries with their own reconnect logic come back after a restart, an overload and a loss of quorum. */
 @Timeout(240)
+@Tag("faults")
+@BesideOthers
 class ReconnectingLibrariesTest {
     private static final List<String> CLIENT_IDS =
             List.of("mqttjs4", "mqttjs5", "mosquitto5", "mosquitto311", "paho", "hivemq");

@@ -13,12 +13,14 @@ import io.covey.testkit.Timed;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kills a whole zone under load. With one backup, two dead nodes would otherwise take some partitions with them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Timed
+@Tag("faults")
 class ZoneKilledTest {
     private static final List<String> ZONES = List.of("a", "a", "b", "b", "c");
 

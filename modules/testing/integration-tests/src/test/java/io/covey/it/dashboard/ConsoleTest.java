@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,7 @@ import org.openqa.selenium.WebElement;
 @Timeout(120)
 @BesideOthers
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("integrations")
 class ConsoleTest {
     private static final int BANNED = 0x8A;
 

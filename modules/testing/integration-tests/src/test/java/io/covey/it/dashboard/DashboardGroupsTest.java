@@ -14,6 +14,7 @@ import io.covey.it.Wire;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(120)
 @BesideOthers
 @ExtendWith(SharedNode.class)
+@Tag("integrations")
 class DashboardGroupsTest {
 
     @Test

@@ -18,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.openqa.selenium.By;
 /** The overview of three nodes: its findings, and the load history through failures. */
 @Timeout(180)
 @BesideOthers
+@Tag("integrations")
 class DashboardOverviewTest {
     private static final int BAD_CREDENTIALS = 0x86;
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Builds the first plugin of docs/guides/integrate/plugins.md with the documented commands, and operates it in the dashboard. */
 @Timeout(180)
 @BesideOthers
+@Tag("integrations")
 class DashboardPluginsTest {
     @TempDir
     Path directory;

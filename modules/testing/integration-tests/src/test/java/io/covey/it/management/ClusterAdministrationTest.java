@@ -3,6 +3,7 @@ package io.covey.it.management;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.ConfigurationLoader;
+import io.covey.it.BesideOthers;
 import io.covey.it.Bytes;
 import io.covey.it.ClusterProcesses;
 import io.covey.it.ConnectBytes;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users, bans, tokens and overrides in a cluster of real processes, changed with the command line. */
 @Timeout(300)
+@BesideOthers
 class ClusterAdministrationTest {
     private static final int BAD_CREDENTIALS = 0x86;
     private static final int NOT_AUTHORIZED = 0x87;

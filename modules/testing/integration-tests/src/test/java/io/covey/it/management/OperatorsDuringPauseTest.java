@@ -11,12 +11,14 @@ import io.covey.it.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What operators see while nodes are paused, but have not been removed from the cluster. */
 @NullMarked
 @Timeout(180)
+@Tag("integrations")
 class OperatorsDuringPauseTest {
 
     @Test

@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Queues that are several times larger than the memory limit, with real processes. */
 @Timeout(240)
 @BesideOthers
+@Tag("faults")
 class QueuesOnDiskTest {
     private static final String MEMORY_LIMIT = "mqtt.memory-limit=8MB";
     private static final int MEGABYTES = 25;

@@ -17,12 +17,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The statements of Sparkplug 3.0 about MQTT servers, with Eclipse Tahu's JavaScript client as the edge node. */
 @Timeout(240)
 @BesideOthers
+@Tag("integrations")
 class SparkplugTest {
     private static final String NODE_BIRTH = "spBv1.0/plant/NBIRTH/line-1";
     private static final String DEVICE_BIRTH = "spBv1.0/plant/DBIRTH/line-1/press";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.openqa.selenium.Cookie;
 @Timeout(180)
 @BesideOthers
 @SuppressWarnings("try") // the resources are only listed so that all are closed
+@Tag("integrations")
 class SingleSignOnTest {
     private static final String SECRET = "a secret: with+signs";
     private static final String SPARE_TOKEN = "a-token-for-when-the-provider-is-down";

@@ -32,6 +32,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Crosses every authentication method with everything that reports or decides by a client's identity. */
 @Timeout(180)
 @BesideOthers
+@Tag("integrations")
 class VerifiedIdentityTest {
     private static final String KEY = "0123456789abcdef0123456789abcdef";
     private static final Map<String, Object> OSLO = Map.of("site", "oslo");

@@ -2,6 +2,7 @@ package io.covey.it.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.it.BesideOthers;
 import io.covey.it.ClusterProcesses;
 import io.covey.it.CoveyCommand;
 import io.covey.it.Mqtt;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Timeout;
 /** An operator observes and repairs the sinks of three nodes through the metrics, the REST API and covey sinks. */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("integrations")
+@BesideOthers
 class SinkOperationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SINKS = "/api/v1/sinks";

@@ -32,6 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Hosts customers whose devices have the same ids and topics, by a JWT claim [tenant isolation]. */
 @Timeout(120)
 @BesideOthers
+@Tag("integrations")
 class TenantsTest {
     private static final String KEY = "0123456789abcdef0123456789abcdef";
     private static final int NOT_AUTHORIZED = 0x87;

@@ -1,0 +1,52 @@
+# Runs test suites, each on its own machine. CONTRIBUTING.md describes them.
+name: Suites
+
+on:
+  workflow_call:
+    inputs:
+      suites:
+        type: string
+        default: '["faults", "integrations", "packaging", "search", "timing"]'
+
+permissions:
+  contents: read
+
+jobs:
+  suite:
+    name: ${{ matrix.suite }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(inputs.suites) }}
+    env:
+      SUITE: ${{ matrix.suite }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade test builds the previous release
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      # .ci/run installs servers and creates network namespaces, which needs root.
+      - run: |
+          sudo git config --system --add safe.directory "$PWD"
+          sudo env "PATH=$RUNNER_TEMP/bin:$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run "$SUITE"
+      - if: failure()
+        run: sudo chown -R "$USER" modules
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-${{ matrix.suite }}
+          path: |
+            modules/*/*/target/surefire-reports
+            modules/testing/integration-tests/target/nodes/*.log
+            modules/testing/integration-tests/target/nodes/*-state.txt
