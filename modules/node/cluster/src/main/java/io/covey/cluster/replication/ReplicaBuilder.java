@@ -8,6 +8,7 @@ import io.covey.cluster.PendingReplica;
 import io.covey.grid.GridMember;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +134,11 @@ final class ReplicaBuilder {
             }
         }
         return backup;
+    }
+
+    /** Returns the builder's only thread, which a test occupies to keep a replica pending. */
+    Executor thread() {
+        return thread;
     }
 
     void close() {

@@ -47,10 +47,12 @@ class LargeReplicaTest {
     private final List<ClusterSettings> settings = TestMember.settings(4, 3, 1);
     private final List<TestMember> members = new CopyOnWriteArrayList<>();
     private final int[] appended = new int[TestMember.PARTITIONS];
+    private final CompletableFuture<Void> mayBuild = new CompletableFuture<>();
     private TestMember sender;
 
     @AfterEach
     void close() {
+        mayBuild.complete(null);
         members.forEach(TestMember::close);
     }
 
@@ -184,10 +186,15 @@ class LargeReplicaTest {
                 .orElseThrow();
     }
 
-    /** Turns a backup into one that has just arrived. Its builder does not know of it, so it stays pending. */
+    /** Turns a backup into one that has just arrived. Queue maintenance would build it, so the builder awaits {@link #mayBuild}. */
     private TestMember pendingBackup(int partition) {
-        TestMember.atRest(members); // the arrival of any replica makes the builder search all partitions
+        TestMember.atRest(members);
         TestMember backup = replica(partition, 1);
+        PartitionHost.of(Replicas.hazelcast(backup))
+                .replicas()
+                .builder()
+                .thread()
+                .execute(mayBuild::join);
         Replicas.at(backup, partition, holder -> {
             byte[] bytes = ReplicaCodec.positioned(holder.bucket()).toByteArray();
             backup.storage.journal().forget(partition);
@@ -214,6 +221,7 @@ class LargeReplicaTest {
         }
 
         assertThat(isPending(backup, 0)).isTrue();
+        mayBuild.complete(null);
         long digest = TestCluster.digest(replica(0, 0), 0);
         crash(backup);
         assertThat(readDisk(backup).get(0).bucket().digest()).isEqualTo(digest);
@@ -226,6 +234,7 @@ class LargeReplicaTest {
         TestMember backup = pendingBackup(partition);
         appendToAll();
         assertThat(isPending(backup, partition)).isTrue();
+        mayBuild.complete(null);
 
         underLoad(() -> {
             crash(replica(partition, 0));
@@ -250,6 +259,7 @@ class LargeReplicaTest {
         }
 
         assertThat(isPending(backup, 0)).isFalse();
+        mayBuild.complete(null);
         assertComplete();
     }
 
