@@ -39,7 +39,7 @@ public record ClientBytes(Mqtt mqtt) {
     }
 
     /** The same with a Reason Code; MQTT 5. */
-    byte[] acknowledge(int type, int id, int code, byte[]... properties) {
+    public byte[] acknowledge(int type, int id, int code, byte[]... properties) {
         byte[] tail = properties.length == 0 ? of(code) : join(of(code), section(properties));
         return packet(type << 4 | (type == Packet.PUBREL ? 2 : 0), u16(id), tail);
     }

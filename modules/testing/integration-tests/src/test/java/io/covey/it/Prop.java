@@ -61,15 +61,15 @@ public final class Prop {
         return join(of(MESSAGE_EXPIRY), u32(seconds));
     }
 
-    static byte[] contentType(String type) {
+    public static byte[] contentType(String type) {
         return join(of(CONTENT_TYPE), text(type));
     }
 
-    static byte[] responseTopic(String topic) {
+    public static byte[] responseTopic(String topic) {
         return join(of(RESPONSE_TOPIC), text(topic));
     }
 
-    static byte[] correlationData(int... bytes) {
+    public static byte[] correlationData(int... bytes) {
         return join(of(CORRELATION_DATA), data(of(bytes)));
     }
 
@@ -109,7 +109,7 @@ public final class Prop {
         return join(of(TOPIC_ALIAS), u16(alias));
     }
 
-    static byte[] user(String name, String value) {
+    public static byte[] user(String name, String value) {
         return join(of(USER_PROPERTY), text(name), text(value));
     }
 

@@ -2,51 +2,64 @@ package io.covey.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.testkit.LoopbackPorts;
+import io.covey.it.released.FixtureNodes;
+import io.covey.it.released.Release;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What an earlier release stored is there, whole: sessions with their messages in order, retained messages, the queue of a Shared Subscription, QoS 2
- * handshakes that were cut short. {@code released/9183d44} has the files of nodes of that commit and what their clients are owed; they are never changed.
+ * handshakes that were cut short. The fixtures of a {@link Release} are never changed.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @BesideOthers
 public class ReleasedDataTest {
-    private static final String RELEASE = "/released/9183d44/";
+    private final FixtureNodes nodes = new FixtureNodes();
 
-    /** The Packet Identifier of the handshakes that were cut short. */
-    private static final int UNRELEASED_ID = 777;
+    static List<Release> withBackup() throws IOException {
+        return Release.with("one.backup.xz");
+    }
 
-    private final List<NodeProcess> nodes = new ArrayList<>();
+    @AfterEach
+    void killNodes() throws Exception {
+        nodes.kill();
+    }
 
-    @Test
-    void ofOneNode() throws Exception {
-        Path data = unpack("one-node");
-        int[] ports = LoopbackPorts.free(2);
-        nodes.add(NodeProcess.start("n0", ports[0], ports[1], data, List.of()));
+    @ParameterizedTest
+    @MethodSource("io.covey.it.released.Release#all")
+    void ofOneNode(Release release) throws Exception {
+        nodes.start(unpack(release, "one-node"));
         assertNothingIsMissing();
     }
 
-    @Test
-    void ofThreeNodes() throws Exception {
-        startCluster(unpack("three-nodes"));
+    @ParameterizedTest
+    @MethodSource("io.covey.it.released.Release#all")
+    void ofThreeNodes(Release release) throws Exception {
+        nodes.startCluster(unpack(release, "three-nodes"));
+        assertNothingIsMissing();
+    }
+
+    @ParameterizedTest
+    @MethodSource("withBackup")
+    void ofABackupFile(Release release) throws Exception {
+        Path file = release.unpackBackup(NodeProcess.newData("backup"));
+        Path data = file.resolveSibling("data");
+        assertThat(covey("restore", "--from=" + file, "--data=" + data, "--node=n0"))
+                .contains("in 31 of 31 partitions");
+        nodes.start(data);
         assertNothingIsMissing();
     }
 
@@ -56,20 +69,15 @@ public class ReleasedDataTest {
         Path data = NodeProcess.newData("restored");
         Files.createDirectories(data);
         String file = data.resolve("covey.backup").toString();
-        int[] ports = LoopbackPorts.free(2);
-        NodeProcess source = NodeProcess.start("n0", ports[0], ports[1], unpack("one-node"), List.of());
-        try {
-            source.awaitReady();
-            assertThat(covey("backup", "--management", "http://127.0.0.1:" + ports[1], "--to", file))
-                    .contains("in 31 of 31 partitions");
-        } finally {
-            source.kill();
-        }
+        NodeProcess source = nodes.start(unpack(new Release("dev-9183d44"), "one-node"));
+        assertThat(covey("backup", "--management", "http://127.0.0.1:" + source.managementPort(), "--to", file))
+                .contains("in 31 of 31 partitions");
+        nodes.kill();
 
         String first = data.resolve("data0").toString();
         assertThat(covey("restore", "--from", file, "--data", first, "--node", "n0", "--cluster", "probe"))
                 .containsPattern("restored [1-9]\\d* sessions, [1-9]\\d* queued messages");
-        startCluster(data);
+        nodes.startCluster(data);
         assertNothingIsMissing();
     }
 
@@ -77,11 +85,7 @@ public class ReleasedDataTest {
     @Test
     void ofABackupFileRestoredToAnotherPartitionCount() throws Exception {
         Path data = NodeProcess.newData("redistributed");
-        Path file = Files.createDirectories(data).resolve("covey.backup");
-        try (InputStream backup =
-                new GZIPInputStream(ReleasedDataTest.class.getResourceAsStream("/released/bb93239/one.backup.gz"))) {
-            Files.copy(backup, file);
-        }
+        Path file = new Release("dev-bb93239").unpackBackup(data);
 
         String first = data.resolve("data0").toString();
         assertThat(covey(
@@ -97,7 +101,7 @@ public class ReleasedDataTest {
                         "--partitions",
                         "47"))
                 .contains("in 31 of 31 partitions", "redistributed them to 47 partitions", "cluster.partitions=47");
-        startCluster(data, "cluster.partitions=47");
+        nodes.startCluster(data, "cluster.partitions=47");
 
         assertNothingIsMissing();
     }
@@ -106,77 +110,26 @@ public class ReleasedDataTest {
         return CoveyCommand.run(0, "", List.of(arguments));
     }
 
-    /** Starts the first node before the others, as a restore requires. */
-    private void startCluster(Path data, String... settings) throws IOException, InterruptedException {
-        int[][] ports = LoopbackPorts.free(3, 4);
-        String members = String.join(
-                ",", Arrays.stream(ports).map(node -> "127.0.0.1:" + node[2]).toList());
-        for (int i = 0; i < ports.length; i++) {
-            List<String> cluster = new ArrayList<>(List.of(
-                    "cluster.enabled=true",
-                    "cluster.name=probe",
-                    "cluster.host=127.0.0.1",
-                    "cluster.port=" + ports[i][2],
-                    "cluster.event-bus-port=" + ports[i][3],
-                    "cluster.members=" + members));
-            cluster.addAll(List.of(settings));
-            nodes.add(NodeProcess.start("n" + i, ports[i][0], ports[i][1], data.resolve("data" + i), cluster));
-            if (i == 0) {
-                Waiting.until("the first node waits for the others", () -> nodes.get(0)
-                        .get("/health/ready")
-                        .contains("1 of 2 nodes required for a quorum have joined"));
-            }
-        }
-    }
-
-    private static Path unpack(String name) throws IOException {
-        Path directory = NodeProcess.newData(name);
-        try (InputStream file = ReleasedDataTest.class.getResourceAsStream(RELEASE + name + ".zip");
-                ZipInputStream zip = new ZipInputStream(file)) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path to = directory.resolve(entry.getName());
-                Files.createDirectories(to.getParent());
-                Files.copy(zip, to);
-            }
-        }
-        return directory;
-    }
-
-    /** The lines of this kind, split into their columns. */
-    private static Stream<String[]> owed(String kind) throws IOException {
-        try (InputStream file = ReleasedDataTest.class.getResourceAsStream(RELEASE + "clients.tsv")) {
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .map(line -> line.split("\t", -1))
-                    .filter(columns -> columns[0].equals(kind));
-        }
+    private static Path unpack(Release release, String name) throws IOException, InterruptedException {
+        return release.unpack(name + ".tar.xz", NodeProcess.newData(name));
     }
 
     private void assertNothingIsMissing() throws Exception {
-        try {
-            for (NodeProcess node : nodes) {
-                node.awaitReady();
-            }
-            int next = 0;
-            for (String[] handshake : owed("unreleased").toList()) {
-                goOn(next++, handshake);
-            }
-            for (String[] session : owed("session").toList()) {
-                assertSession(next++, session);
-            }
-            assertRetained();
-            assertShared();
-        } finally {
-            for (NodeProcess node : nodes) {
-                node.kill();
-            }
+        int next = 0;
+        for (String[] handshake : Release.clients("unreleased").toList()) {
+            goOn(next++, handshake);
         }
+        for (String[] session : Release.clients("session").toList()) {
+            assertSession(next++, session);
+        }
+        assertRetained();
+        assertShared();
     }
 
     private Wire resume(int at, Mqtt mqtt, String clientId) throws IOException {
         ConnectBytes connect = new ConnectBytes(mqtt, clientId).persistent();
         InetSocketAddress address =
-                new InetSocketAddress("127.0.0.1", nodes.get(at % nodes.size()).mqttPort());
+                new InetSocketAddress("127.0.0.1", nodes.get(at).mqttPort());
         Wire wire = new Wire(address, mqtt, clientId, false).send(connect.bytes());
         assertThat(wire.next(Packet.CONNACK).sessionPresent()).as(clientId).isTrue();
         return wire;
@@ -186,9 +139,10 @@ public class ReleasedDataTest {
     private void goOn(int at, String[] handshake) throws IOException {
         Mqtt mqtt = handshake[2].equals("5") ? Mqtt.V5 : Mqtt.V311;
         try (Wire wire = resume(at, mqtt, handshake[1])) {
-            wire.send(wire.make.duplicate(handshake[3], handshake[4], 2, UNRELEASED_ID))
-                    .next(Packet.PUBREC, UNRELEASED_ID);
-            wire.send(wire.make.acknowledge(Packet.PUBREL, UNRELEASED_ID)).next(Packet.PUBCOMP, UNRELEASED_ID);
+            wire.send(wire.make.duplicate(handshake[3], handshake[4], 2, Release.UNRELEASED_ID))
+                    .next(Packet.PUBREC, Release.UNRELEASED_ID);
+            wire.send(wire.make.acknowledge(Packet.PUBREL, Release.UNRELEASED_ID))
+                    .next(Packet.PUBCOMP, Release.UNRELEASED_ID);
             wire.disconnect();
         }
     }
@@ -196,6 +150,7 @@ public class ReleasedDataTest {
     private void assertSession(int at, String[] session) throws IOException {
         Mqtt mqtt = session[2].equals("5") ? Mqtt.V5 : Mqtt.V311;
         List<String> owed = List.of(session[4].split("\\|"));
+        String topics = "lager/" + session[1].replaceAll("\\D", "");
         List<String> messages = new ArrayList<>();
         List<String> released = new ArrayList<>();
         try (Wire wire = resume(at, mqtt, session[1])) {
@@ -207,18 +162,44 @@ public class ReleasedDataTest {
                 } else {
                     assertThat(packet.type()).as("type of " + packet).isEqualTo(Packet.PUBLISH);
                     messages.add(packet.text().strip());
+                    assertMetadata(packet, mqtt, topics);
                     wire.accept(packet);
                 }
             }
-            wire.quiet().disconnect();
+            wire.quiet();
+            assertSubscriptions(wire, topics);
+            wire.disconnect();
         }
         assertThat(messages).as(session[1]).isEqualTo(owed);
         assertThat(String.join(" ", released)).as("handshakes that go on").isEqualTo(session[3]);
     }
 
+    private static void assertMetadata(Packet message, Mqtt mqtt, String topics) {
+        boolean unreleased = message.text().startsWith("halb");
+        assertThat(message.topic()).isEqualTo(topics + (unreleased ? "/halb" : "/regal"));
+        assertThat(message.qos()).isEqualTo(message.text().contains("/q1") ? 1 : 2);
+        if (mqtt.is5() && !unreleased) {
+            assertThat(message.all(Prop.CONTENT_TYPE)).containsExactly("text/plain");
+            assertThat(message.all(Prop.RESPONSE_TOPIC)).containsExactly("antwort/ü");
+            assertThat(message.all(Prop.CORRELATION_DATA)).containsExactly("010200ff");
+            assertThat(message.all(Prop.USER_PROPERTY))
+                    .containsExactly(Map.entry("größe", "1"), Map.entry("größe", "2"));
+        }
+    }
+
+    /** Checks that the session has its three subscriptions, and that new messages are routed to it. */
+    private void assertSubscriptions(Wire wire, String topics) throws IOException {
+        JsonObject session = new JsonObject(nodes.get(0).get("/api/v1/sessions/" + wire.clientId));
+        assertThat(session.getJsonArray("subscriptions"))
+                .map(JsonObject.class::cast)
+                .map(subscription -> subscription.getString("filter") + " " + subscription.getInteger("qos"))
+                .containsExactlyInAnyOrder(topics + "/+ 2", topics + "/# 1", "alle/hinweise 1");
+        wire.publish(topics + "/a/b", "new", 1).receive(topics + "/a/b", "new");
+    }
+
     private void assertRetained() throws IOException {
         Map<String, String> owed = new TreeMap<>();
-        owed("retained").forEach(topic -> owed.put(topic[1], topic[2]));
+        Release.clients("retained").forEach(topic -> owed.put(topic[1], topic[2]));
         Map<String, String> found = new TreeMap<>();
         InetSocketAddress address =
                 new InetSocketAddress("127.0.0.1", nodes.get(0).mqttPort());
@@ -237,7 +218,7 @@ public class ReleasedDataTest {
 
     /** Whoever of the members comes first may get all that waits for them. */
     private void assertShared() throws IOException {
-        List<String> owed = owed("shared").map(message -> message[1]).toList();
+        List<String> owed = Release.clients("shared").map(message -> message[1]).toList();
         List<String> found = new ArrayList<>();
         try (Wire wire = resume(1, Mqtt.V5, "keep-share-0")) {
             while (found.size() < owed.size()) {

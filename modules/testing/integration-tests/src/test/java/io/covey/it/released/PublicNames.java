@@ -1,41 +1,64 @@
-package io.covey.api;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.covey.it.released;
 
 import io.covey.api.openapi.OpenApiGenerator;
+import io.covey.cli.Main;
+import io.covey.config.KeyDefaults;
+import io.covey.observability.Metric;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.json.pointer.JsonPointer;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * Clients depend on the routes, parameters and fields of every release, so renaming a record component breaks
- * them.
- */
-class ReleasedNamesTest {
+/** Lists the names in this build that users depend on, each after its kind, as in {@code key log.level}. */
+final class PublicNames {
     private final JsonObject document = new JsonObject(OpenApiGenerator.generate());
-    private final Set<String> names = new HashSet<>();
+    private final Set<String> names = new TreeSet<>();
 
-    @Test
-    void everyReleasedNameIsInTheOpenApiDocument() throws IOException {
+    private PublicNames() {}
+
+    static Set<String> ofThisBuild() throws IOException {
+        return new PublicNames().collect();
+    }
+
+    private Set<String> collect() throws IOException {
+        KeyDefaults.all().keySet().forEach(key -> names.add("key " + key));
+        for (Metric metric : Metric.values()) {
+            names.add("metric " + metric.id());
+        }
         document.getJsonObject("paths").forEach(path -> ((JsonObject) path.getValue())
-                .forEach(method ->
-                        addOperation(method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), (JsonObject)
-                                method.getValue())));
+                .forEach(method -> addOperation(
+                        "rest " + method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
+                        (JsonObject) method.getValue())));
+        Main.commandLine().getSubcommands().forEach((name, command) -> {
+            names.add("command " + name);
+            CommandSpec spec = command.getCommandSpec();
+            Stream.concat(spec.optionsMap().keySet().stream(), spec.negatedOptionsMap().keySet().stream())
+                    .forEach(option -> names.add("command " + name + " " + option));
+        });
+        String values = Files.readString(Release.ROOT.resolve("helm/covey/values.yaml"));
+        addValues("helm ", new Load(LoadSettings.builder().build()).loadFromString(values));
+        return names;
+    }
 
-        List<String> released = Files.readAllLines(Path.of("src/test/resources/names-0.1.0.txt"));
-        assertThat(released)
-                .hasSize(1_253)
-                .filteredOn(name -> !names.contains(name))
-                .isEmpty();
+    private void addValues(String prefix, Object values) {
+        if (values instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> {
+                names.add(prefix + key);
+                addValues(prefix + key + ".", value);
+            });
+        } else if (values instanceof List<?> list) {
+            list.forEach(item -> addValues(prefix, item));
+        }
     }
 
     private void addOperation(String route, JsonObject operation) {
