@@ -3,6 +3,7 @@ package io.covey.it;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.it.soak.SoakGroup;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,8 @@ import picocli.CommandLine.Option;
                 "Upgrades a cluster of three nodes under load from one build to another with the format version held,"
                         + " rolls it back, upgrades it without the hold, and prints what"
                         + " became of the messages. FROM and TO are commits, tags, or directories of built distributions; without TO it is"
-                        + " this checkout. Exit status 1: a promise was broken, or the cluster did not recover.")
+                        + " this checkout. FROM may be 'previous', for the previous release."
+                        + " Exit status 1: a promise was broken, or the cluster did not recover.")
 final class Upgrade implements Callable<Integer> {
     private static final int NODES = 3;
 
@@ -121,7 +123,7 @@ final class Upgrade implements Callable<Integer> {
             kept = tally.isKept();
         } catch (Broken broken) {
             System.out.println(broken.getMessage());
-        } catch (AssertionError | IllegalStateException notRecovered) {
+        } catch (AssertionError | IllegalStateException | UncheckedIOException notRecovered) {
             System.out.println("after round " + rounds + ": " + notRecovered);
         }
         System.out.println(kept ? "all promises kept" : "BROKEN; logs and data of the nodes: " + work);
