@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a release, made from the distribution of this build. {@code scripts/release-test} installs them on a Debian. */
+@Tag("packaging")
 @Timeout(300)
 @BesideOthers
 class ReleaseTest {
