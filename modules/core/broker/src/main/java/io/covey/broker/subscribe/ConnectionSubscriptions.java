@@ -150,8 +150,13 @@ public final class ConnectionSubscriptions {
 
     /** Records that the connection is about to receive a live message, as opposed to one read for a SUBSCRIBE. */
     public void delivered(Message message) {
+        if (flows.isEmpty() || !message.retain()) {
+            return;
+        }
         // A retained message that is probably a duplicate, and will not be sent, must not suppress an older value.
-        if (!flows.isEmpty() && message.retain() && !copies().isDone(message)) {
+        if (copies().isDone(message)) {
+            copies().arrivedAsDuplicate(message);
+        } else {
             copies().arrived(message);
             sent(message);
         }

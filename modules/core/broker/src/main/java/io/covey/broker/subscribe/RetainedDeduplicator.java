@@ -35,6 +35,9 @@ final class RetainedDeduplicator {
     /** Messages that arrived live, each with its arrival number. */
     private final Map<MessageIdentity, Long> arrived = new HashMap<>();
 
+    /** Live messages that were duplicates on arrival and still wait in the connection, with their arrival numbers. */
+    private final Map<MessageIdentity, Long> waitingDuplicates = new HashMap<>();
+
     /** The messages that reads have found, by topic. */
     private final Map<String, List<FoundMessage>> found = new HashMap<>();
 
@@ -113,6 +116,17 @@ final class RetainedDeduplicator {
     }
 
     /**
+     * Records a live message that arrived during a SUBSCRIBE after a read had sent it. It counts as arrived only if it is
+     * sent again, because an older message waits ahead of it.
+     */
+    void arrivedAsDuplicate(Message message) {
+        arrivals++;
+        if (waitingDuplicates.size() < MESSAGES_MAX) {
+            waitingDuplicates.put(MessageIdentity.of(message), arrivals);
+        }
+    }
+
+    /**
      * Returns whether to send a message that was read for a new subscription: false if it has already arrived live.
      *
      * @param since the value of {@link #arrivals} when the SUBSCRIBE began
@@ -178,7 +192,11 @@ final class RetainedDeduplicator {
      */
     boolean isDuplicateRetained(Message message) {
         FoundMessage known = found(message);
+        Long arrival = waitingDuplicates.isEmpty() ? null : waitingDuplicates.remove(MessageIdentity.of(message));
         if (known == null) {
+            if (arrival != null && arrived.size() < MESSAGES_MAX) {
+                arrived.put(MessageIdentity.of(message), arrival);
+            }
             forgetSentBefore(message);
             return false;
         }
@@ -210,6 +228,7 @@ final class RetainedDeduplicator {
     /** Clears the live arrivals once no SUBSCRIBE is in flight. */
     void settled() {
         arrived.clear();
+        waitingDuplicates.clear();
     }
 
     /** Returns whether nothing is tracked. */

@@ -175,4 +175,40 @@ class RetainedCopiesTest {
         assertThat(client.payloads()).containsExactly("v", "v");
         assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
     }
+
+    @Test
+    void aValueThatFollowsAnOlderOneDuringASlowSubscribeIsNotAlsoSentAsRetained() {
+        TestClient client = resubscribeWhileInFlight("old", "new");
+
+        assertThat(client.payloads()).containsExactly("new", "old", "new");
+        assertThat(client.all(Got.class)).extracting(Got::retain).containsExactly(true, false, false);
+    }
+
+    @Test
+    void aSuppressedLiveDuplicateDoesNotReplaceTheRetainedMessageOfASlowSubscribe() {
+        TestClient client = resubscribeWhileInFlight("new");
+
+        assertThat(client.payloads()).containsExactly("new", "new");
+        assertThat(client.all(Got.class)).allMatch(Got::retain);
+    }
+
+    /** Reads the last value, and subscribes again so slowly that the live messages arrive, wait and overtake the read. */
+    private TestClient resubscribeWhileInFlight(String... values) {
+        neighbour();
+        TestClient publisher = node.client().connect("publisher", true, 0);
+        TestClient client = other.client().connect("c", true, 0);
+        cluster.linkMicros = 300_000;
+        for (String value : values) {
+            publisher.publish("a/b", value, QoS.AT_LEAST_ONCE, true);
+            pass(5);
+        }
+        client.subscribe("a/b", QoS.AT_MOST_ONCE);
+        client.unsubscribe("a/b");
+        assertThat(client.payloads()).containsExactly(values[values.length - 1]);
+
+        cluster.shardsLiveAfterMicros = 3_000L * RetainedBarrier.SEARCH_MILLIS_MAX;
+        client.subscribe("a/b", QoS.AT_MOST_ONCE);
+        pass(4L * RetainedBarrier.SEARCH_MILLIS_MAX);
+        return client;
+    }
 }
