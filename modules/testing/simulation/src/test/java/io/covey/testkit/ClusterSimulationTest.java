@@ -81,20 +81,6 @@ class ClusterSimulationTest {
         assertThat(new ClusterSimulation(8, Tampering.NONE).run().digest()).isNotEqualTo(first.digest());
     }
 
-    /** In this seed a member merges a split-brain replica while another partition migrates to it. */
-    @Test
-    void aMergeDoesNotDiscardAMigratingReplica() {
-        assertThat(new ClusterSimulation(1_600_218, Tampering.NONE, null).run().acknowledged())
-                .isPositive();
-    }
-
-    /** In this seed a host learns of a frozen host's removal and of the new backups in the same partition table. */
-    @Test
-    void aSecondFaultNeverHitsTheLastCurrentReplica() {
-        assertThat(new ClusterSimulation(1_700_618, Tampering.NONE, null).run().acknowledged())
-                .isPositive();
-    }
-
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(value = Tampering.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)

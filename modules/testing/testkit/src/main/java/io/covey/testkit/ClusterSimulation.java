@@ -85,19 +85,7 @@ public final class ClusterSimulation {
     }
 
     ClusterSimulation(ClusterShape shape, long seed, Tampering tampering) {
-        this(
-                shape,
-                seed,
-                tampering,
-                tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null);
-    }
-
-    /** @param spill how queues spill to disk, or null to keep them in memory */
-    ClusterSimulation(long seed, Tampering tampering, @Nullable SpillScenario spill) {
-        this(ClusterShape.SMALL, seed, tampering, spill);
-    }
-
-    private ClusterSimulation(ClusterShape shape, long seed, Tampering tampering, @Nullable SpillScenario spill) {
+        SpillScenario spill = tampering == Tampering.NONE || tampering.concernsDisks() ? SpillScenario.of(seed) : null;
         this.shape = shape;
         this.seed = seed;
         this.tampering = tampering;

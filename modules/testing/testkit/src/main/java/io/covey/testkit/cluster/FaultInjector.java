@@ -246,7 +246,7 @@ public final class FaultInjector {
      * must not acknowledge anything, so the frozen host still has all acknowledged data. The second host is spared once
      * it has new backups, because the frozen host lacks their data.
      */
-    private void killOnceExpelled(int frozen, int other) {
+    void killOnceExpelled(int frozen, int other) {
         events.after(POLL_MICROS, () -> {
             if (hosts.hasExpelled(other, frozen)) {
                 long table = hosts.tableVersion(other);

@@ -302,7 +302,8 @@ final class GridBuckets {
         });
     }
 
-    private void offered(GridMember from, GridMember owner, int partition, byte[] offered) {
+    /** Merges a replica from the other side of a split brain at the owner of its partition. */
+    void offered(GridMember from, GridMember owner, int partition, byte[] offered) {
         if (!owner.isJoined() || owner.table().owner(partition) != owner.id() || owner.migrating.contains(partition)) {
             return;
         }
