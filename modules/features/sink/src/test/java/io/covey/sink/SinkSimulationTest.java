@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.command.Command;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
 import io.covey.deadletter.DeadLetter;
 import io.covey.testkit.ClusterSimulation;
+import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.scenario.Tampering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the cluster simulation with {@link SimulatedSinks}. {@code -Dcovey.sink.seed=SEED} and {@code
@@ -46,6 +50,16 @@ class SinkSimulationTest {
             assertThat(letter.reason()).isEqualTo("poison");
             assertThat(letter.content()).extracting(DeadLetter.Content::topic).isEqualTo("a/2");
         });
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("io.covey.testkit.scenario.Release#upgradableFormats")
+    void nothingIsLostInARollingUpgrade(int format) {
+        ClusterSimulation.Report report =
+                run(SimulatedReleases.firstSeedFrom(format), new SimulatedSinks(UnaryOperator.identity()));
+
+        assertThat(report.formats()).startsWith(format).endsWith(FormatVersion.NEWEST);
     }
 
     @Tag("slow")

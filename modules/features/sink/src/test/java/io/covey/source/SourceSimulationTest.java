@@ -3,11 +3,15 @@ package io.covey.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.testkit.ClusterSimulation;
+import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.scenario.Tampering;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the cluster simulation with {@link SimulatedSources}. {@code -Dcovey.source.seed=SEED} and {@code
@@ -31,6 +35,16 @@ class SourceSimulationTest {
                     .as("dead letters replayed with seed %d", seed)
                     .isPositive();
         }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("io.covey.testkit.scenario.Release#upgradableFormats")
+    void nothingIsLostInARollingUpgrade(int format) {
+        ClusterSimulation.Report report =
+                run(SimulatedReleases.firstSeedFrom(format), new SimulatedSources(UnaryOperator.identity()));
+
+        assertThat(report.formats()).startsWith(format).endsWith(FormatVersion.NEWEST);
     }
 
     @Tag("slow")

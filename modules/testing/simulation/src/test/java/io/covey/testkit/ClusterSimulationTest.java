@@ -2,8 +2,11 @@ package io.covey.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
+import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.cluster.SpillCounts;
 import io.covey.testkit.scenario.ClusterShape;
+import io.covey.testkit.scenario.Release;
 import io.covey.testkit.scenario.Tampering;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +42,15 @@ class ClusterSimulationTest {
                 .isGreaterThan(SEEDS * 2L);
         assertMostSeedsSpill(
                 reports.stream().map(ClusterSimulation.Report::spill).toList());
+        assertEveryReleaseIsUpgraded(reports);
+    }
+
+    private static void assertEveryReleaseIsUpgraded(List<ClusterSimulation.Report> reports) {
+        assertThat(reports).allSatisfy(report -> assertThat(report.formats())
+                .as("formats of seed %d", report.seed())
+                .startsWith(SimulatedReleases.initialFormat(report.seed(), Tampering.NONE))
+                .endsWith(FormatVersion.NEWEST));
+        assertThat(reports.stream().map(report -> report.formats().get(0))).containsAll(Release.upgradableFormats());
     }
 
     private static void assertMostSeedsSpill(List<SpillCounts> counts) {

@@ -1,5 +1,6 @@
 package io.covey.testkit;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.testkit.check.History;
 import io.covey.testkit.check.Missing;
 import io.covey.testkit.client.BadNeighbours;
@@ -27,6 +28,7 @@ import io.covey.testkit.time.SimulatedNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class ClusterSimulation {
      * @param acknowledged the number of acknowledged publishes
      * @param deliveries the number of messages that subscribers received
      * @param faults the log of injected faults and host events
+     * @param formats the format versions at which buckets changed, oldest first
      * @param spill what happened to queues on disk
      * @param events the number of executed events
      * @param digest a digest of all packets between clients and nodes, with their times
@@ -56,6 +59,7 @@ public final class ClusterSimulation {
             int acknowledged,
             long deliveries,
             List<String> faults,
+            List<Integer> formats,
             SpillCounts spill,
             long events,
             long digest) {}
@@ -162,7 +166,7 @@ public final class ClusterSimulation {
                 disturbances.finishUpgrade(); // the feature is unavailable until then
             }
             if (!population.sharedGroups().isEmpty()) {
-                disturbances.finishUpgrade(); // groups may stall at the previous format version
+                disturbances.finishUpgrade(); // groups may stall at an earlier format version
                 settle();
                 trace.accept(events.nowMillis() + " ms: the groups are probed");
                 population.probeGroups();
@@ -173,6 +177,7 @@ public final class ClusterSimulation {
                 neighbours.probe();
                 settle();
             }
+            completeUpgrade();
             hosts.grid().verifyReplicas();
             addOn.verify();
         } catch (RuntimeException | AssertionError e) {
@@ -188,15 +193,14 @@ public final class ClusterSimulation {
                 history.acknowledgedCount(),
                 history.deliveries(),
                 List.copyOf(faults),
+                hosts.grid().releases().appliedFormats(),
                 hosts.spill().counts(),
                 events.executed(),
                 hosts.packetDigest());
     }
 
     private void start() {
-        if (SimulatedReleases.isMixed(seed, tampering)) {
-            hosts.grid().releases().mix(seed, tampering, this::note);
-        }
+        hosts.grid().releases().mix(seed, tampering, this::note);
         feature = addOn == SimulationAddOn.NONE ? chooseFeature() : null;
         if (feature != null) {
             hosts.use(feature);
@@ -215,6 +219,18 @@ public final class ClusterSimulation {
             neighbours = new BadNeighbours(new SimulatedClient.Environment(events, history, hosts));
         }
         disturbances.start();
+    }
+
+    /** Upgrades a cluster that has settled with mixed releases, and waits until it writes the newest format. */
+    private void completeUpgrade() {
+        SimulatedReleases releases = hosts.grid().releases();
+        BooleanSupplier upgraded =
+                () -> hosts.isUpgraded() && releases.appliedFormats().contains(FormatVersion.NEWEST);
+        if (releases.isMixed() && !upgraded.getAsBoolean()) {
+            hosts.grid().verifyReplicas();
+            disturbances.finishUpgrade();
+            settle(upgraded);
+        }
     }
 
     private @Nullable SimulatedFeature chooseFeature() {
@@ -248,7 +264,11 @@ public final class ClusterSimulation {
 
     /** Waits until all acknowledged messages have arrived, except those that a full queue has dropped. */
     private void settle() {
-        if (QuiescenceWait.await(events, () -> checkGroups() && isSettled())) {
+        settle(() -> true);
+    }
+
+    private void settle(BooleanSupplier condition) {
+        if (QuiescenceWait.await(events, () -> checkGroups() && condition.getAsBoolean() && isSettled())) {
             history.verify(hosts.grid()::mayHaveDropped);
             return;
         }

@@ -74,6 +74,6 @@ public final class SimulationMain {
         out.println("seed " + report.seed() + ": " + report.scenario() + ", " + report.acknowledged()
                 + " acknowledged, " + report.deliveries() + " delivered, " + report.spill() + ", " + report.events()
                 + " events, digest "
-                + Long.toHexString(report.digest()) + ", faults " + report.faults());
+                + Long.toHexString(report.digest()) + ", formats " + report.formats() + ", faults " + report.faults());
     }
 }

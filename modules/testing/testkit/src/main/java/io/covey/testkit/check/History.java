@@ -81,8 +81,8 @@ public final class History {
         /** Whether a node may process this publish after those of the client's next connection. */
         boolean unordered;
 
-        /** Whether the message was first published before all nodes used the newest format version. */
-        boolean beforeUpgrade;
+        /** Whether the message was first published while a node used format version 8, which has no loans. */
+        boolean beforeLoans;
 
         /** Whether any subscriber has received the message. */
         boolean arrived;
@@ -183,9 +183,9 @@ public final class History {
         find(key).unordered = true;
     }
 
-    /** Marks a publish as sent while a node used the previous format version. */
-    public void markBeforeUpgrade(PublishKey key) {
-        find(key).beforeUpgrade = true;
+    /** Marks a publish as sent while a node used format version 8. */
+    public void markBeforeLoans(PublishKey key) {
+        find(key).beforeLoans = true;
     }
 
     /** Records a PUBACK or the first PUBREC from the given node incarnation. */

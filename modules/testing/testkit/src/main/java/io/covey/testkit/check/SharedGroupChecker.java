@@ -139,8 +139,8 @@ public final class SharedGroupChecker {
     }
 
     private void checkOrder(GroupOrder order, Published message, String event) {
-        // The previous release keeps no order in a round-robin group, even with one member.
-        boolean ordered = strategy.isOrdered() || (keeps.size() == 1 && !message.beforeUpgrade);
+        // Format version 8 keeps no order in a round-robin group, even with one member.
+        boolean ordered = strategy.isOrdered() || (keeps.size() == 1 && !message.beforeLoans);
         if (message.qos == QoS.AT_MOST_ONCE || !ordered) {
             return;
         }
@@ -248,8 +248,8 @@ public final class SharedGroupChecker {
                 .anyMatch(each -> keeps(each) && !each.isEnded() && each.isLiveSince(message.firstSentMicros))) {
             return true;
         }
-        // At the previous format version, a node keeps the messages for transient members in its memory only.
-        return hasHadMembersSince(message.firstSentMicros) && !(message.beforeUpgrade && nodeEndedMeanwhile(message));
+        // At format version 8, a node keeps the messages for transient members in its memory only.
+        return hasHadMembersSince(message.firstSentMicros) && !(message.beforeLoans && nodeEndedMeanwhile(message));
     }
 
     /** Returns whether the group has had a member for QoS 1 at every moment, so that it cannot have ended. */
@@ -285,7 +285,7 @@ public final class SharedGroupChecker {
     }
 
     private boolean lostItsNodeMeanwhile(SubscriptionChecker member, Published message) {
-        return message.beforeUpgrade
+        return message.beforeLoans
                 ? nodeEndedMeanwhile(message)
                 : member.lostItsNodeBetween(message.firstSentMicros - UNNOTICED_MICROS_MAX, History.NEVER);
     }

@@ -40,8 +40,8 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
         /** Returns whether all nodes serve clients and all buckets are fully replicated. */
         boolean allServe();
 
-        /** Returns whether all nodes use the newest format version. */
-        boolean isUpgraded();
+        /** Returns whether all nodes use at least this format version. */
+        boolean hasFormat(int version);
 
         /** Adds a client's action to the trace. */
         void traceClient(String clientId, String action);

@@ -1,5 +1,6 @@
 package io.covey.testkit.client;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -118,8 +119,8 @@ final class SimulatedPublisher extends SimulatedClient {
     private void sendPublish(int packetId, Pending message, boolean dup) {
         if (!message.deletes) {
             history.sent(message.key, message.qos, message.expiresSoon(), version.isV5());
-            if (!dup && !nodes.isUpgraded()) {
-                history.markBeforeUpgrade(message.key);
+            if (!dup && !nodes.hasFormat(FormatVersion.GROUP_LOANS)) {
+                history.markBeforeLoans(message.key);
             }
         }
         byte[] payload = message.deletes ? DELETION : message.key.payload().getBytes(StandardCharsets.UTF_8);

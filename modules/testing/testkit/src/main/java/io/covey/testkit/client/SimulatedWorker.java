@@ -1,5 +1,6 @@
 package io.covey.testkit.client;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -16,7 +17,7 @@ final class SimulatedWorker extends SimulatedSubscriber {
     private final boolean unsubscribes;
     /** Whether the group must deliver its backlog without this member. */
     private final boolean dispensable;
-    /** Whether the session may still hold messages of the previous format version after an upgrade. */
+    /** Whether the session may still hold messages of format version 8 after an upgrade. */
     private final boolean hasOldSession;
 
     private QoS requested;
@@ -38,9 +39,9 @@ final class SimulatedWorker extends SimulatedSubscriber {
         // A group owes messages only while one member stays subscribed, so the first one rarely unsubscribes.
         boolean first = group.workers().get(0).equals(settings);
         this.unsubscribes = scenario.has(Disruption.UNSUBSCRIBES) && (!first || events.chance(0.3));
-        // A session keeps its QoS 2 messages, and at the previous format version also those at QoS 1.
-        this.dispensable = !first && settings.qosMax() == 1 && nodes.isUpgraded();
-        this.hasOldSession = settings.persistent() && !nodes.isUpgraded();
+        // A session keeps its QoS 2 messages, and at format version 8 also those at QoS 1.
+        this.dispensable = !first && settings.qosMax() == 1 && nodes.hasFormat(FormatVersion.GROUP_LOANS);
+        this.hasOldSession = settings.persistent() && !nodes.hasFormat(FormatVersion.GROUP_LOANS);
     }
 
     /** Starts the disruptions. */
@@ -52,8 +53,11 @@ final class SimulatedWorker extends SimulatedSubscriber {
             sometimes(5_000_000, this::resubscribe);
         }
         if (scenario.has(Disruption.REVOCATIONS)) {
-            // A message that was assigned at the previous format version is dropped if its member may not read it.
-            sometimes(10_000_000, () -> setMayRead(!history.mayRead(id) || !nodes.isUpgraded() || hasOldSession));
+            // A message that was assigned at format version 8 is dropped if its member may not read it.
+            sometimes(
+                    10_000_000,
+                    () -> setMayRead(
+                            !history.mayRead(id) || !nodes.hasFormat(FormatVersion.GROUP_LOANS) || hasOldSession));
         }
         if (unsubscribes) {
             toggle();

@@ -85,7 +85,7 @@ public final class FaultInjector {
         restores = !scenario.has(Scenario.Feature.CLOCKS);
     }
 
-    /** Completes a rolling upgrade: restarts the hosts with the previous release, and starts those that never ran. */
+    /** Completes a rolling upgrade: restarts the hosts with an earlier release, and starts those that never ran. */
     public void finishUpgrade() {
         if (hosts.isUpgraded()) {
             return;

@@ -208,6 +208,7 @@ final class SimulatedGateway implements BucketGateway {
             owner.copies.applied(partition, batch, step);
             if (!bucket.version().equals(before)) {
                 grid.lineage().applied(partition, batch, step);
+                grid.releases().applied(step.format());
                 spill.applied(owner, partition, bucket);
                 if (step.ownerBefore() != 0 && step.owner() != step.ownerBefore()) {
                     grid.ownerChanges(owner);

@@ -531,9 +531,14 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         return lastEventMicros;
     }
 
-    @Override
+    /** Returns whether all nodes use the newest format version. */
     public boolean isUpgraded() {
-        return grid.alive().stream().allMatch(member -> member.format() == FormatVersion.NEWEST);
+        return hasFormat(FormatVersion.NEWEST);
+    }
+
+    @Override
+    public boolean hasFormat(int version) {
+        return grid.alive().stream().allMatch(member -> member.format() >= version);
     }
 
     @Override
