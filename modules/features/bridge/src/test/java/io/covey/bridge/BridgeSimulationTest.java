@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
+import io.covey.testkit.SeedSearch;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -16,6 +18,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -46,6 +50,15 @@ class BridgeSimulationTest {
                         "seed " + seed + " " + model.version + "\n" + run.history + model.log(), failure);
             }
         }
+    }
+
+    @Tag("search")
+    @Test
+    void newSeedsViolateNoInvariant() {
+        SeedSearch.ONE_THREAD.runNewSeeds(
+                Duration.ofSeconds(20),
+                SeedSearch.mavenReplay("bridge", "BridgeSimulationTest#nothingIsLost*", "bridge"),
+                this::nothingIsLostOrderIsKeptAndNoRetainedMessageDisappears);
     }
 
     private static final class Run {

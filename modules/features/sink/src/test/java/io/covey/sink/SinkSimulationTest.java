@@ -1,15 +1,17 @@
 package io.covey.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.SessionKind;
 import io.covey.deadletter.DeadLetter;
 import io.covey.testkit.ClusterSimulation;
+import io.covey.testkit.DeliberateFaults;
+import io.covey.testkit.SeedSearch;
 import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.scenario.Tampering;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -69,20 +71,22 @@ class SinkSimulationTest {
                 .isEqualTo(run(7, new SimulatedSinks(UnaryOperator.identity())));
     }
 
-    @Tag("slow")
+    @Tag("search")
     @Test
     void rowsThatLoseTheirDeduplicationIdAreCaught() {
         assertCaught(
+                "ROW_DEDUPLICATION_LOST",
                 "[exactly once] sink once",
                 command -> command instanceof Command.AppendToSinks append
                         ? new Command.AppendToSinks(append.rows(), null)
                         : command);
     }
 
-    @Tag("slow")
+    @Tag("search")
     @Test
     void republishedMessagesThatLoseTheirDeduplicationIdAreCaught() {
         assertCaught(
+                "REPUBLISH_DEDUPLICATION_LOST",
                 "[exactly once] sink relayed",
                 command -> command instanceof Command.AppendToSinks append
                                 && append.rows().get(0).queue().matches(".*/relayed/\\d+")
@@ -90,10 +94,11 @@ class SinkSimulationTest {
                         : command);
     }
 
-    @Tag("slow")
+    @Tag("search")
     @Test
     void aWorkerThatOpensItsQueueWithCleanStartIsCaught() {
         assertCaught(
+                "QUEUE_OPENED_WITH_CLEAN_START",
                 " lacks ",
                 command -> command instanceof Command.OpenSession open
                                 && SessionKind.of(open.clientId()) == SessionKind.SINK_QUEUE
@@ -110,13 +115,19 @@ class SinkSimulationTest {
                         : command);
     }
 
-    private static void assertCaught(String message, UnaryOperator<Command> bug) {
-        assertThatThrownBy(() -> {
-                    for (long seed = 1; seed <= TAMPERED_SEEDS_MAX; seed++) {
-                        run(seed, new SimulatedSinks(bug));
-                    }
-                })
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining(message);
+    private static void assertCaught(String fault, String message, UnaryOperator<Command> bug) {
+        DeliberateFaults.Caught caught = new DeliberateFaults(SeedSearch.ONE_THREAD, TAMPERED_SEEDS_MAX)
+                .assertCaught(fault, "", seed -> run(seed, new SimulatedSinks(bug)));
+
+        assertThat(caught.violation()).hasMessageContaining(message);
+    }
+
+    @Tag("search")
+    @Test
+    void newSeedsViolateNoInvariant() {
+        SeedSearch.ONE_THREAD.runNewSeeds(
+                Duration.ofSeconds(50),
+                SeedSearch.mavenReplay("sink", "SinkSimulationTest#nothingAcknowledged*", "sink"),
+                seed -> run(seed, new SimulatedSinks(UnaryOperator.identity())));
     }
 }

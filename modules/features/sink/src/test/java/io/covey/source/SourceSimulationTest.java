@@ -1,12 +1,14 @@
 package io.covey.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.bucket.model.FormatVersion;
 import io.covey.testkit.ClusterSimulation;
+import io.covey.testkit.DeliberateFaults;
+import io.covey.testkit.SeedSearch;
 import io.covey.testkit.cluster.SimulatedReleases;
 import io.covey.testkit.scenario.Tampering;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ class SourceSimulationTest {
 
     private static final long FIRST = Long.getLong("covey.source.seed", 1);
     private static final int SEEDS = Integer.getInteger("covey.source.seeds", 6);
+    private static final int TAMPERED_SEEDS_MAX = 6;
 
     private static ClusterSimulation.Report run(long seed, SimulatedSources sources) {
         return new ClusterSimulation(seed, Tampering.NONE).with(sources).run();
@@ -47,11 +50,21 @@ class SourceSimulationTest {
         assertThat(report.formats()).startsWith(format).endsWith(FormatVersion.NEWEST);
     }
 
-    @Tag("slow")
+    @Tag("search")
     @Test
     void aReaderThatStartsANewGenerationAfterACrashIsCaught() {
-        assertThatThrownBy(() -> run(1, new SimulatedSources(metadata -> "")))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("[exactly once] the source has queued twice");
+        DeliberateFaults.Caught caught = new DeliberateFaults(SeedSearch.ONE_THREAD, TAMPERED_SEEDS_MAX)
+                .assertCaught("SOURCE_GENERATION_LOST", "", seed -> run(seed, new SimulatedSources(metadata -> "")));
+
+        assertThat(caught.violation()).hasMessageContaining("[exactly once] the source has queued twice");
+    }
+
+    @Tag("search")
+    @Test
+    void newSeedsViolateNoInvariant() {
+        SeedSearch.ONE_THREAD.runNewSeeds(
+                Duration.ofSeconds(40),
+                SeedSearch.mavenReplay("sink", "SourceSimulationTest#eachRecord*", "source"),
+                seed -> run(seed, new SimulatedSources(UnaryOperator.identity())));
     }
 }

@@ -8,6 +8,7 @@ import io.covey.testkit.cluster.SpillCounts;
 import io.covey.testkit.scenario.ClusterShape;
 import io.covey.testkit.scenario.Release;
 import io.covey.testkit.scenario.Tampering;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -93,17 +94,24 @@ class ClusterSimulationTest {
         assertThat(new ClusterSimulation(8, Tampering.NONE).run().digest()).isNotEqualTo(first.digest());
     }
 
-    @Tag("slow")
+    @Tag("search")
     @ParameterizedTest
     @EnumSource(value = Tampering.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void everyDeliberateFaultIsCaught(Tampering tampering) {
-        SortedMap<Long, AssertionError> caught =
-                new SeedRunner(1, TAMPERED_SEEDS_MAX, tampering).run(1, report -> {}, violation -> {});
+        DeliberateFaults.Caught caught =
+                new DeliberateFaults(SeedSearch.ALL_CORES, TAMPERED_SEEDS_MAX).assertCaught(tampering, "");
 
-        assertThat(caught)
-                .as("%s in seeds 1 to %d", tampering, TAMPERED_SEEDS_MAX)
-                .isNotEmpty();
-        long seed = caught.firstKey();
-        assertThat(caught.get(seed)).hasMessageContaining("seed " + seed).hasMessageContaining("scripts/sim");
+        assertThat(caught.violation())
+                .hasMessageContaining("seed " + caught.seed())
+                .hasMessageContaining("scripts/sim");
+    }
+
+    @Tag("search")
+    @Test
+    void newSeedsViolateNoInvariant() {
+        SeedSearch.ALL_CORES.runNewSeeds(
+                Duration.ofSeconds(120),
+                seed -> "scripts/sim " + seed,
+                seed -> new ClusterSimulation(seed, Tampering.NONE).run());
     }
 }

@@ -3,15 +3,8 @@ package io.covey.testkit;
 import io.covey.testkit.scenario.ClusterShape;
 import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.scenario.Tampering;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -23,7 +16,6 @@ final class SeedRunner {
     private final long first;
     private final long count;
     private final Tampering tampering;
-    private final AtomicLong next;
     private final SortedMap<Long, AssertionError> failures = new TreeMap<>();
 
     SeedRunner(long first, long count, Tampering tampering) {
@@ -35,7 +27,6 @@ final class SeedRunner {
         this.first = first;
         this.count = count;
         this.tampering = tampering;
-        this.next = new AtomicLong(first);
     }
 
     /**
@@ -47,46 +38,24 @@ final class SeedRunner {
      */
     SortedMap<Long, AssertionError> run(
             long failuresMax, Consumer<ClusterSimulation.Report> kept, Consumer<AssertionError> violated) {
-        int threads = (int) Math.min(count, Runtime.getRuntime().availableProcessors());
-        ExecutorService executor = Executors.newFixedThreadPool(threads);
-        try {
-            List<Future<?>> workers = new ArrayList<>();
-            for (int i = 0; i < threads; i++) {
-                workers.add(executor.submit(() -> work(failuresMax, kept, violated)));
-            }
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        } finally {
-            executor.shutdownNow();
-        }
-        return failures;
-    }
-
-    private void work(long failuresMax, Consumer<ClusterSimulation.Report> kept, Consumer<AssertionError> violated) {
-        for (long seed = next.getAndIncrement(); seed < first + count; seed = next.getAndIncrement()) {
+        SeedSearch.ALL_CORES.runWhile(first, count, seed -> {
             if (!tampering.mayShowIn(Scenario.of(seed))) {
-                continue;
+                return true;
             }
             try {
                 ClusterSimulation.Report report = new ClusterSimulation(shape, seed, tampering).run();
                 synchronized (failures) {
                     kept.accept(report);
+                    return true;
                 }
             } catch (AssertionError violation) {
                 synchronized (failures) {
                     violated.accept(violation);
                     failures.put(seed, violation);
-                    if (failures.size() >= failuresMax) {
-                        next.set(first + count);
-                    }
+                    return failures.size() < failuresMax;
                 }
             }
-        }
+        });
+        return failures;
     }
 }

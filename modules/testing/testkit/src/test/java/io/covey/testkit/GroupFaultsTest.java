@@ -1,10 +1,6 @@
 package io.covey.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.covey.testkit.scenario.Tampering;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,14 +14,6 @@ class GroupFaultsTest {
         "STRATEGY_IGNORED, [message ordering] $share/"
     })
     void theIntendedCheckCatchesADeliberateFault(Tampering tampering, String check) {
-        Stream<AssertionError> violations = LongStream.rangeClosed(1, 100)
-                .boxed()
-                .flatMap(seed ->
-                        new SeedRunner(seed, 1, tampering).run(1, report -> {}, violation -> {}).values().stream());
-
-        assertThat(violations
-                        .filter(violation -> violation.getMessage().contains(check))
-                        .findFirst())
-                .isPresent();
+        new DeliberateFaults(SeedSearch.ONE_THREAD, 100).assertCaught(tampering, check);
     }
 }
