@@ -286,6 +286,7 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
 
     @Override
     public void onConnAck(RemoteSession session, ConnAck answer) {
+        sessionUncertain |= reconnectPolicy.wasClosed();
         reconnectPolicy.accepted();
         connectedMillis = loop.monotonicMillis();
         connection = "connected to " + reconnectPolicy.address();
@@ -324,9 +325,8 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         }
         remote = null;
         RemoteSession.CloseStage end = outcome.end();
-        sessionUncertain |= end == RemoteSession.CloseStage.NO_CONNACK
-                || (end == RemoteSession.CloseStage.CLOSED && !reconnectPolicy.isKnownToFail());
-        if (reconnectPolicy.fallBack(end)) {
+        sessionUncertain |= reconnectPolicy.mayHaveBegunSession(end);
+        if (reconnectPolicy.retryVariant(end) || reconnectPolicy.fallBack(end)) {
             connectLater(open);
             return;
         }

@@ -4,7 +4,9 @@ import io.covey.bridge.settings.BridgeSettings;
 import io.covey.bridge.settings.ConnectVariant;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.wire.remote.RemoteAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +15,17 @@ final class ReconnectPolicy {
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final int LIMITED_DOUBLINGS = 2;
 
+    /** How often a variant must get no CONNACK to count as unsupported. Fewer closes may be network faults. */
+    private static final int CLOSES_IF_UNSUPPORTED = 5;
+
     private final BridgeSettings.Remote remote;
     private final LongSupplier random;
     private final Backoff backoff;
+
+    /** How often each variant was closed without a CONNACK since it was last accepted. */
+    private final Map<ConnectVariant, Integer> closes = new HashMap<>();
+
+    private boolean retriesVariant;
     private List<ConnectVariant> variants;
     private int address;
     private int failures;
@@ -40,13 +50,35 @@ final class ReconnectPolicy {
     /** Records that the remote broker accepted the current {@link ConnectVariant}. */
     void accepted() {
         accepted = variant();
+        closes.remove(variant());
+        retriesVariant = false;
+    }
+
+    /** Returns whether the current variant was closed without a CONNACK since it was last accepted. */
+    boolean wasClosed() {
+        return closes.containsKey(variant());
+    }
+
+    /** Returns whether the remote broker may have begun a session unnoticed, given how the current attempt ended. */
+    boolean mayHaveBegunSession(RemoteSession.CloseStage end) {
+        return end == RemoteSession.CloseStage.CLOSED
+                ? !isExpectedToFail()
+                : end == RemoteSession.CloseStage.NO_CONNACK || retriesVariant;
+    }
+
+    /** Records how an attempt ended, and returns whether to retry its variant to confirm that it is unsupported. */
+    boolean retryVariant(RemoteSession.CloseStage end) {
+        retriesVariant = end == RemoteSession.CloseStage.CLOSED
+                && closes.merge(variant(), 1, Integer::sum) < CLOSES_IF_UNSUPPORTED
+                && isExpectedToFail();
+        return retriesVariant;
     }
 
     /**
      * Returns whether the current variant is expected to fail, because the remote broker previously accepted only a
      * later one.
      */
-    boolean isKnownToFail() {
+    private boolean isExpectedToFail() {
         return accepted != null && variants.indexOf(accepted) > 0;
     }
 

@@ -145,6 +145,36 @@ class RetainedSyncTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void lostConnAcksAfterAnAccidentalFallbackDoNotHideAnEmptyRestart(int lost) {
+        model.version = ProtocolVersion.V3_1_1;
+        remote.retained.putAll(FIVE);
+        remote.connAcksToLose = 1;
+        model.start("x/# both 1").time.pass(20);
+        assertThat(model.log()).contains("protocol=MQTT 3.1.1 sessionPresent");
+
+        model.whileOffline(() -> {
+            remote.restartEmpty();
+            remote.retained.put("x/new", "n");
+            remote.connAcksToLose = lost;
+        });
+
+        assertThat(here()).isEqualTo(remote.retained).containsAllEntriesOf(FIVE);
+    }
+
+    @Test
+    void aRemoteBrokerThatAlwaysClosesOnTheBridgeBitStillProvesADeletion() {
+        model.version = ProtocolVersion.V3_1_1;
+        remote.knowsBridgeBit = false;
+        remote.retained.putAll(FIVE);
+        model.start("x/# both 1").time.pass(20);
+
+        model.whileOffline(() -> remote.retained.remove("x/0"));
+
+        assertThat(here()).hasSize(4).doesNotContainKey("x/0");
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAclThatHidesMessagesWhichWereReadBeforeDeletesNothing(boolean onlyFromSecondConnection) {
         remote.retained.putAll(FIVE);
