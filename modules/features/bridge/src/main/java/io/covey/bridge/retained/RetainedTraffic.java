@@ -125,6 +125,9 @@ public final class RetainedTraffic {
         String remoteTopic = context.names.toRemote(topic);
         if (remoteTopic != null) {
             state.sent(topic, remoteTopic, digest);
+            if (!link.limits.isV5() && context.names.inRule(remoteTopic) != null) {
+                state.storeEarly(topic); // after a crash, isResent needs it to protect a newer local value
+            }
         }
     }
 

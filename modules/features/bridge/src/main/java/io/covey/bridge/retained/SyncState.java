@@ -54,6 +54,7 @@ public final class SyncState {
     private long session;
     private int verifying;
     private int nextPart;
+    private int storedEarly;
 
     /** How the bridge knows that the remote broker had a message in its current session. */
     enum Evidence {
@@ -225,6 +226,7 @@ public final class SyncState {
 
     /** Reads incoming messages back and stores changed parts; to be called regularly. */
     public void flush() {
+        storedEarly = 0;
         if (verifying == 0) {
             List<Map.Entry<String, Unverified>> due = unverified.entrySet().stream()
                     .limit(VERIFIED_MAX)
@@ -255,13 +257,25 @@ public final class SyncState {
         for (int i = 0; i < STORED_PARTS_MAX && !changed.isEmpty(); i++) {
             int part = changed.nextSetBit(nextPart) < 0 ? changed.nextSetBit(0) : changed.nextSetBit(nextPart);
             nextPart = part + 1;
-            changed.clear(part);
-            ByteWriter out = new ByteWriter(1 << 10);
-            parts.get(part)
-                    .forEach((topic, entry) ->
-                            out.string(topic).i64(entry.digest).i64(entry.evidence));
-            write("retained/" + part, out.toByteArray(), () -> {});
+            storePart(part);
         }
+    }
+
+    /** Stores a topic's entry ahead of the next {@link #flush}. Beyond a few parts per flush, it waits for that. */
+    void storeEarly(String topic) {
+        int part = Digests.part(Digests.key(topic));
+        if (changed.get(part) && storedEarly < STORED_PARTS_MAX) {
+            storedEarly++;
+            storePart(part);
+        }
+    }
+
+    private void storePart(int part) {
+        changed.clear(part);
+        ByteWriter out = new ByteWriter(1 << 10);
+        parts.get(part)
+                .forEach((topic, entry) -> out.string(topic).i64(entry.digest).i64(entry.evidence));
+        write("retained/" + part, out.toByteArray(), () -> {});
     }
 
     private void write(String name, byte[] payload, Runnable done) {

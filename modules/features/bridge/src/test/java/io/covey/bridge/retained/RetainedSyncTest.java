@@ -163,6 +163,21 @@ class RetainedSyncTest {
     }
 
     @Test
+    void aValueSentJustBeforeACrashDoesNotReplaceANewerOne() {
+        model.version = ProtocolVersion.V3_1_1;
+        synchroniseFive();
+        model.device.publish("x/0", "older", 1, true);
+        model.time.passMillis(50);
+        assertThat(remote.retained).containsEntry("x/0", "older");
+
+        remote.reachable = false;
+        model.crash();
+        model.whileOffline(() -> model.device.publish("x/0", "newer", 1, true));
+
+        assertThat(here()).isEqualTo(remote.retained).containsEntry("x/0", "newer");
+    }
+
+    @Test
     void aRemoteBrokerThatAlwaysClosesOnTheBridgeBitStillProvesADeletion() {
         model.version = ProtocolVersion.V3_1_1;
         remote.knowsBridgeBit = false;
