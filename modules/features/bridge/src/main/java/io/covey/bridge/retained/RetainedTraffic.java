@@ -8,6 +8,7 @@ import io.covey.protocol.packet.Publish;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public final class RetainedTraffic {
 
     /** The messages of one topic that went in each direction, as digests. If both did, they may have crossed. */
     static final class ForwardedDigests {
+        /** What the SUBSCRIBE may resend. Behind a backlog, that arrives after newer values were acknowledged. */
+        final List<Long> initial;
+
         long last;
 
         @Nullable
@@ -52,7 +56,8 @@ public final class RetainedTraffic {
         @Nullable
         Long received;
 
-        ForwardedDigests(long last) {
+        ForwardedDigests(long last, List<Long> initial) {
+            this.initial = initial;
             this.last = last;
         }
 
@@ -159,10 +164,12 @@ public final class RetainedTraffic {
      * this cluster has changed while the bridge was offline.
      */
     private boolean isResent(String topic, long digest) {
+        ForwardedDigests exchange = exchanges.get(topic);
+        boolean isInitial = exchange != null && exchange.received == null && exchange.initial.contains(digest);
         return catchingUp
                 && !link.limits.isV5()
                 && digest != Digests.NONE
-                && (digest == state.digest(topic) || state.isUnconfirmed(topic, digest))
+                && (isInitial || digest == state.digest(topic) || state.isUnconfirmed(topic, digest))
                 && !state.isUnverified(topic)
                 && context.names.toRemote(topic) != null;
     }
@@ -175,7 +182,8 @@ public final class RetainedTraffic {
             return null;
         }
         return exchanges.size() < EXCHANGES_MAX
-                ? exchanges.computeIfAbsent(topic, first -> new ForwardedDigests(state.digestOrLegacy(topic)))
+                ? exchanges.computeIfAbsent(
+                        topic, first -> new ForwardedDigests(state.digestOrLegacy(topic), state.expectedDigests(topic)))
                 : exchanges.get(topic);
     }
 

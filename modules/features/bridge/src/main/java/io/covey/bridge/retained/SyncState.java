@@ -174,6 +174,13 @@ public final class SyncState {
         return unconfirmed.getOrDefault(topic, List.of()).contains(digest);
     }
 
+    /** Returns the digests that the remote broker may have unless another client has changed the topic. */
+    List<Long> expectedDigests(String topic) {
+        List<Long> digests = new ArrayList<>(unconfirmed.getOrDefault(topic, List.of()));
+        digests.add(digest(topic));
+        return List.copyOf(digests);
+    }
+
     /** Notes that the remote broker has accepted a message of this cluster. */
     void sent(String topic, String remoteTopic, long digest) {
         unconfirmed.computeIfPresent(topic, (same, digests) -> {

@@ -178,6 +178,41 @@ class RetainedSyncTest {
     }
 
     @Test
+    void aValueResentBehindABacklogDoesNotReplaceANewerOne() {
+        model.version = ProtocolVersion.V3_1_1;
+        remote.window = 1;
+        synchroniseFive();
+
+        remote.cut();
+        IntStream.range(0, 50).forEach(i -> remote.publish("x/backlog", "b" + i, 1, false));
+        model.device.publish("x/0", "newer", 1, true);
+
+        // Reconciliation would repair it in the end, but only if the connection lasts.
+        for (int i = 0; i < 100; i++) {
+            model.time.passMillis(200);
+            assertThat(here()).containsEntry("x/0", "newer");
+        }
+        assertThat(here()).isEqualTo(remote.retained).containsEntry("x/0", "newer");
+    }
+
+    @Test
+    void aRemoteChangeBackToTheInitialValueIsNotLost() {
+        model.version = ProtocolVersion.V3_1_1;
+        synchroniseFive();
+        remote.cut();
+        model.device.publish("x/0", "newer", 1, true);
+        for (int i = 0; i < 600 && !remote.retained.containsValue("newer"); i++) {
+            model.time.passMillis(100);
+        }
+        assertThat(remote.retained).containsEntry("x/0", "newer");
+
+        remote.publish("x/0", "0", 1, true);
+        model.time.pass(60);
+
+        assertThat(here()).isEqualTo(remote.retained).isEqualTo(FIVE);
+    }
+
+    @Test
     void aRemoteBrokerThatAlwaysClosesOnTheBridgeBitStillProvesADeletion() {
         model.version = ProtocolVersion.V3_1_1;
         remote.knowsBridgeBit = false;
