@@ -55,5 +55,18 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- The search for new seeds runs for a fixed time, so at a low priority it would cover few. -->
+      <id>suite-search</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>search</value>
+        </property>
+      </activation>
+      <properties>
+        <thread.priorities />
+      </properties>
+    </profile>
   </profiles>
 </project>
