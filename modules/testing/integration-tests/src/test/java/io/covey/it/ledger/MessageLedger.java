@@ -254,6 +254,15 @@ public final class MessageLedger {
                 .sum();
     }
 
+    /** Returns the features for which no acknowledged message is outstanding, so that a fault could lose none. */
+    public synchronized List<String> idleFeatures() {
+        return inboxes.values().stream()
+                .map(inbox -> inbox.receiver.feature())
+                .distinct()
+                .filter(feature -> outstanding(receiver -> receiver.feature().equals(feature)) == 0)
+                .toList();
+    }
+
     /** Returns whether a receiver has all of its messages that were acknowledged at a {@link #checkpoint}. */
     public synchronized boolean hasReached(String receiver, List<BitSet> checkpoint) {
         long now = clockMillis.getAsLong();

@@ -50,6 +50,17 @@ class MessageLedgerTest {
     }
 
     @Test
+    void aFeatureIsIdleOnceAllItsMessagesHaveArrived() {
+        MessageStream stream = threeMessages(QOS_1);
+
+        receive(stream, 0, 1);
+        assertThat(ledger.idleFeatures()).isEmpty();
+
+        receive(stream, 2);
+        assertThat(ledger.idleFeatures()).containsExactly("plain");
+    }
+
+    @Test
     void acceptsRedeliveryAtQos1AndTheLossOfAnUnacknowledgedMessage() {
         MessageStream stream = threeMessages(QOS_1);
         ledger.nextNumber(stream);

@@ -63,7 +63,8 @@ final class Soak implements Callable<Integer> {
         }
     }
 
-    private static int report(SoakSite site, String repeat) throws IOException {
+    /** Prints the ledger and its violations, and returns the exit status. */
+    static int report(SoakSite site, String repeat) throws IOException {
         List<String> violations = site.ledger.violations();
         System.out.println("\n" + site.ledger.table() + "\n");
         if (violations.isEmpty()) {

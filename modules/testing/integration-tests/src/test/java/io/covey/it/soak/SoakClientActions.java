@@ -20,10 +20,14 @@ final class SoakClientActions {
 
     /** Takes most consumers offline, and builds a backlog for them. */
     static void goOffline(SoakSite site) throws IOException, InterruptedException {
+        buildBacklog(site, backlogTarget(site));
+    }
+
+    /** Takes most consumers offline, and floods until a node uses this fraction of {@code storage.max-size}. */
+    static void buildBacklog(SoakSite site, double target) throws IOException, InterruptedException {
         for (SoakConsumer consumer : site.clients.intermittent) {
             consumer.setOffline(true);
         }
-        double target = backlogTarget(site);
         site.tasks.await("the backlog is stored", () -> {
             double use = site.cluster.diskLimitUse(); // NaN while a node does not respond
             site.clients.bulk.forEach(publisher -> publisher.setFlooding(use < target));

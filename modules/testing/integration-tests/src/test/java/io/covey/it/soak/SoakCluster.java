@@ -9,11 +9,16 @@ import io.covey.it.NodeProcess;
 import io.covey.it.SmallVolume;
 import io.covey.it.ledger.MessageLedger;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,7 +57,7 @@ final class SoakCluster {
         if (node == null) {
             return;
         }
-        drops.readMetrics(node, NodeMetrics.of(node));
+        scrape(node).ifPresent(metrics -> drops.readMetrics(node, metrics));
         if (!node.isAlive() && running.remove(index, node)) {
             String lastLine = node.log().lines().reduce("", (earlier, later) -> later);
             ledger.violation(name(index) + " exited with status " + node.awaitEnd() + ": " + lastLine);
@@ -137,26 +142,52 @@ final class SoakCluster {
     }
 
     private static boolean isHealthy(NodeProcess node) {
-        if (!node.isReady()) {
-            return false;
-        }
-        NodeMetrics metrics = NodeMetrics.of(node);
-        // Releases without this field are judged by the metrics alone.
-        return metrics.sum("covey_partitions_under_replicated") + metrics.sum("covey_spill_missing_messages") == 0
-                && !node.get("/api/v1/nodes").replace(" ", "").contains("\"safeToStop\":false");
+        return node.isReady()
+                && measure(
+                                node,
+                                metrics -> metrics.sum("covey_partitions_under_replicated")
+                                        + metrics.sum("covey_spill_missing_messages"))
+                        == 0
+                && tryGet(node, "/api/v1/nodes")
+                        .filter(SoakCluster::isSafeToStop)
+                        .isPresent();
     }
 
-    List<NodeMetrics> metrics() {
-        return running.values().stream().map(NodeMetrics::of).toList();
+    /** Returns false for an error response. Releases without {@code safeToStop} are judged by the metrics alone. */
+    private static boolean isSafeToStop(String response) {
+        return response.contains("\"nodes\"") && !response.replace(" ", "").contains("\"safeToStop\":false");
+    }
+
+    /** Returns no response for a node that is starting, stalled or dead. {@link #monitor} reports an unplanned exit. */
+    private static Optional<String> tryGet(NodeProcess node, String path) {
+        try {
+            return Optional.of(node.get(path));
+        } catch (UncheckedIOException noResponse) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<NodeMetrics> scrape(NodeProcess node) {
+        return tryGet(node, "/metrics").map(NodeMetrics::new);
+    }
+
+    /** Returns NaN if the node does not respond, so that the result meets no threshold. */
+    private static double measure(NodeProcess node, ToDoubleFunction<NodeMetrics> value) {
+        return scrape(node).map(value::applyAsDouble).orElse(Double.NaN);
     }
 
     /** Returns the fullest node's use of {@code storage.max-size}, as a fraction. */
     double diskLimitUse() {
-        return metrics().stream().mapToDouble(NodeMetrics::diskLimitUse).max().orElse(0);
+        return running.values().stream()
+                .mapToDouble(node -> measure(node, NodeMetrics::diskLimitUse))
+                .max()
+                .orElse(0);
     }
 
     double sum(String metric) {
-        return metrics().stream().mapToDouble(each -> each.sum(metric)).sum();
+        return running.values().stream()
+                .mapToDouble(node -> measure(node, metrics -> metrics.sum(metric)))
+                .sum();
     }
 
     /** Overrides a setting of all nodes through the REST API. The value must be escaped for JSON. */
@@ -170,7 +201,7 @@ final class SoakCluster {
 
     void storeUser(Entrance user, String rule) {
         String body = "{\"password\":\"" + user.password() + "\",\"rules\":[\"" + rule + "\"]}";
-        assertStored(anyNode().put("/api/v1/users/" + user.user(), body));
+        assertStored(anyNode().put("/api/v1/users/" + URLEncoder.encode(user.user(), StandardCharsets.UTF_8), body));
     }
 
     private NodeProcess anyNode() {
@@ -186,7 +217,7 @@ final class SoakCluster {
         for (int index : runningNodes()) {
             String state = Stream.of(
                             "/health/ready", "/api/v1/clients?queued=1", "/api/v1/subscriptions/groups", "/metrics")
-                    .map(node(index)::get)
+                    .map(path -> tryGet(node(index), path).orElse("no response: " + path))
                     .collect(Collectors.joining("\n"));
             Files.writeString(directory.resolve(name(index) + "-state.txt"), state);
         }

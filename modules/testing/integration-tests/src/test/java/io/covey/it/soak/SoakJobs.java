@@ -1,6 +1,7 @@
 package io.covey.it.soak;
 
 import io.covey.it.ledger.MessageStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,8 +33,12 @@ final class SoakJobs {
 
     /** Requests a replay from any running node. The next call retries one that an action has made fail. */
     static void replay(SoakSite site) {
-        site.cluster.runningNodes().stream()
-                .findFirst()
-                .ifPresent(index -> site.cluster.node(index).post("/api/v1/groups/retried/dead-letters/replay"));
+        try {
+            site.cluster.runningNodes().stream()
+                    .findFirst()
+                    .ifPresent(index -> site.cluster.node(index).post("/api/v1/groups/retried/dead-letters/replay"));
+        } catch (UncheckedIOException noResponse) {
+            // If no replay ever succeeds, the ledger reports the jobs as lost.
+        }
     }
 }

@@ -53,11 +53,12 @@ final class SoakNodeActions {
         site.cluster.kill(runner);
         awaitBridge(site);
         site.sleepBetween(500, 1_500);
-        site.killAndRestartRemote();
+        site.killRemote();
+        site.restartRemote();
         site.cluster.launch(runner);
     }
 
-    private static List<Integer> awaitBridge(SoakSite site) throws InterruptedException {
+    static List<Integer> awaitBridge(SoakSite site) throws InterruptedException {
         List<Integer> runner = new ArrayList<>();
         site.tasks.await(
                 "a node runs the bridge",

@@ -67,6 +67,9 @@ final class SoakOptions {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "a setting for all nodes")
     List<String> settings = List.of();
 
+    /** If false, the nodes use plain directories. That needs no root, but a run cannot fill or measure them. */
+    boolean mountsVolumes = true;
+
     /** Throws a usage error if a value is out of range, or if an option would be ignored. */
     void validate(CommandLine line) {
         require(line, minutes >= 1, "--minutes must be at least 1");

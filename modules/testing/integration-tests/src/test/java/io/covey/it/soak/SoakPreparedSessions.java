@@ -56,7 +56,8 @@ final class SoakPreparedSessions {
         });
     }
 
-    private static Wire connect(SoakSite site, int node, String clientId) throws IOException {
+    /** Connects with a persistent session, as the user of the workload. */
+    static Wire connect(SoakSite site, int node, String clientId) throws IOException {
         Wire wire = site.cluster
                 .processes()
                 .wire(node, Mqtt.V5, clientId)

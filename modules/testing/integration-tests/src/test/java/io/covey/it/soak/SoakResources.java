@@ -26,14 +26,17 @@ record SoakResources(long heapMib, long diskMib, long queueFilesMib, long thread
             metrics.add(NodeMetrics.of(cluster.node(index)));
             diskBytes = Math.max(diskBytes, cluster.volume(index).usedBytes());
         }
+        double queueFileBytes = metrics.stream()
+                .mapToDouble(node -> node.sum("covey_spill_file_bytes"))
+                .max()
+                .orElseThrow();
+        assertThat(queueFileBytes)
+                .as("the size of the queue files, which every node must report")
+                .isNotNaN();
         return new SoakResources(
                 highest(metrics.stream().map(node -> node.sum("jvm_gc_live_data_size_bytes"))) >> 20,
                 diskBytes >> 20,
-                (long) metrics.stream()
-                                .mapToDouble(node -> node.sum("covey_spill_file_bytes"))
-                                .max()
-                                .orElseThrow()
-                        >> 20,
+                (long) queueFileBytes >> 20,
                 highest(metrics.stream().map(node -> node.sum("jvm_threads_live_threads"))),
                 // Clients move between nodes, so their sockets do not count.
                 highest(metrics.stream()

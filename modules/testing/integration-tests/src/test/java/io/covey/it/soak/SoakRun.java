@@ -1,5 +1,6 @@
 package io.covey.it.soak;
 
+import io.covey.it.Waiting;
 import io.covey.it.ledger.MessageLedger;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,12 +21,20 @@ final class SoakRun {
 
     /** Runs until the time is over or the first violation, which is then in the ledger. */
     void run() {
-        try {
-            site.start();
+        run(() -> {
+            site.startCluster();
+            site.startClients();
             awaitPublishers();
             SoakResources baseline = SoakResources.measure(site.cluster);
             site.log("baseline: " + baseline);
             runCycles(baseline);
+        });
+    }
+
+    /** Runs a scenario until its first violation, which is then in the ledger. */
+    void run(Waiting.Attempt scenario) {
+        try {
+            scenario.run();
         } catch (SoakTasks.Aborted violated) {
             site.log("aborted");
         } catch (Exception | AssertionError failure) {
@@ -41,7 +50,7 @@ final class SoakRun {
         do {
             site.clients.setPaused(false);
             for (SoakAction action : fixed ? site.options.steps : plan.nextCycle()) {
-                perform(action);
+                perform(action.toString(), () -> action.run(site));
                 if (!fixed && isTimeOver()) {
                     break;
                 }
@@ -55,9 +64,10 @@ final class SoakRun {
         return site.elapsed().toMinutes() >= site.options.minutes;
     }
 
-    private void perform(SoakAction action) throws Exception {
-        logState(action.toString());
-        action.run(site);
+    /** Runs an action, and waits until the cluster is replicated and accepts publishes. */
+    void perform(String name, Waiting.Attempt action) throws Exception {
+        logState(name);
+        action.run();
         site.cluster.awaitHealthy();
         ledger.setOutage(false);
         awaitPublishers();
@@ -72,7 +82,7 @@ final class SoakRun {
                         100 * site.cluster.diskLimitUse()));
     }
 
-    private void awaitPublishers() throws InterruptedException {
+    void awaitPublishers() throws InterruptedException {
         long now = System.nanoTime();
         for (SoakPublisher publisher : site.clients.publishers) {
             site.tasks.await(publisher.clientId + " can publish", () -> publisher.wasAcknowledgedSince(now));
@@ -80,7 +90,7 @@ final class SoakRun {
     }
 
     /** Waits for everything to arrive. Publishers pause, because new messages could hide a stall or end it. */
-    private void settle() throws Exception {
+    void settle() throws Exception {
         logState("settle");
         site.clients.setPaused(true);
         SoakClientActions.returnTogether(site);

@@ -46,7 +46,7 @@ final class SoakSite {
         this.options = options;
         random = new Random(options.seed);
         directory = NodeProcess.work();
-        List<SmallVolume> volumes = mountVolumes(cleanup);
+        List<SmallVolume> volumes = options.mountsVolumes ? mountVolumes(cleanup) : plainDirectories();
 
         Path database = Files.createTempDirectory("covey-soak-database");
         cleanup.add(() -> Authority.run(List.of("rm", "-r", database.toString())));
@@ -56,7 +56,7 @@ final class SoakSite {
         targets.createTable();
 
         if (options.distribution == null) { // another distribution may not support sources
-            clients.source = new SoakSource(directory.resolve("kafka"), ledger, cleanup);
+            clients.source = new SoakSource(Files.createTempDirectory(directory, "kafka"), ledger, cleanup);
         }
         int[] ports = LoopbackPorts.free(2);
         remote = NodeProcess.start("remote", ports[0], ports[1], remoteData, List.of());
@@ -87,6 +87,14 @@ final class SoakSite {
         return volumes;
     }
 
+    private List<SmallVolume> plainDirectories() throws IOException {
+        List<SmallVolume> volumes = new ArrayList<>();
+        for (int i = 0; i <= options.nodes; i++) {
+            volumes.add(new SmallVolume(NodeProcess.newData(SoakCluster.name(i))));
+        }
+        return volumes;
+    }
+
     private List<String> settings() throws IOException {
         List<String> settings = new ArrayList<>(targets.settings());
         settings.addAll(SoakWorkload.bridgeSettings(remotePort()));
@@ -107,8 +115,8 @@ final class SoakSite {
         return settings;
     }
 
-    /** Starts the cluster and the workload. */
-    void start() throws IOException, InterruptedException {
+    /** Starts the cluster, and draws the workload. */
+    void startCluster() throws IOException, InterruptedException {
         cluster.launch(cluster.initialNodes());
         remote.awaitReady();
         cluster.awaitHealthy();
@@ -116,6 +124,9 @@ final class SoakSite {
         cluster.configure("access.rules", "allow all");
         tasks.await("the bridge has subscribed", () -> NodeMetrics.of(remote).sum("mqtt_subscriptions") > 0);
         new SoakWorkload(this, random).draw();
+    }
+
+    void startClients() throws InterruptedException {
         // A wait counts from the previous check, so checks begin before the clients, which may take a minute to
         // connect.
         tasks.repeat("check the ledger", 500, ledger::check);
@@ -123,8 +134,11 @@ final class SoakSite {
         tasks.repeat("collect the sinks' rows", 1_000, () -> targets.collect(ledger));
     }
 
-    void killAndRestartRemote() throws IOException, InterruptedException {
+    void killRemote() throws InterruptedException {
         remote.kill();
+    }
+
+    void restartRemote() throws IOException, InterruptedException {
         remote = NodeProcess.start("remote", remote.mqttPort(), remote.managementPort(), remoteData, List.of());
         remote.awaitReady();
     }

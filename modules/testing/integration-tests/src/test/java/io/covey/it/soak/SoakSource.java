@@ -4,7 +4,6 @@ import io.covey.it.ledger.MessageLedger;
 import io.covey.it.ledger.MessageStream;
 import io.covey.it.sink.KafkaServer;
 import io.covey.it.source.SourceTopic;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -18,6 +17,8 @@ final class SoakSource {
 
     private static final int PARTITIONS = 4;
 
+    final KafkaServer kafka;
+
     private final SourceTopic topic;
     private final MessageLedger ledger;
 
@@ -26,7 +27,7 @@ final class SoakSource {
     /** Starts Kafka, which keeps running through all actions. */
     SoakSource(Path directory, MessageLedger ledger, SoakCleanup cleanup) throws Exception {
         this.ledger = ledger;
-        KafkaServer kafka = new KafkaServer(Files.createDirectories(directory));
+        kafka = new KafkaServer(directory);
         cleanup.add(kafka::close);
         topic = new SourceTopic(kafka, NAME, PARTITIONS);
         cleanup.add(topic::close);

@@ -2,6 +2,7 @@ package io.covey.it.soak;
 
 import io.covey.it.Waiting;
 import io.covey.it.ledger.MessageLedger;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -49,12 +50,24 @@ public final class SoakTasks implements AutoCloseable {
         await(() -> what, condition);
     }
 
-    /** Waits for a condition whose description is computed when the wait times out. */
+    /**
+     * Waits for a condition whose description is computed when the wait times out. A request without a response is
+     * retried, because a node may be starting or stalled.
+     */
     void await(Supplier<String> what, BooleanSupplier condition) throws InterruptedException {
         long begun = System.nanoTime();
-        while (!condition.getAsBoolean()) {
+        String lastError = "";
+        while (true) {
+            try {
+                if (condition.getAsBoolean()) {
+                    return;
+                }
+            } catch (UncheckedIOException noResponse) {
+                lastError = "; last error: " + noResponse;
+            }
             if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
-                ledger.violation("timed out after " + TIMEOUT.toSeconds() + " s waiting until " + what.get());
+                ledger.violation(
+                        "timed out after " + TIMEOUT.toSeconds() + " s waiting until " + what.get() + lastError);
             }
             sleep(200);
         }

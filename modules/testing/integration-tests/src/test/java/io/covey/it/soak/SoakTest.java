@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.it.ExternalTools;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** About three minutes of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
 @NullMarked
+@Tag("search")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SoakTest {
     private static final String STEPS = "pgbouncer,malformed-readings,bad-neighbours,greedy-tenant,prepare,"
