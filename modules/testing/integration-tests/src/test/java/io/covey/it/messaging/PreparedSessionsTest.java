@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.BesideOthers;
 import io.covey.it.Bytes;
-import io.covey.it.ClusterProcesses;
 import io.covey.it.ConnectBytes;
 import io.covey.it.CoveyCommand;
 import io.covey.it.Mqtt;
@@ -21,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @BesideOthers
 class PreparedSessionsTest {
-    private static final PreparedFleet FLEET = new PreparedFleet("device-", 100_000);
-    private static final int EVERY = 5_000;
     private static final String COMMANDS = "cmd/${clientid}/#";
 
     private static Wire send(NodeProcess node, String clientId, ConnectBytes connect) throws IOException {
@@ -63,67 +59,6 @@ class PreparedSessionsTest {
 
     private static JsonObject explain(NodeProcess node, String query) {
         return new JsonObject(node.get("/api/v1/explain?" + query));
-    }
-
-    private static void receiveCommands(NodeProcess node) throws IOException {
-        for (int i = 0; i < FLEET.size(); i += EVERY) {
-            try (Wire device = connect(node, FLEET.clientId(i), resuming(FLEET.clientId(i)))) {
-                device.receive(FLEET.topic(i), "first");
-                device.receive(FLEET.topic(i), "second");
-                device.quiet();
-            }
-        }
-    }
-
-    @Test
-    void aFleetSurvivesAKilledNodeAndARestoreToAnotherPartitionCount(@TempDir Path directory) throws Exception {
-        String backup = directory.resolve("backup").toString();
-        try (ClusterProcesses cluster = ClusterProcesses.start(3)) {
-            cluster.awaitCopied();
-            NodeProcess node = cluster.node(0);
-            CompletableFuture<Integer> created = CompletableFuture.supplyAsync(() -> FLEET.prepare(node));
-            Waiting.until("the import has begun", () -> node.get("/api/v1/sessions/device-0")
-                    .contains("\"prepared\""));
-            assertThat(node.post("/api/v1/sessions/import", "{\"file\": \"x\"}"))
-                    .contains("importing another file");
-            cluster.node(2).kill();
-            assertThat(created.get()).isEqualTo(FLEET.size());
-            try (Wire backend = connect(cluster.node(1), "backend", new ConnectBytes(Mqtt.V5, "backend"))) {
-                for (int i = 0; i < FLEET.size(); i += EVERY) {
-                    backend.publish(FLEET.topic(i), "first", 1).publish(FLEET.topic(i), "second", 1);
-                }
-            }
-            covey(0, node, "backup", "--to", backup);
-            receiveCommands(node);
-        }
-        Path data = NodeProcess.newData("prepared-restored");
-        CoveyCommand.run(
-                0,
-                "",
-                List.of(
-                        "restore",
-                        "--from",
-                        backup,
-                        "--data",
-                        data.toString(),
-                        "--node",
-                        "restored",
-                        "--partitions",
-                        "47"));
-        int[] ports = LoopbackPorts.free(2);
-        NodeProcess restored =
-                NodeProcess.start("restored", ports[0], ports[1], data, List.of("cluster.partitions=47"));
-        try {
-            restored.awaitReady();
-            assertThat(FLEET.prepare(restored)).isZero();
-            assertThat(explain(restored, "client=device-0")
-                            .getJsonObject("verdict")
-                            .getString("text"))
-                    .contains("has never had a connection. Queued messages: 2");
-            receiveCommands(restored);
-        } finally {
-            restored.kill();
-        }
     }
 
     @Test

@@ -13,6 +13,13 @@ import java.util.jar.JarOutputStream;
 public final class PluginJar {
     private PluginJar() {}
 
+    /** Packages {@link JournalPlugin} with a checksum that depends on the build, and returns the setting that loads it. */
+    public static String installJournal(Path directory, String build) throws IOException {
+        Path home = Files.createDirectory(directory.resolve(build));
+        write(home.resolve("journal.jar"), JournalPlugin.class, build);
+        return "plugins.journal.directory=" + home;
+    }
+
     /** Writes the jar. Jars with different comments have different checksums. */
     public static void write(Path file, Class<? extends Plugin> plugin, String comment) throws IOException {
         String entry = plugin.getName().replace('.', '/') + ".class";

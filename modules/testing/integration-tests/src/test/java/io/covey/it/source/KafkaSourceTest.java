@@ -1,10 +1,8 @@
 package io.covey.it.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.BesideOthers;
-import io.covey.it.ClusterProcesses;
 import io.covey.it.ConnectBytes;
 import io.covey.it.CoveyCommand;
 import io.covey.it.DashboardBrowser;
@@ -22,16 +20,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -41,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * be the next to arrive, which proves that nothing before it was duplicated [exactly once, message ordering].
  */
 @NullMarked
+@Tag("integrations")
 @BesideOthers
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -60,7 +56,6 @@ class KafkaSourceTest {
     private static final int MESSAGE_EXPIRY = 0x02;
     private static final int RESPONSE_TOPIC = 0x08;
     private static final int USER_PROPERTY = 0x26;
-    private static final int DEVICES = 20;
 
     private static KafkaServer kafka;
     private static NodeProcess node;
@@ -489,69 +484,6 @@ class KafkaSourceTest {
         after.post("/api/v1/sources/restored/resume");
         device.receive("restored/a", "after the backup");
         device.receive("restored/a", "during the outage");
-    }
-
-    @Test
-    void rebalancesAndAKilledNodeQueueEachRecordOnceAndInOrder() throws Exception {
-        SourceTopic topic = topic("killed", 6);
-        ClusterProcesses cluster = ClusterProcesses.start(3, topic.settings());
-        opened.add(cluster);
-        for (int i = 0; i < DEVICES; i++) {
-            device(cluster.node(0), "device-" + i).subscribe("killed/" + i, 1).disconnect();
-        }
-        int rounds = produceUntil(topic, 0, () -> readers(cluster.node(0), topic) == 3);
-
-        cluster.node(0).post("/api/v1/sources/killed/pause");
-        rounds = produceUntil(topic, rounds, () -> readers(cluster.node(0), topic) == 0);
-        cluster.node(0).post("/api/v1/sources/killed/resume");
-        rounds = produceUntil(topic, rounds, () -> readers(cluster.node(0), topic) == 3);
-        cluster.node(1).kill();
-        rounds = produceUntil(topic, rounds, () -> true);
-
-        for (int i = 0; i < DEVICES; i++) {
-            topic.send("" + i, "last");
-        }
-        Waiting.untilDone("the survivors have read everything", () -> {
-            assertThat(readers(cluster.node(0), topic)).isEqualTo(2);
-            assertThat(status(cluster.node(0), topic).getLong("lag")).isZero();
-        });
-        for (int i = 0; i < DEVICES; i++) {
-            Wire device = device(cluster.node(2), "device-" + i);
-            for (int round = 0; round < rounds; round++) {
-                device.receive("killed/" + i, "" + round);
-            }
-            device.receive("killed/" + i, "last");
-        }
-    }
-
-    /** Returns the number of nodes that read, or -1 while only some partitions have a reader. */
-    private static long readers(NodeProcess asked, SourceTopic topic) {
-        List<Optional<String>> nodes = status(asked, topic).getJsonArray("partitions").stream()
-                .map(partition -> Optional.ofNullable(((JsonObject) partition).getString("node")))
-                .distinct()
-                .toList();
-        return nodes.size() > 1 && nodes.contains(Optional.empty())
-                ? -1
-                : nodes.stream().flatMap(Optional::stream).count();
-    }
-
-    /** Produces a few records per device until the condition holds, and some just before it returns. */
-    private static int produceUntil(SourceTopic topic, int first, BooleanSupplier condition)
-            throws InterruptedException {
-        AtomicInteger round = new AtomicInteger(first);
-        Waiting.atMost(Duration.ofSeconds(Waiting.PATIENCE_SECONDS))
-                .pollInterval(Duration.ofMillis(250))
-                .until(() -> {
-                    boolean done = condition.getAsBoolean();
-                    for (int i = 0; i < 2 * DEVICES; i++) {
-                        byte[] value =
-                                Integer.toString(round.get() + i / DEVICES).getBytes(UTF_8);
-                        var unused = topic.sendLater("" + i % DEVICES, value);
-                    }
-                    round.addAndGet(2);
-                    return done;
-                });
-        return round.get();
     }
 
     @Test

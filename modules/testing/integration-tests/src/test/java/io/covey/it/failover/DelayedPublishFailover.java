@@ -1,10 +1,8 @@
-package io.covey.it.messaging;
+package io.covey.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.it.BesideOthers;
 import io.covey.it.Bytes;
-import io.covey.it.ClusterProcesses;
 import io.covey.it.CoveyCommand;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeProcess;
@@ -18,52 +16,61 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.jspecify.annotations.Nullable;
 
-/** Delayed messages obey the ACL, can be listed and cancelled, and survive SIGKILL of the node that accepted them. */
+/** Delayed messages obey the ACL, can be listed and cancelled, and survive the kill of the node that accepted them. */
 @NullMarked
-@Timeout(180)
-@BesideOthers
-class DelayedPublishKilledTest {
+final class DelayedPublishFailover implements FailoverCheck {
     private static final String PATH = "/api/v1/delayed";
     private static final int NOT_AUTHORIZED = 0x87;
     private static final int PUBLISHERS = 12;
 
-    @Test
-    void delayedMessagesSurviveTheLossOfANode(@TempDir Path directory)
-            throws Exception { // [durable before ack, exactly once]
-        List<String> acl = List.of("access.rules=deny publish secret/#\nallow all");
-        try (ClusterProcesses cluster = ClusterProcesses.start(3, acl);
-                Probe doomed = cluster.probe(0, Mqtt.V5);
-                Probe surviving = cluster.probe(1, Mqtt.V5)) {
-            Wire planner = doomed.accepted(doomed.connect("planner").persistent());
-            int id = planner.nextId();
-            planner.send(planner.make.publish("$delayed/1/secret/x", "denied", 1, id));
-            assertThat(planner.next(Packet.PUBACK, id).code()).isEqualTo(NOT_AUTHORIZED);
-            for (String topic : List.of("later/1", "later/2", "later/3")) {
-                planner.publish("$delayed/3600/" + topic, "x", 1);
-            }
-            Wire reader =
-                    surviving.accepted(surviving.connect("reader").persistent()).subscribe("soon", 2);
-            List<Wire> publishers = new ArrayList<>();
-            List<String> sent = new ArrayList<>();
-            for (int i = 0; i < PUBLISHERS; i++) { // their buckets are spread over all nodes
-                publishers.add(doomed.client("p" + i));
-                sent.add("m" + i);
-            }
-            for (int i = 0; i < PUBLISHERS; i++) {
-                publishers.get(i).publish("$delayed/3/soon", sent.get(i), 2);
-            }
+    private final FailoverSite site;
+    private final Path backup;
+    private final List<String> sent = new ArrayList<>();
+    private @Nullable Wire subscriber;
 
-            cluster.node(0).kill();
+    DelayedPublishFailover(FailoverSite site, Path backup) {
+        this.site = site;
+        this.backup = backup;
+    }
 
-            assertThat(receive(reader)).containsExactlyInAnyOrderElementsOf(sent);
-            assertListedAndCancelled(cluster.node(2), directory.resolve("backup"));
-            reader.quiet();
+    @Override
+    public void prepare() throws Exception {
+        site.configure("access.rules", List.of("access.rules=deny publish secret/#\nallow all"));
+    }
+
+    @Override
+    public void beforeKill(int victim) throws Exception {
+        Probe doomed = site.keep(site.cluster.probe(victim, Mqtt.V5));
+        Probe surviving = site.keep(site.cluster.probe((victim + 1) % site.cluster.size(), Mqtt.V5));
+        Wire planner = doomed.accepted(doomed.connect("planner").persistent());
+        int id = planner.nextId();
+        planner.send(planner.make.publish("$delayed/1/secret/x", "denied", 1, id));
+        assertThat(planner.next(Packet.PUBACK, id).code()).isEqualTo(NOT_AUTHORIZED);
+        for (String topic : List.of("later/1", "later/2", "later/3")) {
+            planner.publish("$delayed/3600/" + topic, "x", 1);
         }
+        subscriber =
+                surviving.accepted(surviving.connect("reader").persistent()).subscribe("soon", 2);
+        List<Wire> publishers = new ArrayList<>();
+        for (int i = 0; i < PUBLISHERS; i++) { // their buckets are spread over all nodes
+            publishers.add(doomed.client("p" + i));
+            sent.add("m" + i);
+        }
+        for (int i = 0; i < PUBLISHERS; i++) {
+            publishers.get(i).publish("$delayed/3/soon", sent.get(i), 2);
+        }
+    }
+
+    @Override
+    public void afterKill(int victim) throws Exception {
+        Wire reader = Objects.requireNonNull(subscriber);
+        assertThat(receive(reader)).containsExactlyInAnyOrderElementsOf(sent);
+        assertListedAndCancelled(site.node(victim + 2), backup);
+        reader.quiet();
     }
 
     private static List<String> receive(Wire reader) throws IOException {
