@@ -116,7 +116,7 @@ class PrometheusTest {
                 "covey_sink_missing", // MissingSinksTest
                 "covey_cluster_size", // only in a StatefulSet; scripts/kubernetes-test
                 "covey_cluster_size_wanted",
-                "covey_plugin_info", // PluginClusterTest
+                "covey_plugin_info", // PluginFailover
                 "covey_plugin_failures_total",
                 "covey_plugin_stuck_calls",
                 "covey_plugin_slow_function_calls_total",

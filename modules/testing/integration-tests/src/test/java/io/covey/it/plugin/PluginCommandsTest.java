@@ -23,7 +23,7 @@ class PluginCommandsTest {
     @Test
     void commandsLoadPluginsWithoutANode() throws Exception {
         String plugin = PluginJar.installJournal(directory, "first");
-        assertThat(CoveyCommand.run(
+        assertThat(CoveyCommand.runAsProcess(
                         0,
                         "",
                         List.of(
@@ -38,9 +38,9 @@ class PluginCommandsTest {
                                 "--payload",
                                 "a")))
                 .contains("{\"p\":\"a\"}");
-        assertThat(CoveyCommand.run(0, "", List.of("check", "--start-plugins", "--set", plugin)))
+        assertThat(CoveyCommand.runAsProcess(0, "", List.of("check", "--start-plugins", "--set", plugin)))
                 .contains("plugin started", "its authenticator is not used");
-        assertThat(CoveyCommand.run(2, "", List.of("check", "--set", plugin + "-missing")))
+        assertThat(CoveyCommand.runAsProcess(2, "", List.of("check", "--set", plugin + "-missing")))
                 .contains("an existing directory")
                 .hasLineCount(1);
     }

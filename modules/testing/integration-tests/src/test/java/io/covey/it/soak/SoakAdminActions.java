@@ -87,7 +87,7 @@ final class SoakAdminActions {
         String url = "http://127.0.0.1:" + site.cluster.node(site.drawNode()).managementPort();
         List<BitSet> checkpoint = site.ledger.checkpoint();
         site.log("  "
-                + CoveyCommand.run(0, "", List.of("backup", "--management", url, "--to", file.toString()))
+                + CoveyCommand.runAsProcess(0, "", List.of("backup", "--management", url, "--to", file.toString()))
                         .strip());
 
         site.ledger.setOutage(true);
@@ -109,7 +109,7 @@ final class SoakAdminActions {
 
     private static void restore(SoakSite site, Path file) throws IOException, InterruptedException {
         ClusterProcesses processes = site.cluster.processes();
-        CoveyCommand.run(
+        CoveyCommand.runAsProcess(
                 0,
                 "",
                 List.of(
