@@ -99,6 +99,13 @@ class DashboardTest {
         assertThat(browser.foreignRequests()).isEmpty();
     }
 
+    /** Stops polling a client that is about to vanish. Its 404 would show in the console that a later test checks. */
+    private static void leaveClientPage() {
+        browser.go("overview");
+        browser.driver.navigate().refresh();
+        browser.settled();
+    }
+
     private static MqttClient client(String clientId) throws MqttException {
         return new MqttClient(node.uri(), clientId, new MemoryPersistence());
     }
@@ -201,6 +208,7 @@ class DashboardTest {
             browser.awaitText("the rule of sink hot has no output for it");
             browser.awaitText("the rule of sink hot failed: invalid_json");
             browser.awaitText("queued and replicated for sink hot");
+            leaveClientPage();
             oven.disconnect();
         }
     }
@@ -248,6 +256,7 @@ class DashboardTest {
             browser.type("Payload to validate", "{}");
             browser.named("Diagnose").click();
             browser.awaitText("The validation lamp rejects this payload: the condition is not met.");
+            leaveClientPage();
             lamp.disconnect();
         }
     }
