@@ -807,6 +807,7 @@
         <test.tags>any()|none()</test.tags>
         <covey.timing>true</covey.timing>
         <concurrent.tags>beside-others &amp; !timed</concurrent.tags>
+        <cluster.forks>1</cluster.forks>
         <covey.sim.seeds>250</covey.sim.seeds>
       </properties>
     </profile>

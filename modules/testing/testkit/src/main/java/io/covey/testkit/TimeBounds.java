@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Records wall-clock measurements with their bounds. A busy machine can exceed any bound, so they are asserted only
- * with {@code -Dcovey.timing=true}, which the build sets where a test runs alone. A test fails after it has finished, so
+ * with {@code -Dcovey.timing=true}, which the suite {@code timing} and {@code -Pfull} set. A test fails after it has finished, so
  * that a missed bound cannot hide a loss.
  */
 public final class TimeBounds implements BeforeEachCallback, AfterEachCallback {
