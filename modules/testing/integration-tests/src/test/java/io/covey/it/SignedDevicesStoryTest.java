@@ -135,6 +135,9 @@ class SignedDevicesStoryTest {
         options.setAutomaticReconnect(true);
         options.setMqttVersion(MqttConnectOptions.MQTT_VERSION_3_1_1);
         options.setConnectionTimeout(5_000);
+        // A blocking publish can return before Paho's callback thread frees its slot, of which there are ten by
+        // default.
+        options.setMaxInflight(1_000);
         MqttClient client = new MqttClient("tcp://127.0.0.1:" + ports[0], clientId, new MemoryPersistence());
         client.setTimeToWait(30_000);
         client.setCallback(inbox);
