@@ -50,7 +50,7 @@ class DnsJoinTest {
                 nodes.add(start(node, List.of()));
             }
             for (NodeProcess node : nodes) {
-                Waiting.until("it says what it waits for", () -> node.get("/health/started")
+                Waiting.untilDone("it says what it waits for", () -> assertThat(node.get("/health/started"))
                         .contains("resolving the other nodes"));
                 assertThat(node.get("/health/live")).contains("\"live\" : true");
                 assertThat(node.get("/health/ready")).contains("\"ready\" : false");
