@@ -138,7 +138,7 @@ class ContainerFaultsTest {
             traffic.mark();
             cluster.cut(2);
             long cutNanos = System.nanoTime();
-            Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"));
+            Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"), CUT_GAP_MILLIS_MAX);
             TimeUnit.MILLISECONDS.sleep(LEASE_MILLIS);
             List<Integer> counts = acknowledged(faithful);
             refuses(2);

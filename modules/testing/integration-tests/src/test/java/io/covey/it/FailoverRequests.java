@@ -10,17 +10,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures the requests that must wait for a stalled or isolated node. */
 final class FailoverRequests {
-    /** Promised in docs/concepts/guarantees.md. */
-    private static final long SUBACK_MILLIS_MAX = 12_000;
 
     private FailoverRequests() {}
 
     /** Subscribes in the background, so that the wait does not delay the caller's other measurements. */
-    static Future<Wire> subscribe(Wire client, String filter) {
+    static Future<Wire> subscribe(Wire client, String filter, long boundMillis) {
         FutureTask<Wire> subscribed = new FutureTask<>(() -> {
             long start = System.nanoTime();
             client.subscribe(filter, 1);
-            TimeBounds.check("SUBACK", millisSince(start), SUBACK_MILLIS_MAX);
+            TimeBounds.check("SUBACK", millisSince(start), boundMillis);
             return client;
         });
         new Thread(subscribed, "subscribe").start();

@@ -29,6 +29,9 @@ class NodeFrozenTest {
     private static final long HEAL_MILLIS_MAX = 30_000;
     private static final int LATER = 20;
 
+    /** The heartbeat timeout of 12 s, a second until it is next checked, and a second for the removal. */
+    private static final long SUBACK_MILLIS_MAX = 14_000;
+
     /** The lease of five seconds has run out when the node thaws after five, since the last request for it was sent before the freeze. */
     @ParameterizedTest
     @ValueSource(ints = {5, 30})
@@ -53,7 +56,7 @@ class NodeFrozenTest {
                 cluster.node(FROZEN).freeze();
                 long thawNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
                 traffic.mark();
-                Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"));
+                Future<Wire> subscribed = FailoverRequests.subscribe(subscriber, there.topic("new"), SUBACK_MILLIS_MAX);
                 List<Integer> counts =
                         stuck.stream().map(NumberedPublisher::acknowledgedCount).toList();
                 stuck.forEach(NumberedPublisher::resume);
