@@ -49,9 +49,9 @@ class DashboardOverviewTest {
             Waiting.until("the last node has no quorum", () -> !survivor.isReady());
             survivor.terminate();
             cluster.launch(0);
-            Waiting.until(
+            Waiting.untilDone(
                     "the history is loaded",
-                    () -> cluster.node(0).get("/api/v1/history").contains("node3"));
+                    () -> assertThat(cluster.node(0).get("/api/v1/history")).contains("node3"));
             assertThat(withHistory(cluster.node(0))).containsExactly("node1", "node2", "node3");
         }
     }
