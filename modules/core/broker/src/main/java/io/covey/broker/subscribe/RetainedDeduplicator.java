@@ -23,10 +23,16 @@ final class RetainedDeduplicator {
     private static final int MESSAGES_MAX = 1_024;
 
     /**
-     * The longest that a live message may be in flight; an older one found by a read will not arrive again. A stalled
-     * node delays messages for the 12 s until it is expelled, plus some seconds for its buckets to fail over.
+     * The longest that one fault keeps a live message in flight. A stalled node
+     * delays messages for the 12 s until it is expelled, plus some seconds for its buckets to fail over.
      */
-    static final int IN_FLIGHT_MILLIS = 20_000;
+    private static final int IN_FLIGHT_MILLIS = 20_000;
+
+    /** Overlapping faults delay a message for longer. One that is older than this when it is read may arrive twice. */
+    static final int DELAYED_MILLIS = 60_000;
+
+    /** The additional capacity for messages older than {@link #IN_FLIGHT_MILLIS}, so that they displace no recent ones. */
+    private static final int DELAYED_MESSAGES_MAX = 256;
 
     private final Receiver connection;
     private final ShardClock clock;
@@ -151,8 +157,7 @@ final class RetainedDeduplicator {
 
     private @Nullable FoundMessage note(Message message, Subscription subscription) {
         FoundMessage now = found(message);
-        boolean isOld = clock.lastMillis() - message.publishedAtMillis() > IN_FLIGHT_MILLIS;
-        if ((now == null && (isOld || foundCount >= MESSAGES_MAX)) || isOneOfSeveralCopies(message, subscription)) {
+        if ((now == null && foundCount >= capacityFor(message)) || isOneOfSeveralCopies(message, subscription)) {
             return null;
         }
         if (now == null) {
@@ -166,6 +171,14 @@ final class RetainedDeduplicator {
         wheel.clear(timer);
         wheel.atLatest(timer, clock.lastMillis() + IN_FLIGHT_MILLIS);
         return now;
+    }
+
+    private int capacityFor(Message message) {
+        long ageMillis = clock.lastMillis() - message.publishedAtMillis();
+        if (ageMillis <= IN_FLIGHT_MILLIS) {
+            return MESSAGES_MAX + DELAYED_MESSAGES_MAX;
+        }
+        return ageMillis <= DELAYED_MILLIS ? DELAYED_MESSAGES_MAX : 0;
     }
 
     /**

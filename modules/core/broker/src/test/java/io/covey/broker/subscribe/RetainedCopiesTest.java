@@ -134,7 +134,7 @@ class RetainedCopiesTest {
         for (int i = 1; i <= 15; i++) {
             client.subscribe("a", QoS.AT_LEAST_ONCE);
             client.unsubscribe("a");
-            pass(RetainedDeduplicator.IN_FLIGHT_MILLIS / 10);
+            pass(RetainedDeduplicator.DELAYED_MILLIS / 10);
             assertThat(client.payloads()).hasSize(i);
         }
     }
@@ -174,6 +174,23 @@ class RetainedCopiesTest {
 
         assertThat(client.payloads()).containsExactly("v", "v");
         assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
+    }
+
+    @Test
+    void aMessageThatSeveralFaultsHaveDelayedComesOnce() {
+        TestClient neighbour = neighbour();
+        TestClient publisher = node.client().connect("publisher", true, 0);
+        TestClient client = other.client().connect("c", true, 0);
+        cluster.linkMicros = 50_000_000;
+        publisher.publish("a/b", "v", QoS.AT_LEAST_ONCE, true);
+        pass(49_000);
+
+        client.subscribe("a/b", QoS.AT_MOST_ONCE);
+        assertThat(neighbour.payloads()).isEmpty();
+        pass(2_000);
+
+        assertThat(neighbour.payloads()).containsExactly("v");
+        assertThat(client.payloads()).containsExactly("v");
     }
 
     @Test
