@@ -176,6 +176,7 @@ public final class Bucket {
     private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active, int formatAfter) {
         BucketLimits base = active == null ? limits : active;
         base = formatAfter < FormatVersion.MEMORY_SHARES ? base.withExhaustedShares(0) : base;
+        base = formatAfter < FormatVersion.BROADCAST_LOGS ? base.withAudienceMin(BucketLimits.AUDIENCE_MIN) : base;
         if (base.queueOverflow() == QueueOverflow.REFUSE && enforcesLimits(batch)) {
             base = base.forTrimming();
         }

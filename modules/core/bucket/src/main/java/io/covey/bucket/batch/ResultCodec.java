@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializes results as a tag followed by the fields in order. A tag is never reused for another result. */
 public final class ResultCodec {
+    /** Takes the place of the {@link QuotaReason} if broadcast logs have stored the message. */
+    private static final int LOGGED = 0x80;
+
     // The flags of a SessionOpened and a SessionDescribed.
     private static final int SESSION_PRESENT = 1;
     private static final int WITH_PARKED = 2;
@@ -189,13 +192,21 @@ public final class ResultCodec {
     private static ByteWriter writeAppended(ByteWriter out, Result.Appended appended) {
         ListCodec.write(appended.recipients(), ResultCodec::writeRecipient, out);
         out.varInt(appended.matched()).varInt(appended.dropped());
+        if (appended.logged() > 0) {
+            return out.u8(LOGGED).varInt(appended.logged());
+        }
         QuotaReason.write(appended.refused(), out);
         return out;
     }
 
     private static Result.Appended readAppended(ByteReader in) {
-        return new Result.Appended(
-                ListCodec.read(in, ResultCodec::readRecipient), in.varInt(), in.varInt(), QuotaReason.read(in));
+        List<Result.Recipient> recipients = ListCodec.read(in, ResultCodec::readRecipient);
+        int matched = in.varInt();
+        int dropped = in.varInt();
+        int outcome = in.u8();
+        return outcome == LOGGED
+                ? new Result.Appended(recipients, matched, dropped, null, in.varInt())
+                : new Result.Appended(recipients, matched, dropped, QuotaReason.of(outcome));
     }
 
     private static ByteWriter writeDispatched(ByteWriter out, Result.Dispatched handed) {

@@ -262,9 +262,15 @@ public sealed interface Result {
      * @param dropped the number of messages dropped from full queues, whether this message or older ones
      * @param refused the quota that rejected the message, in which case the publisher gets 0x97; null if it was
      *     accepted
+     * @param logged how many of {@code matched} got the message through a broadcast log, at no cost per session
      */
-    record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused)
+    record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused, int logged)
             implements Result {
+        /** Creates the result of a message that no broadcast log has stored. */
+        public Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused) {
+            this(recipients, matched, dropped, refused, 0);
+        }
+
         @Override
         public ResultType type() {
             return ResultType.APPENDED;

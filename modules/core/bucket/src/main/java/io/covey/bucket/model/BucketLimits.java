@@ -18,6 +18,7 @@ import io.covey.protocol.ByteWriter;
  * @param prefetchMin the minimum number of messages that a connection prefetches beyond its Receive Maximum, so that
  *     it can send the next message as soon as the client acknowledges one
  * @param exhaustedShares the bits of each {@link MemoryShare} that must not grow
+ * @param audienceMin the number of subscriptions to a filter from which its offline sessions share a broadcast log
  */
 public record BucketLimits(
         int queueMessagesMax,
@@ -28,7 +29,11 @@ public record BucketLimits(
         int retainedMessagesMax,
         long retainedBytesMax,
         int prefetchMin,
-        int exhaustedShares) {
+        int exhaustedShares,
+        int audienceMin) {
+    /** The default {@link #audienceMin}. A log has the fixed size of about this many queue entries. */
+    public static final int AUDIENCE_MIN = 16;
+
     /** The defaults: 100,000 messages and 64 MiB per session, 64 MiB per bucket, and a prefetch of 128 messages. */
     public static final BucketLimits DEFAULT = builder().build();
 
@@ -44,6 +49,9 @@ public record BucketLimits(
     /** The position of {@link #exhaustedShares} in the byte of the overflow policy. */
     private static final int SHARES_SHIFT = 4;
 
+    /** The bit in the byte of the overflow policy that announces an {@link #audienceMin} other than the default. */
+    private static final int WITH_AUDIENCE_MIN = 8;
+
     /**
      * Creates limits that drop the newest message of a full queue, and allow unlimited sessions and retained messages.
      */
@@ -57,7 +65,8 @@ public record BucketLimits(
                 Integer.MAX_VALUE,
                 Long.MAX_VALUE,
                 prefetchMin,
-                0);
+                0,
+                AUDIENCE_MIN);
     }
 
     /** Returns a copy with the given overflow policy. */
@@ -92,7 +101,8 @@ public record BucketLimits(
                 retainedMessagesMax,
                 retainedBytesMax,
                 prefetchMin,
-                exhaustedShares);
+                exhaustedShares,
+                audienceMin);
     }
 
     /** Returns a copy with the given limits for sessions and retained messages. */
@@ -106,7 +116,8 @@ public record BucketLimits(
                 retainedMessages,
                 retainedBytes,
                 prefetchMin,
-                exhaustedShares);
+                exhaustedShares,
+                audienceMin);
     }
 
     /** Returns these limits with the given {@link #exhaustedShares}. */
@@ -122,7 +133,25 @@ public record BucketLimits(
                         retainedMessagesMax,
                         retainedBytesMax,
                         prefetchMin,
-                        bits);
+                        bits,
+                        audienceMin);
+    }
+
+    /** Returns these limits with the given {@link #audienceMin}. */
+    public BucketLimits withAudienceMin(int subscriptions) {
+        return subscriptions == audienceMin
+                ? this
+                : new BucketLimits(
+                        queueMessagesMax,
+                        queueBytesMax,
+                        queueOverflow,
+                        bucketBytesMax,
+                        sessionsMax,
+                        retainedMessagesMax,
+                        retainedBytesMax,
+                        prefetchMin,
+                        exhaustedShares,
+                        subscriptions);
     }
 
     public boolean isExhausted(MemoryShare share) {
@@ -140,7 +169,8 @@ public record BucketLimits(
                 retainedMessagesMax,
                 retainedBytesMax,
                 prefetchMin,
-                exhaustedShares);
+                exhaustedShares,
+                audienceMin);
     }
 
     /** Returns these limits raised by what the administrative records use, so that clients keep their full quotas. */
@@ -168,9 +198,14 @@ public record BucketLimits(
     public void write(ByteWriter out) {
         out.varInt(queueMessagesMax)
                 .varLong(queueBytesMax)
-                .u8(queueOverflow.ordinal() | exhaustedShares << SHARES_SHIFT);
+                .u8(queueOverflow.ordinal()
+                        | (audienceMin == AUDIENCE_MIN ? 0 : WITH_AUDIENCE_MIN)
+                        | exhaustedShares << SHARES_SHIFT);
         out.varLong(bucketBytesMax).varInt(sessionsMax).varInt(retainedMessagesMax);
         out.varLong(retainedBytesMax).varInt(prefetchMin);
+        if (audienceMin != AUDIENCE_MIN) {
+            out.varInt(audienceMin);
+        }
     }
 
     public static BucketLimits read(ByteReader in) {
@@ -180,13 +215,14 @@ public record BucketLimits(
         return new BucketLimits(
                 messagesMax,
                 bytesMax,
-                QueueOverflow.of(bits & (1 << SHARES_SHIFT) - 1),
+                QueueOverflow.of(bits & WITH_AUDIENCE_MIN - 1),
                 in.varLong(),
                 in.varInt(),
                 in.varInt(),
                 in.varLong(),
                 in.varInt(),
-                bits >>> SHARES_SHIFT);
+                bits >>> SHARES_SHIFT,
+                (bits & WITH_AUDIENCE_MIN) == 0 ? AUDIENCE_MIN : in.varInt());
     }
 
     /** Returns a builder with the values of {@link #DEFAULT}. */
@@ -257,7 +293,8 @@ public record BucketLimits(
                     retainedMessagesMax,
                     retainedBytesMax,
                     prefetchMin,
-                    0);
+                    0,
+                    AUDIENCE_MIN);
         }
     }
 }

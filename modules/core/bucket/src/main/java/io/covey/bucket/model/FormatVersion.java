@@ -81,8 +81,17 @@ public final class FormatVersion {
     /** A session can be created before its client's first connection. */
     public static final int PREPARED_SESSIONS = 12;
 
+    /** A message for many offline sessions is stored once, in a log in which each of them has a position. */
+    public static final int BROADCAST_LOGS = 13;
+
+    /** A spill moves a slice of the queues to disk, and never increases the bucket's size. */
+    public static final int SLICED_SPILLS = 13;
+
+    /** A Tick publishes due wills before it expires other sessions and messages. */
+    public static final int WILLS_FIRST = 13;
+
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     private FormatVersion() {}
 }

@@ -38,7 +38,11 @@ public enum QuotaReason {
     }
 
     public static @Nullable QuotaReason read(ByteReader in) {
-        int written = in.u8();
+        return of(in.u8());
+    }
+
+    /** Returns the reason for the byte that {@link #write} has written. */
+    public static @Nullable QuotaReason of(int written) {
         return written == 0 ? null : ALL[written - 1];
     }
 }
