@@ -166,4 +166,29 @@ public final class TopicFilters {
     private static boolean isWildcard(char c) {
         return c == '+' || c == '#';
     }
+
+    /** Returns whether some topic matches both filters. */
+    public static boolean overlap(String one, String other) {
+        String[] first = one.split("/", -1);
+        String[] second = other.split("/", -1);
+        if (excludes(first[0], second[0]) || excludes(second[0], first[0])) {
+            return false;
+        }
+        for (int i = 0; i < Math.max(first.length, second.length); i++) {
+            String a = i < first.length ? first[i] : null;
+            String b = i < second.length ? second[i] : null;
+            if ("#".equals(a) || "#".equals(b)) {
+                return true;
+            }
+            if (a == null || b == null || !(a.equals("+") || b.equals("+") || a.equals(b))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the first level of a filter is a wildcard that does not match the other first level. */
+    public static boolean excludes(String firstLevel, String otherFirstLevel) {
+        return hasWildcard(firstLevel) && otherFirstLevel.startsWith("$"); // [MQTT-4.7.2-1]
+    }
 }

@@ -36,11 +36,13 @@ record SubscriptionPlan(List<Planned> subscriptions, List<String> covered) {
         for (String filter : needed) {
             // Overlapping filters get equal QoS, because only the first copy of a message is kept.
             QoS qos = rules.stream()
-                    .filter(rule -> !rejected.contains(rule.remoteFilter()) && overlap(filter, rule.remoteFilter()))
+                    .filter(rule -> !rejected.contains(rule.remoteFilter())
+                            && TopicFilters.overlap(filter, rule.remoteFilter()))
                     .map(TopicRule::qos)
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            boolean overlaps = needed.stream().anyMatch(other -> !other.equals(filter) && overlap(other, filter));
+            boolean overlaps =
+                    needed.stream().anyMatch(other -> !other.equals(filter) && TopicFilters.overlap(other, filter));
             planned.add(new Planned(filter, qos, overlaps));
         }
         return new SubscriptionPlan(planned, byCovered.getOrDefault(true, List.of()));
@@ -50,7 +52,7 @@ record SubscriptionPlan(List<Planned> subscriptions, List<String> covered) {
     static boolean covers(String wide, String narrow) {
         String[] outer = wide.split("/", -1);
         String[] inner = (narrow.equals("#") ? "+/#" : narrow).split("/", -1); // every topic has a first level
-        if (excludes(outer[0], inner[0])) {
+        if (TopicFilters.excludes(outer[0], inner[0])) {
             return false;
         }
         for (int i = 0; i < outer.length; i++) {
@@ -62,29 +64,5 @@ record SubscriptionPlan(List<Planned> subscriptions, List<String> covered) {
             }
         }
         return outer.length == inner.length;
-    }
-
-    /** Returns whether some topic matches both filters. */
-    static boolean overlap(String one, String other) {
-        String[] first = one.split("/", -1);
-        String[] second = other.split("/", -1);
-        if (excludes(first[0], second[0]) || excludes(second[0], first[0])) {
-            return false;
-        }
-        for (int i = 0; i < Math.max(first.length, second.length); i++) {
-            String a = i < first.length ? first[i] : null;
-            String b = i < second.length ? second[i] : null;
-            if ("#".equals(a) || "#".equals(b)) {
-                return true;
-            }
-            if (a == null || b == null || !(a.equals("+") || b.equals("+") || a.equals(b))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean excludes(String firstLevel, String otherFirstLevel) {
-        return TopicFilters.hasWildcard(firstLevel) && otherFirstLevel.startsWith("$"); // [MQTT-4.7.2-1]
     }
 }

@@ -110,7 +110,7 @@ class RemoteSubscriptionsTest {
                 long common = ofOther.stream()
                         .filter(topic -> TopicFilters.matches(one, topic))
                         .count();
-                assertThat(SubscriptionPlan.overlap(one, other))
+                assertThat(TopicFilters.overlap(one, other))
                         .as(one + " overlaps " + other)
                         .isEqualTo(common > 0);
                 assertThat(SubscriptionPlan.covers(one, other))
