@@ -14,7 +14,16 @@ import java.util.TreeMap;
 public final class ChunkRanges {
     private static final long[] NONE = {};
 
-    /** Per run: the start and end of each range, in ascending order. An array is replaced, never modified. */
+    /** A spill numbers its runs consecutively. Blocks of this many share an array, so that a run takes 16 bytes. */
+    private static final int BLOCK_RUNS = 64;
+
+    private static final int POSITION_BITS = 56;
+    private static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
+
+    /**
+     * Per block: the start and end of each range, in ascending order, with the run's index in the highest byte. An
+     * array is replaced, never modified.
+     */
     private final SortedMap<RunId, long[]> runs;
 
     public ChunkRanges() {
@@ -41,28 +50,45 @@ public final class ChunkRanges {
         replace(range, false);
     }
 
-    /** A position is in the set if an odd number of boundaries are at or before it. */
+    /** Returns the key of a run's block. A shared run is a block of its own. */
+    private static RunId blockOf(RunId run) {
+        return run.isShared() ? run : new RunId(run.writer(), run.number() & -BLOCK_RUNS | 1);
+    }
+
+    private static long bound(RunId run, long position) {
+        return run.number() % BLOCK_RUNS << POSITION_BITS | Math.min(position, POSITION_MASK);
+    }
+
+    private static RunId runOf(RunId block, long bound) {
+        return new RunId(block.writer(), block.number() & -BLOCK_RUNS | bound >>> POSITION_BITS);
+    }
+
     private void replace(ChunkRange range, boolean present) {
-        if (range.from() >= range.to()) {
-            return;
+        if (range.from() < range.to()) {
+            RunId run = range.run();
+            replace(blockOf(run), bound(run, range.from()), bound(run, range.to()), present);
         }
-        long[] bounds = runs.getOrDefault(range.run(), NONE);
-        int before = countUpTo(bounds, range.from() - 1);
-        int after = countUpTo(bounds, range.to());
+    }
+
+    /** A position is in the set if an odd number of boundaries are at or before it. */
+    private void replace(RunId block, long from, long to, boolean present) {
+        long[] bounds = runs.getOrDefault(block, NONE);
+        int before = countUpTo(bounds, from - 1);
+        int after = countUpTo(bounds, to);
         long[] next = Arrays.copyOf(bounds, bounds.length + 2);
         int size = before;
         if ((before % 2 == 1) != present) {
-            next[size++] = range.from();
+            next[size++] = from;
         }
         if ((after % 2 == 1) != present) {
-            next[size++] = range.to();
+            next[size++] = to;
         }
         System.arraycopy(bounds, after, next, size, bounds.length - after);
         size += bounds.length - after;
         if (size == 0) {
-            runs.remove(range.run());
+            runs.remove(block);
         } else {
-            runs.put(range.run(), size == next.length ? next : Arrays.copyOf(next, size));
+            runs.put(block, size == next.length ? next : Arrays.copyOf(next, size));
         }
     }
 
@@ -73,9 +99,9 @@ public final class ChunkRanges {
 
     /** Returns the end of the contiguous positions that start with the range's first, or that first one if absent. */
     public long reach(ChunkRange range) {
-        long[] bounds = runs.getOrDefault(range.run(), NONE);
-        int index = countUpTo(bounds, range.from());
-        return index % 2 == 1 ? bounds[index] : range.from();
+        long[] bounds = runs.getOrDefault(blockOf(range.run()), NONE);
+        int index = countUpTo(bounds, bound(range.run(), range.from()));
+        return index % 2 == 1 ? bounds[index] & POSITION_MASK : range.from();
     }
 
     /** Returns whether the set has every position of the range. */
@@ -106,7 +132,7 @@ public final class ChunkRanges {
             if (!run.isShared() && !Arrays.equals(bounds, theirs)) {
                 rest.runs.put(run, bounds);
                 for (int i = 0; i < theirs.length; i += 2) {
-                    rest.remove(new ChunkRange(run, theirs[i], theirs[i + 1]));
+                    rest.replace(run, theirs[i], theirs[i + 1], false);
                 }
             }
         });
@@ -127,7 +153,8 @@ public final class ChunkRanges {
                 if (found.size() == max) {
                     return found;
                 }
-                found.add(new ChunkRange(run.getKey(), bounds[i], bounds[i + 1]));
+                found.add(new ChunkRange(
+                        runOf(run.getKey(), bounds[i]), bounds[i] & POSITION_MASK, bounds[i + 1] & POSITION_MASK));
             }
         }
         return found;
@@ -135,30 +162,51 @@ public final class ChunkRanges {
 
     /** Returns the number of positions in queues' runs, which is their number of messages. */
     public long messages() {
-        return list().stream()
-                .filter(range -> !range.run().isShared())
-                .mapToLong(range -> range.to() - range.from())
-                .sum();
+        long messages = 0;
+        for (Map.Entry<RunId, long[]> block : runs.entrySet()) {
+            long[] bounds = block.getKey().isShared() ? NONE : block.getValue();
+            for (int i = 0; i < bounds.length; i += 2) {
+                messages += bounds[i + 1] - bounds[i];
+            }
+        }
+        return messages;
     }
 
     /** Writes the set. Each run is written as its difference from the previous one. */
     public void write(ByteWriter out) {
-        out.varInt(runs.size());
+        out.varInt(runs.values().stream().mapToInt(ChunkRanges::countRuns).sum());
         RunId previous = new RunId(0, 0);
-        for (Map.Entry<RunId, long[]> entry : runs.entrySet()) {
-            RunId run = entry.getKey();
-            boolean newWriter = run.writer() != previous.writer();
-            out.varInt(entry.getValue().length | (newWriter ? 1 : 0)); // the length is even
-            if (newWriter) {
-                run.write(out);
-            } else {
-                out.varLong(run.number() - previous.number());
+        for (Map.Entry<RunId, long[]> block : runs.entrySet()) {
+            long[] bounds = block.getValue();
+            int next = 0;
+            while (next < bounds.length) {
+                RunId run = runOf(block.getKey(), bounds[next]);
+                int end = endOfRun(bounds, next);
+                boolean newWriter = run.writer() != previous.writer();
+                out.varInt((end - next) | (newWriter ? 1 : 0)); // the length is even
+                if (newWriter) {
+                    run.write(out);
+                } else {
+                    out.varLong(run.number() - previous.number());
+                }
+                while (next < end) {
+                    out.varLong(bounds[next++] & POSITION_MASK);
+                }
+                previous = run;
             }
-            for (long bound : entry.getValue()) {
-                out.varLong(bound);
-            }
-            previous = run;
         }
+    }
+
+    private static int countRuns(long[] bounds) {
+        int count = 0;
+        for (int i = 0; i < bounds.length; i = endOfRun(bounds, i)) {
+            count++;
+        }
+        return count;
+    }
+
+    private static int endOfRun(long[] bounds, int index) {
+        return countUpTo(bounds, bounds[index] | POSITION_MASK);
     }
 
     public static ChunkRanges read(ByteReader in) {
@@ -167,9 +215,9 @@ public final class ChunkRanges {
         for (int left = ListCodec.count(in); left > 0; left--) {
             int length = ListCodec.count(in);
             run = length % 2 == 1 ? RunId.read(in) : new RunId(run.writer(), run.number() + in.varLong());
-            long[] bounds = new long[length & ~1];
-            Arrays.setAll(bounds, i -> in.varLong());
-            ranges.runs.put(run, bounds);
+            for (int i = length / 2; i > 0; i--) {
+                ranges.add(new ChunkRange(run, in.varLong(), in.varLong()));
+            }
         }
         return ranges;
     }

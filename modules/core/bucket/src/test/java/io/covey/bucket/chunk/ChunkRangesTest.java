@@ -13,8 +13,15 @@ import org.junit.jupiter.api.Test;
 /** Compares {@link ChunkRanges} with a {@link BitSet} that has a block of bits for each run. */
 class ChunkRangesTest {
     /** In ascending order; writers are unsigned. The last run is shared. */
-    private static final List<RunId> RUNS =
-            List.of(new RunId(0, 1), new RunId(0, 7), new RunId(5, 3), new RunId(-1, 2), new RunId(-1, 1L << 40));
+    private static final List<RunId> RUNS = List.of(
+            new RunId(0, 1),
+            new RunId(0, 7),
+            new RunId(0, 63),
+            new RunId(0, 64),
+            new RunId(0, 65),
+            new RunId(5, 3),
+            new RunId(-1, 2),
+            new RunId(-1, 1L << 40));
 
     private static final int POSITIONS = 24;
 
