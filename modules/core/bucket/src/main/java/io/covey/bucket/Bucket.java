@@ -11,6 +11,7 @@ import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
+import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -78,7 +79,12 @@ public final class Bucket {
         // Each batch brings its limits. Until the first one, the spill planner must not drop by outdated ones.
         state = new BucketState(limits.withoutDrops(), senders);
         spilled = new SpillPlanner(
-                state.memoryAccount(), state.spillIndex(), state.sessions(), state.groups(), state::timeMillis);
+                state.memoryAccount(),
+                state.spillIndex(),
+                state.sessions(),
+                state.groups(),
+                state::timeMillis,
+                () -> RunId.sharedOf(owner, version).writer());
     }
 
     /** Returns the version after the last batch that this replica applied. */

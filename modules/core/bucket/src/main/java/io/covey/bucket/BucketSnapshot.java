@@ -2,6 +2,7 @@ package io.covey.bucket;
 
 import io.covey.bucket.batch.BatchRetryCache;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.session.SessionSnapshot;
@@ -35,6 +36,9 @@ final class BucketSnapshot {
         state.appendOrigins().writeSnapshot(out);
         state.retainOrigins().writeSnapshot(out);
         senders.writeSnapshot(out);
+        if (format >= FormatVersion.SLICED_SPILLS) {
+            state.spiller().writeSnapshot(out);
+        }
         state.memoryAccount().write(out);
     }
 
@@ -57,6 +61,10 @@ final class BucketSnapshot {
         state.appendOrigins().readSnapshot(in);
         state.retainOrigins().readSnapshot(in);
         senders.readSnapshot(in);
+        if (format >= FormatVersion.SLICED_SPILLS) {
+            state.spiller().readSnapshot(in);
+        }
+        state.memoryAccount().setFormat(format);
         state.memoryAccount().read(in);
     }
 }

@@ -124,6 +124,11 @@ public final class BucketState {
     /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */
     void beginBatch(ReplicationStep step) {
         memoryAccount.setLimits(step.limits(), step.pressure());
+        if (!memoryAccount.hasFormat(FormatVersion.BROADCAST_LOGS)
+                && step.format() >= FormatVersion.BROADCAST_LOGS
+                && index.size() > 0) {
+            sessions.audiences().requestSweep();
+        }
         memoryAccount.setFormat(step.format());
         memoryAccount
                 .delivery()
@@ -178,8 +183,8 @@ public final class BucketState {
             case OPEN_SESSION -> sessions.open((Command.OpenSession) command, nowMillis);
             case PREPARE_SESSION -> connections.prepare((Command.PrepareSession) command, nowMillis);
             case CLOSE_SESSION -> sessions.close((Command.CloseSession) command, nowMillis);
-            case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command);
-            case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command);
+            case SUBSCRIBE -> connections.subscribe((Command.Subscribe) command, nowMillis);
+            case UNSUBSCRIBE -> connections.unsubscribe((Command.Unsubscribe) command, nowMillis);
             case ENQUEUE_RETAINED -> queues.enqueue((Command.EnqueueRetained) command, nowMillis);
             case FETCH -> queues.fetch((Command.Fetch) command, nowMillis);
             case RECEIVE_QOS2 -> connections.receive((Command.ReceiveQos2) command);
@@ -285,6 +290,7 @@ public final class BucketState {
 
     private Result tick(long nowMillis) {
         sessions.finishDue(nowMillis, TICK_SESSIONS_MAX, TICK_ENTRIES_MAX);
+        sessions.membership().tick(nowMillis);
         groups.tick(nowMillis);
         delayed.requestRelease();
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
@@ -303,7 +309,8 @@ public final class BucketState {
         }
         long origins = Math.min(appendOrigins.dropDueMillis(), retainOrigins.dropDueMillis());
         long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
-        return Math.min(origins, Math.min(sessions.finishDueMillis(), messages));
+        long queued = Math.min(sessions.finishDueMillis(), sessions.membership().tickDueMillis());
+        return Math.min(origins, Math.min(queued, messages));
     }
 
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */

@@ -45,7 +45,9 @@ public final class Redistribution {
     private long lastEpoch;
     private long routesVersion;
     private long retainedVersion;
+    private long lastBroadcast;
 
+    private long lastAudienceId;
     private long droppedMessages;
 
     public Redistribution(int countBefore, int countAfter) {
@@ -64,6 +66,7 @@ public final class Redistribution {
         routesVersion = Math.max(routesVersion, state.index().routes().version());
         retainedVersion = Math.max(retainedVersion, state.retained().version());
         lastEpoch = Math.max(lastEpoch, state.groups().legacy().lastEpoch());
+        lastBroadcast = Math.max(lastBroadcast, state.sessions().audiences().lastOrder());
         if (!change.isUnchanged()) {
             GroupSections.disconnect(state.groups().current(), state.timeMillis());
         }
@@ -72,7 +75,11 @@ public final class Redistribution {
                 partition,
                 state.outbox(),
                 GroupSections.transferQueues(state.groups().current()));
-        return new ChunkRouter(partition, state.spillIndex(), change.after());
+        return new ChunkRouter(
+                partition,
+                state.spillIndex(),
+                SessionRedistribution.audienceTargets(state.sessions(), change),
+                change.after());
     }
 
     /** Returns whether {@link #discardFinishedRecords} has any work in this bucket. */
@@ -97,11 +104,12 @@ public final class Redistribution {
     public void split(int partition, Bucket bucket, BiConsumer<Integer, SplicedBytes> fragments) {
         BucketState state = bucket.state();
         takeRecords(partition, state);
-        ChunkRouter.renameRuns(partition, state.spillIndex());
+        ChunkRouter.renameRuns(partition, state.spillIndex(), state.sessions().audiences());
         long queued = state.memoryAccount().queuedMessages();
         GroupSections.disconnect(state.groups().current(), state.timeMillis());
         GroupSections.renumberTransfers(state.groups().current(), number -> outboxes.newNumber(partition, number));
         List<FragmentSection<?>> sections = List.of(
+                SessionRedistribution.splitAudiences(state.sessions(), change, () -> ++lastAudienceId),
                 SessionRedistribution.split(state.sessions(), change),
                 state.groups().legacy().split(change),
                 GroupSections.splitHomes(state.groups().current(), change),
@@ -135,6 +143,7 @@ public final class Redistribution {
         List<SessionState> sessions = new ArrayList<>();
         for (ByteReader in : fragments) {
             QueueDecoder decoder = new QueueDecoder(in, FormatVersion.NEWEST, messages::intern);
+            state.sessions().audiences().merge(decoder);
             sessions.addAll(SessionRedistribution.read(state.sessions(), state.index(), decoder));
             state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
@@ -153,6 +162,10 @@ public final class Redistribution {
         BucketState state = bucket.state();
         state.setTime(timeMillis);
         read(fragments, state);
+        state.memoryAccount().setFormat(format);
+        if (format >= FormatVersion.BROADCAST_LOGS) {
+            state.sessions().audiences().finishMerge(lastBroadcast);
+        }
         state.sessions().restoreLastEpoch(change.lastEpoch(lastEpoch));
         state.index().routes().restoreVersion(routesVersion);
         state.retained().restoreVersion(retainedVersion);

@@ -69,6 +69,7 @@ public final class PartitionedBuckets {
             bucket.owner = states.get(partition);
             bucket.backup = states.get(partition);
             bucket.format = buckets.get(0).format;
+            bucket.active = buckets.get(0).active;
             bucket.restart();
         }
         for (long node : restored.buckets.stream()

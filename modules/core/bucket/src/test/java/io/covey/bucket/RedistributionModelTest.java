@@ -51,6 +51,9 @@ class RedistributionModelTest {
     private static final int WINDOW = 3;
     private static final int GROUP_WINDOW = 10_000;
 
+    /** Whether the subscribers are mostly offline, and share broadcast logs. */
+    private boolean broadcasts;
+
     private final List<Receiver> subscribers = receivers("subscriber", 8);
     private final List<Receiver> members = receivers("member", 4);
     private final List<Receiver> sinks = receivers(SessionKind.SINK_QUEUE.clientId("sink/"), 3);
@@ -81,9 +84,27 @@ class RedistributionModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void everyMessageArrivesOnceAndInOrder(long seed, int format) {
+        play(seed, format);
+    }
+
+    @ParameterizedTest
+    @MethodSource("broadcastSeeds")
+    void everyBroadcastToOfflineSessionsArrivesOnceAndInOrder(long seed) {
+        broadcasts = true;
+        play(seed, FormatVersion.NEWEST);
+    }
+
+    static LongStream broadcastSeeds() {
+        return LongStream.range(0, Integer.getInteger("covey.restore.seeds", 20));
+    }
+
+    private void play(long seed, int format) {
         random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
         cluster = new PartitionedBuckets(COUNTS[random.nextInt(COUNTS.length)], 1);
         cluster.buckets.forEach(bucket -> bucket.format = format);
+        if (broadcasts) {
+            cluster.buckets.forEach(bucket -> bucket.active = bucket.limits.withAudienceMin(1));
+        }
         subscribers.forEach(subscriber -> subscriber.subscribe(FILTER));
         members.forEach(member -> member.subscribe(member.group()));
         for (int i = 0; i < RESTORES; i++) {
@@ -98,6 +119,9 @@ class RedistributionModelTest {
     }
 
     private void step() {
+        if (broadcasts && random.nextInt(8) == 0) {
+            any(subscribers).disconnect();
+        }
         int choice = random.nextInt(100);
         if (choice < 60) {
             any(publishers).step(true);

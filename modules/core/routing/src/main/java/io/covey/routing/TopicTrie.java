@@ -113,6 +113,12 @@ public final class TopicTrie<V extends FilterEntry> {
         return size;
     }
 
+    /** Returns the number of values stored under exactly this filter. */
+    public int count(String filter) {
+        Object entry = find(filter);
+        return entry instanceof ValueSet<?> values ? values.size() : entry == null ? 0 : 1;
+    }
+
     /** Returns the combined {@link ShardRoute} flags of the values stored under exactly this filter. */
     public int wants(String filter) {
         return wantsOf(find(filter));

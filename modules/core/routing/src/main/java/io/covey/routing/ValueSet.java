@@ -112,6 +112,10 @@ final class ValueSet<V extends FilterEntry> {
         return true;
     }
 
+    int size() {
+        return large != null ? large.size() : smallSize;
+    }
+
     boolean isEmpty() {
         return large != null ? large.isEmpty() : smallSize == 0;
     }

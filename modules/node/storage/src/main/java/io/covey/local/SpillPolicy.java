@@ -78,9 +78,13 @@ final class SpillPolicy {
         // A new consumer may never acknowledge, and many of those would make the node reject all publishers.
         boolean startsLarge = !load.isHalfHeldByLargeDeliveries();
         return load.isShort(partition)
-                ? new SpillPlanner.Budget(0, TRICKLE_BYTES, EXPIRY_DELAY_MILLIS, startsLarge)
+                ? new SpillPlanner.Budget(0, TRICKLE_BYTES, EXPIRY_DELAY_MILLIS, startsLarge, true)
                 : new SpillPlanner.Budget(
-                        readAheadFitsOnDisk() ? readAheadBytes : 0, loadBytesMax(), EXPIRY_DELAY_MILLIS, startsLarge);
+                        readAheadFitsOnDisk() ? readAheadBytes : 0,
+                        loadBytesMax(),
+                        EXPIRY_DELAY_MILLIS,
+                        startsLarge,
+                        load.isAboveLowWatermark());
     }
 
     /** While a full backup rejects batches, every partition can have one load pending, which its snapshot must fit. */

@@ -21,6 +21,9 @@ public final class ChunkFormat {
     /** The entry may have been sent. Its Packet Identifier follows the flag byte, and is in the higher bits of the flags. */
     private static final int PARKED = 32;
 
+    /** The entry has an order relative to broadcasts, which follows the flags. */
+    static final int ORDERED = 64;
+
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 32;
 
@@ -48,9 +51,18 @@ public final class ChunkFormat {
                 | (parkedPacketId == 0 ? 0 : PARKED | parkedPacketId << Byte.SIZE);
     }
 
-    public static ByteWriter writeFlags(int flags, ByteWriter out) {
-        out.u8(flags & 0xFF);
-        return (flags & PARKED) == 0 ? out : out.varInt(flags >>> Byte.SIZE);
+    /** Writes an entry's flags, and its order relative to broadcasts unless that is 0. */
+    public static ByteWriter writeFlags(int flags, long order, ByteWriter out) {
+        out.u8(flags & 0xFF | (order == 0 ? 0 : ORDERED));
+        if ((flags & PARKED) != 0) {
+            out.varInt(flags >>> Byte.SIZE);
+        }
+        return order == 0 ? out : out.varLong(order);
+    }
+
+    /** Reads the order that follows these flags. */
+    static long readOrder(int flags, ByteReader in) {
+        return (flags & ORDERED) == 0 ? 0 : in.varLong();
     }
 
     static int readFlags(ByteReader in) {

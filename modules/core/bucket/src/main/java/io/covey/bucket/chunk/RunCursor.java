@@ -44,12 +44,15 @@ final class RunCursor {
         }
         int before = in.remaining();
         int flags = ChunkFormat.readFlags(in);
+        long order = ChunkFormat.readOrder(flags, in);
         int[] ids = ListCodec.readInts(in);
         Message message =
                 (flags & ChunkFormat.SHARED) == 0 ? Message.read(in) : sharedMessage(in.varInt(), in.varInt());
         diskBytes = before - in.remaining();
         position++;
-        return message == null ? null : new SpilledEntry(message, flags & ~ChunkFormat.SHARED, ids);
+        return message == null
+                ? null
+                : new SpilledEntry(message, flags & ~(ChunkFormat.SHARED | ChunkFormat.ORDERED), ids, order);
     }
 
     /** Returns the encoded size of the last entry. */
@@ -82,6 +85,7 @@ final class RunCursor {
 
     private void skipEntry() {
         int flags = ChunkFormat.readFlags(in);
+        ChunkFormat.readOrder(flags, in);
         ListCodec.readInts(in);
         if ((flags & ChunkFormat.SHARED) == 0) {
             Message.read(in);

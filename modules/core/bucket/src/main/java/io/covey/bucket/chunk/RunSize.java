@@ -32,7 +32,7 @@ public record RunSize(long queueBytes, long expiringBytes, long diskBytes) {
     }
 
     /** Estimates the size of {@code count} of {@code all} messages. */
-    RunSize share(long count, long all) {
+    public RunSize share(long count, long all) {
         return new RunSize(queueBytes / all * count, expiringBytes / all * count, diskBytes / all * count);
     }
 

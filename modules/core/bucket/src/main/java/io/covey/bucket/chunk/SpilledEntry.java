@@ -11,9 +11,10 @@ import io.covey.protocol.QoS;
  * A queue entry that was read from disk.
  *
  * @param flags see {@link ChunkFormat#flagsOf}
+ * @param order see {@code QueuedMessage.order}
  */
 @SuppressWarnings("ArrayRecordComponent") // shared with the deliveries, and never modified
-public record SpilledEntry(Message message, int flags, int[] subscriptionIds) {
+public record SpilledEntry(Message message, int flags, int[] subscriptionIds, long order) {
     long queueBytes() {
         return QueueEntry.queueBytes(message, subscriptionIds.length);
     }
@@ -37,10 +38,13 @@ public record SpilledEntry(Message message, int flags, int[] subscriptionIds) {
 
     void write(ByteWriter out) {
         message.write(out);
-        ListCodec.writeInts(subscriptionIds, ChunkFormat.writeFlags(flags, out));
+        ListCodec.writeInts(subscriptionIds, ChunkFormat.writeFlags(flags, order, out));
     }
 
     static SpilledEntry read(ByteReader in) {
-        return new SpilledEntry(Message.read(in), ChunkFormat.readFlags(in), ListCodec.readInts(in));
+        Message message = Message.read(in);
+        int flags = ChunkFormat.readFlags(in);
+        long order = ChunkFormat.readOrder(flags, in);
+        return new SpilledEntry(message, flags & ~ChunkFormat.ORDERED, ListCodec.readInts(in), order);
     }
 }

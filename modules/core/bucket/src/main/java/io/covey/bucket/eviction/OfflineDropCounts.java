@@ -17,7 +17,7 @@ public final class OfflineDropCounts {
     public OfflineDropCounts() {}
 
     /** Counts messages evicted from a session or group that has the given filters. */
-    public void count(List<String> filters, int count) {
+    public void count(List<String> filters, long count) {
         messages += count;
         for (String filter : filters) {
             count(filter, count);

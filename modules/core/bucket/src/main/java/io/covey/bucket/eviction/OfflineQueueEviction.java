@@ -1,11 +1,16 @@
 package io.covey.bucket.eviction;
 
+import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.queue.Backlog;
+import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.PendingBroadcasts;
+import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
@@ -14,6 +19,7 @@ import io.covey.bucket.tenant.FairShare;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
@@ -52,7 +58,7 @@ public final class OfflineQueueEviction {
     }
 
     /** Counts messages that were dropped from the queue of a session or group with these filters. */
-    public void countEvicted(List<String> filters, int messages) {
+    public void countEvicted(List<String> filters, long messages) {
         losses.count(filters, messages);
     }
 
@@ -95,18 +101,20 @@ public final class OfflineQueueEviction {
             DropReport.Cause cause,
             long limit) {
         int all = 0;
+        List<DurableState> catchingUp = connectedReaders();
         for (SessionState session : offline) {
-            DurableState durable = session.durable();
-            int dropped = 0;
-            while (durable != null
-                    && mayDrop(until, all + dropped)
-                    && isEligible.test(durable.queue())
-                    && durable.queue().dropOldestWaiting(cause, limit)) {
-                dropped++;
+            DurableState durable = Objects.requireNonNull(session.durable());
+            long lost = 0;
+            while (mayDrop(until, all) && isEligible.test(durable.queue())) {
+                long evicted = evictOldest(durable.queue(), catchingUp, cause, limit);
+                if (evicted == 0) {
+                    break;
+                }
+                lost += evicted;
+                all++;
             }
-            if (durable != null && dropped > 0) {
-                countEvicted(durable.filters(), dropped);
-                all += dropped;
+            if (lost > 0) {
+                countEvicted(durable.filters(), lost);
             }
         }
         for (GroupBacklog group : groups.backlogs()) {
@@ -124,6 +132,46 @@ public final class OfflineQueueEviction {
             }
         }
         return all;
+    }
+
+    /** Evicts a queue's oldest message. Returns the number of lost messages, which is higher for a broadcast. */
+    private long evictOldest(DeliveryQueue queue, List<DurableState> catchingUp, DropReport.Cause cause, long limit) {
+        QueuedMessage oldest = queue.backlog().first();
+        BroadcastReader reader = BroadcastReader.of(queue);
+        if (oldest == null || reader == null || !queue.backlog().isBroadcastBefore(0)) {
+            return queue.dropOldestWaiting(cause, limit) ? 1 : 0;
+        }
+        return catchingUp.stream().allMatch(connected -> copyUpTo(connected, oldest.order()))
+                ? reader.evictFirst(cause, limit)
+                : 0;
+    }
+
+    /** Gives a connected session its own entries for the broadcasts up to this one. Returns false if some are on disk. */
+    private boolean copyUpTo(DurableState connected, long order) {
+        Backlog backlog = connected.queue().backlog();
+        PendingBroadcasts broadcasts = backlog.broadcasts();
+        while (broadcasts != null && broadcasts.firstOrder() <= order) {
+            int before = backlog.head().size();
+            backlog.merge(2 * before + 1, Long.MAX_VALUE, connected.queue()::trackExpiry);
+            sessions.reschedule(connected.session());
+            if (backlog.head().size() == before) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<DurableState> connectedReaders() {
+        List<DurableState> readers = new ArrayList<>();
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            if (session.owner() != null
+                    && durable != null
+                    && durable.queue().backlog().hasBroadcasts()) {
+                readers.add(durable);
+            }
+        }
+        return readers;
     }
 
     private boolean mayDrop(long until, int dropped) {

@@ -5,6 +5,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
@@ -64,7 +65,10 @@ public final class SessionMaintenance {
                 session.expireAfter(expirySecondsMax);
                 sessions.update(session);
             }
-            if (durable != null && all < ENTRIES_MAX) {
+            if (durable != null && all < ENTRIES_MAX && durable.queue().exceedsLimits(memoryAccount.limits())) {
+                if (memoryAccount.limits().queueOverflow() != QueueOverflow.DROP_OLDEST) {
+                    sessions.membership().leave(durable);
+                }
                 int dropped = durable.queue().trimTo(memoryAccount.limits(), ENTRIES_MAX - all);
                 if (dropped > 0) {
                     eviction.countEvicted(durable.filters(), dropped);

@@ -1,5 +1,6 @@
 package io.covey.bucket.eviction;
 
+import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -73,6 +74,11 @@ public final class TenantMaintenance {
                 all += dropped;
             }
             long excess = each.bytes.getAsLong() - keptBytes;
+            if (excess > 0
+                    && each.queue.backlog().first() == null
+                    && each.queue.backlog().broadcasts() instanceof BroadcastReader reader) {
+                reader.requestLoad();
+            }
             SpilledQueue spilled = each.queue.backlog().spilled();
             if (excess > 0 && spilled != null && each.queue.backlog().first() == null) {
                 spilled.requestEviction(

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
  * drops and rejections.
  */
 public final class MemoryAccount {
+    /** The heap size of a run's descriptor. The size of a session or group includes that of its first run. */
+    public static final int RUN_BYTES = 160;
+
+    /** What each spilled queue and each run counts before {@link FormatVersion#SLICED_SPILLS}. */
+    private static final int FORMER_DESCRIPTOR_BYTES = 256;
+
     /** Eviction frees at least 1/32 of the bucket, so that the next messages do not each trigger another scan. */
     private static final int FREED_PIECES = 32;
 
@@ -34,6 +40,8 @@ public final class MemoryAccount {
     private int format = FormatVersion.NEWEST;
     private long bytes;
     private long spillableBytes;
+    private long spilledQueues;
+    private long spilledRuns;
     private long queuedMessages;
     private long queuedBytes;
     private long droppedByQueueLimit;
@@ -60,7 +68,23 @@ public final class MemoryAccount {
 
     /** Sets the {@link FormatVersion} whose rules apply to the next batch. */
     public void setFormat(int version) {
+        bytes -= descriptorBytes();
         format = version;
+        bytes += descriptorBytes();
+    }
+
+    /** Adjusts the number of queues with messages on disk, and of their runs. */
+    public void countSpilled(int addedQueues, int addedRuns) {
+        bytes -= descriptorBytes();
+        spilledQueues += addedQueues;
+        spilledRuns += addedRuns;
+        bytes += descriptorBytes();
+    }
+
+    private long descriptorBytes() {
+        return format >= FormatVersion.SLICED_SPILLS
+                ? RUN_BYTES * (spilledRuns - spilledQueues)
+                : FORMER_DESCRIPTOR_BYTES * (spilledRuns + spilledQueues);
     }
 
     /** Returns whether such a session holds dead letters of a bridge, and all replicas know to keep them. */
@@ -205,9 +229,14 @@ public final class MemoryAccount {
 
     /** Counts and reports messages that were dropped from disk. */
     public void countDropped(DropReport drop) {
+        countUnreported(drop);
+        drops.record(drop);
+    }
+
+    /** Counts dropped broadcasts, which each of their sessions reports later. */
+    public void countUnreported(DropReport drop) {
         droppedByExpiry += drop.isExpiry() ? drop.count() : 0;
         droppedByQueueLimit += drop.isOverflow() ? drop.count() : 0;
-        drops.record(drop);
     }
 
     public long droppedByQueueLimit() {

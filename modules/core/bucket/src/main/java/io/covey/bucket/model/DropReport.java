@@ -15,7 +15,7 @@ import java.util.Locale;
 public record DropReport(String receiver, Cause cause, long limit, String topic, long count) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** Why messages were dropped. */
+    /** Why messages were dropped. Broadcast logs store the names, so do not rename the constants. */
     public enum Cause {
         /** A persistent queue was at its limit of messages. */
         QUEUE_MESSAGES,
@@ -98,6 +98,11 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
 
     public boolean isOverflow() {
         return cause == Cause.QUEUE_MESSAGES || cause == Cause.QUEUE_BYTES;
+    }
+
+    /** Returns a report with the same cause for another receiver and count. */
+    public DropReport forReceiver(String other, long messages) {
+        return new DropReport(other, cause, limit, topic, messages);
     }
 
     /** Returns the report for one message. */

@@ -8,7 +8,8 @@ import io.covey.protocol.ByteWriter;
  *
  * @param name the client id of a session, or the filter of a Shared Subscription
  * @param group whether the queue belongs to a Shared Subscription
- * @param part which queue of the group this is: {@link #HOME}, or 1 to {@link GroupLayout#PARTS}
+ * @param part which queue of the group this is: {@link #HOME}, or 1 to {@link GroupLayout#PARTS}. Without a group, it marks
+ *     the names of broadcast logs
  * @param setAside whether this is the queue for those messages of the part that no member can receive
  */
 public record QueueName(String name, boolean group, int part, boolean setAside) {
@@ -16,6 +17,8 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
     public static final int HOME = 0;
 
     private static final int SET_ASIDE = 128;
+    private static final int BROADCAST_LOG = 1;
+    private static final int BROADCAST_READER = 2;
 
     /** Names the queue of a session, or the home queue of a group. */
     public QueueName(String name, boolean group) {
@@ -24,6 +27,24 @@ public record QueueName(String name, boolean group, int part, boolean setAside) 
 
     public static QueueName ofGroup(String filter, int part) {
         return new QueueName(filter, true, part, false);
+    }
+
+    /** Names the broadcast logs of a filter. */
+    public static QueueName ofBroadcastLog(String filter) {
+        return new QueueName(filter, false, BROADCAST_LOG, false);
+    }
+
+    /** Names the messages that broadcast logs hold for a session. */
+    public static QueueName ofBroadcastReader(String clientId) {
+        return new QueueName(clientId, false, BROADCAST_READER, false);
+    }
+
+    public boolean isBroadcastLog() {
+        return !group && part == BROADCAST_LOG;
+    }
+
+    public boolean isBroadcastReader() {
+        return !group && part == BROADCAST_READER;
     }
 
     /** Returns the queue's partition. The parts of a group follow its home partition. */

@@ -22,7 +22,6 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
-import io.covey.bucket.session.SubscriptionMatch;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -70,6 +69,11 @@ public final class MessageQueues {
         Message message = append.message();
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]
         List<DurableState> matched = index.match(message.topic(), message.qos(), append.publisher());
+        Broadcast broadcast = null;
+        if (Broadcast.isNeeded(index, memoryAccount)) {
+            broadcast = new Broadcast(memoryAccount, index, sessions, append, nowMillis);
+            broadcast.prepare(origins.former());
+        }
         List<GroupHome> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {
             matched.removeIf(durable -> origins.former().sessionHas(origin, durable.clientId()));
@@ -79,11 +83,15 @@ public final class MessageQueues {
                     .filter(group -> !origins.former().groupHas(origin, group.filter()))
                     .toList();
         }
-        int count = matched.size() + index.separate().size() + shared.size();
+        int count = matched.size()
+                + index.separate().size()
+                + shared.size()
+                + (broadcast == null ? 0 : broadcast.receivers());
         if (count == 0) {
             return NOT_MATCHED;
         }
-        QuotaReason quotaReason = quotaReason(message, matched, shared, nowMillis);
+        QuotaReason quotaReason =
+                quotaReason(message, matched, shared, broadcast == null ? 0 : broadcast.bytes(), nowMillis);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.Appended(List.of(), count, 0, quotaReason);
@@ -91,7 +99,12 @@ public final class MessageQueues {
         if (origin != null) {
             origins.record(origin, nowMillis);
         }
-        return queue(append, matched, shared, nowMillis);
+        if (broadcast == null) {
+            return queue(append, new RefCountedMessage(message), matched, shared, nowMillis);
+        }
+        int dropped = broadcast.queue();
+        Result.Appended others = queue(append, broadcast.held(), matched, shared, nowMillis);
+        return new Result.Appended(others.recipients(), count, dropped + others.dropped(), null, broadcast.unvisited());
     }
 
     /**
@@ -99,8 +112,8 @@ public final class MessageQueues {
      * the message, or none do.
      */
     private @Nullable QuotaReason quotaReason(
-            Message message, List<DurableState> matched, List<GroupHome> shared, long nowMillis) {
-        QuotaReason quotaReason = memoryAccount.checkMessageQuota(bytesFor(message, matched, shared.size()));
+            Message message, List<DurableState> matched, List<GroupHome> shared, long logBytes, long nowMillis) {
+        QuotaReason quotaReason = memoryAccount.checkMessageQuota(logBytes + bytesFor(message, matched, shared.size()));
         if (quotaReason != null
                 || message.qos() == QoS.AT_MOST_ONCE // nobody would retry it, so only full queues lose it
                 || message.isExpired(nowMillis)) {
@@ -145,9 +158,11 @@ public final class MessageQueues {
     }
 
     private Result.Appended queue(
-            Command.Append append, List<DurableState> matched, List<GroupHome> shared, long nowMillis) {
-        Message message = append.message();
-        RefCountedMessage held = new RefCountedMessage(message);
+            Command.Append append,
+            RefCountedMessage held,
+            List<DurableState> matched,
+            List<GroupHome> shared,
+            long nowMillis) {
         List<Subscriber> separate = index.separate();
         List<Result.Recipient> deliveries = List.of();
         int dropped = shared.isEmpty() ? 0 : groups.append(shared, held, append.publisher(), nowMillis);
@@ -156,7 +171,7 @@ public final class MessageQueues {
         for (int i = 0; i < count; i++) {
             DurableState durable =
                     i < merged ? matched.get(i) : separate.get(i - merged).session();
-            QueuedMessage entry = i < merged ? entry(held, durable.match()) : entry(held, separate.get(i - merged));
+            QueuedMessage entry = i < merged ? durable.match().entryFor(held) : entry(held, separate.get(i - merged));
             long droppedBefore = durable.queue().droppedByLimit();
             Result.Recipient recipient = add(durable, entry, nowMillis);
             if (recipient != null) {
@@ -168,20 +183,9 @@ public final class MessageQueues {
         return new Result.Appended(deliveries, count + shared.size(), dropped, null);
     }
 
-    private static QueuedMessage entry(RefCountedMessage held, SubscriptionMatch match) {
-        return entry(held, match.qos(), match.retainAsPublished(), match.ids());
-    }
-
     private static QueuedMessage entry(RefCountedMessage held, Subscriber separate) { // [MQTT-3.3.4-5]
         Subscription subscription = separate.subscription();
-        return entry(held, subscription.qos(), subscription.retainAsPublished(), separate.ids());
-    }
-
-    private static QueuedMessage entry(RefCountedMessage held, QoS granted, boolean retainAsPublished, int[] ids) {
-        Message message = held.message();
-        QoS qos = message.qos().min(granted); // [MQTT-3.8.4-8]
-        boolean retain = message.retain() && retainAsPublished; // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
-        return new QueuedMessage(held, qos, retain, ids);
+        return QueuedMessage.of(held, subscription.qos(), subscription.retainAsPublished(), separate.ids());
     }
 
     /** Queues or drops an entry. Returns its recipient if the entry was dispatched, otherwise null. */

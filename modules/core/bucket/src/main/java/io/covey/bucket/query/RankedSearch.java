@@ -19,17 +19,16 @@ import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
-import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
-import io.covey.routing.MatchSample;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * Runs an operator's listings on one bucket, each in one piece. Each counts its matches and keeps only the first ones.
@@ -123,16 +122,15 @@ public final class RankedSearch {
     /** Finds the persistent sessions that subscribe to a topic. Transient ones have no subscriptions in the bucket. */
     public Result find(MaintenanceCommand.FindSubscriptions search) {
         Ranking<Result.MatchingSubscription> found = Ranking.unsorted(search.max());
-        MatchSample<Subscriber> sample = new MatchSample<>(search.max(), subscriber -> {
-            SessionState session = subscriber.session().session();
-            Subscription subscription = subscriber.subscription();
+        int skipped = index.sample(search.topic(), search.max(), (clientId, subscription) -> {
+            SessionState session = Objects.requireNonNull(sessions.find(clientId));
             found.add(new Result.MatchingSubscription(
                     session.clientId(),
                     session.owner() != null,
                     subscription.filter(),
                     subscription.qos().value()));
         });
-        index.match(search.topic(), sample);
+
         for (GroupHome group : groups.homes()) {
             if (TopicFilters.matches(TopicFilters.plainFilter(group.filter()), search.topic())) {
                 group.memberships().stream()
@@ -144,7 +142,7 @@ public final class RankedSearch {
                                 member.qos().value())));
             }
         }
-        return new Result.SubscriptionList(found.total() + sample.skipped(), found.first());
+        return new Result.SubscriptionList(found.total() + skipped, found.first());
     }
 
     private Collection<SessionState> candidates(SessionFilter filter) {

@@ -1,9 +1,12 @@
 package io.covey.bucket.queue;
 
+import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.topic.Namespace;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The queue charges and releases the entries that it adds and removes. The backlog accounts only for moving them
  * between memory and disk. A session's Shared Subscription messages always stay in the head, because they must be able
  * to return to their group; they may therefore overtake messages of other subscriptions.
+ *
+ * <p>A session may also have {@link PendingBroadcasts}. The size and both ends of the backlog include them.
  */
 public final class Backlog {
     // The flags in a snapshot.
@@ -30,6 +35,7 @@ public final class Backlog {
     private final EntryRing head = new EntryRing();
     private long headBytes;
     private @Nullable SpilledQueue spilled;
+    private @Nullable PendingBroadcasts broadcasts;
 
     /** Until this time, the head stays in memory for an operator. It outlasts the runs, which a load may empty. */
     private long pinnedUntilMillis;
@@ -41,13 +47,58 @@ public final class Backlog {
 
     /** Returns the number of entries, including those on disk. */
     public int size() {
-        return spilled == null
-                ? head.size()
-                : head.size() + (int) spilled.messages() + spilled.tail().size();
+        return sizeInMemory()
+                + (spilled == null ? 0 : (int) spilled.messages())
+                + (broadcasts == null ? 0 : broadcasts.size());
     }
 
     public boolean isEmpty() {
-        return spilled == null && head.isEmpty();
+        return spilled == null && head.isEmpty() && !hasBroadcasts();
+    }
+
+    public @Nullable PendingBroadcasts broadcasts() {
+        return broadcasts;
+    }
+
+    public void setBroadcasts(@Nullable PendingBroadcasts pending) {
+        broadcasts = pending;
+    }
+
+    /** Returns whether any message waits in a broadcast log. */
+    public boolean hasBroadcasts() {
+        return broadcasts != null && broadcasts.firstOrder() != PendingBroadcasts.NONE;
+    }
+
+    /** Returns whether a broadcast may precede the entry at this position of the head, or whatever follows the head. */
+    public boolean isBroadcastBefore(int position) {
+        if (broadcasts == null) {
+            return false;
+        }
+        long afterHead = spilled == null ? PendingBroadcasts.NONE - 1 : spilled.frontOrder;
+        long order = position < head.size()
+                ? Objects.requireNonNull(head.at(position)).order()
+                : afterHead;
+        return broadcasts.firstOrder() <= order; // [message ordering]
+    }
+
+    /** Returns how many entries of the head precede all broadcasts, up to {@code max}. */
+    public int mergedSize(int max) {
+        int size = 0;
+        while (size < Math.min(max, head.size()) && !isBroadcastBefore(size)) {
+            size++;
+        }
+        return size;
+    }
+
+    /** Copies the broadcasts among the oldest messages into the head, up to the first message that is on disk. */
+    public void merge(int max, long bytesMax, Consumer<QueuedMessage> merged) {
+        ArrayDeque<QueuedMessage> oldest = new ArrayDeque<>();
+        long bytes = 0;
+        while (oldest.size() < max && bytes < bytesMax && hasBroadcasts() && first() != null) {
+            oldest.push(removeFirst());
+            bytes += oldest.element().queueBytes();
+        }
+        oldest.forEach(merged.andThen(this::addFirst));
     }
 
     /** Returns the head, which must not be modified. */
@@ -66,12 +117,24 @@ public final class Backlog {
 
     /** Returns the oldest entry, or null if there is none or it is on disk. */
     public @Nullable QueuedMessage first() {
+        if (broadcasts != null && isBroadcastBefore(0)) {
+            return broadcasts.first();
+        }
         return head.isEmpty() ? null : head.at(0);
     }
 
     /** Returns the newest entry, or null if there is none or it is on disk. */
     @Nullable
     QueuedMessage last() {
+        QueuedMessage own = lastOfOwn();
+        if (broadcasts == null || !hasBroadcasts() || (own == null && spilled != null)) {
+            return own;
+        }
+        QueuedMessage broadcast = broadcasts.last();
+        return own == null || broadcast == null || broadcast.order() > own.order() ? broadcast : own;
+    }
+
+    private @Nullable QueuedMessage lastOfOwn() {
         EntryRing ring = spilled == null ? head : spilled.tail();
         return ring.isEmpty() ? null : ring.at(ring.size() - 1);
     }
@@ -82,25 +145,39 @@ public final class Backlog {
         if (first != null) {
             return first.held().message().publishedAtMillis();
         }
-        return spilled == null ? -1 : spilled.runs().get(0).front().publishedAtMillis();
+        return isEmpty() ? -1 : frontOnDisk().publishedAtMillis();
+    }
+
+    /** Describes the oldest message, which must be on disk. */
+    public RunFront frontOnDisk() {
+        return broadcasts != null && isBroadcastBefore(0)
+                ? broadcasts.front()
+                : Objects.requireNonNull(spilled).runs().get(0).front();
     }
 
     public void addFirst(QueuedMessage entry) {
+        entry.setOrder(0);
         head.addFirst(entry);
         entered(head, entry);
     }
 
     public void addLast(QueuedMessage entry) {
-        addTo(spilled == null || entry.share() != null ? head : spilled.tail(), entry);
+        addTo(spilled == null || entry.share() != null ? head : spilled.growingTail(), entry);
+        if (broadcasts != null && entry.share() == null) {
+            broadcasts.follow(entry);
+        }
     }
 
     /** Removes the entry that {@link #first} returns, which must not be null. */
     public QueuedMessage removeFirst() {
-        return left(head, head.removeFirst());
+        return broadcasts != null && isBroadcastBefore(0) ? broadcasts.removeFirst() : left(head, head.removeFirst());
     }
 
     /** Removes the entry that {@link #last} returns, which must not be null. */
     QueuedMessage removeLast() {
+        if (broadcasts != null && last() != lastOfOwn()) {
+            return broadcasts.removeLast();
+        }
         EntryRing ring = spilled == null ? head : spilled.tail();
         return left(ring, ring.removeLast());
     }
@@ -169,13 +246,16 @@ public final class Backlog {
         if (spilled != null) {
             spillIndex.urgent().add(spilled);
         }
+        if (broadcasts != null) {
+            broadcasts.requestRead();
+        }
     }
 
     /** The entries that a spill has taken out of a backlog's head and tail. */
     public record Outgoing(List<QueuedMessage> fromHead, List<QueuedMessage> fromTail) {}
 
     /** Removes the tail, and the head beyond {@code keepBytes}. The caller must pass the result to {@link #spill}. */
-    public Outgoing takeForSpill(long keepBytes) {
+    public Outgoing takeForSpill(long keepBytes, ChunkWriter writer) {
         int kept = 0;
         for (long bytes = 0; kept < head.size(); kept++) {
             bytes += Objects.requireNonNull(head.at(kept)).queueBytes();
@@ -184,17 +264,36 @@ public final class Backlog {
             }
         }
         Outgoing outgoing = new Outgoing(new ArrayList<>(head.size() - kept), new ArrayList<>());
-        removeIf(head, kept, entry -> entry.share() == null, outgoing.fromHead::add);
-        if (spilled != null) {
+        if (spilled == null || isWorthARun(head, kept)) {
+            removeIf(head, kept, entry -> entry.share() == null, outgoing.fromHead::add);
+        }
+        if (spilled != null
+                && (writer.mayExtend(spilled.runs().get(spilled.runs().size() - 1))
+                        || isWorthARun(spilled.tail(), 0))) {
             removeIf(spilled.tail(), 0, entry -> true, outgoing.fromTail::add);
         }
         return outgoing;
+    }
+
+    /** Returns whether the entries from this position on take at least as much memory as another run would. */
+    private boolean isWorthARun(EntryRing ring, int from) {
+        long bytes = 0;
+        for (int i = from; i < ring.size() && bytes < MemoryAccount.RUN_BYTES; i++) {
+            QueuedMessage entry = Objects.requireNonNull(ring.at(i));
+            bytes += entry.share() == null ? entry.exclusiveBytes() : 0;
+        }
+        return bytes >= MemoryAccount.RUN_BYTES || !memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
     }
 
     /** Writes the entries to disk, and releases their memory. */
     public void spill(QueueName name, Outgoing outgoing, ChunkWriter writer, int chunkBytes) {
         SpilledQueue queue = spilled == null ? new SpilledQueue(name, memoryAccount, spillIndex) : spilled;
         spilled = queue;
+        if (!outgoing.fromHead.isEmpty()) {
+            queue.frontOrder = outgoing.fromHead.get(0).order();
+        }
+        head.shrink();
+        queue.shrink();
         queue.insert(0, outgoing.fromHead, writer, chunkBytes);
         queue.insert(queue.runs().size(), outgoing.fromTail, writer, chunkBytes);
         outgoing.fromHead.forEach(entry -> entry.release(memoryAccount));
@@ -207,7 +306,8 @@ public final class Backlog {
      * @return false if the entry is an outdated retained message, and was not added
      */
     public boolean load(QueuedMessage entry) {
-        if (!Objects.requireNonNull(spilled).retained().admits(entry)) {
+        Objects.requireNonNull(spilled).frontOrder = entry.order();
+        if (!spilled.retained().admits(entry)) {
             return false;
         }
         entry.retain(memoryAccount);
@@ -268,6 +368,9 @@ public final class Backlog {
         SpilledQueue queue = new SpilledQueue(name, memoryAccount, spillIndex);
         spilled = queue;
         queue.read(snapshot).forEach(add);
+        if (name.group()) {
+            requestRead();
+        }
         memoryAccount.countQueued(Namespace.tenantOf(name.name()), queue.messages(), queue.queueBytes());
         return queue.queueBytes();
     }

@@ -33,11 +33,11 @@ public final class ChunkWriter {
     }
 
     /** Returns whether this batch may append to the run. Another owner may have appended other messages to it. */
-    boolean mayExtend(SpilledRun run) {
+    public boolean mayExtend(SpilledRun run) {
         return run.id().writer() == sharedRun.writer();
     }
 
-    SpilledRun newRun() {
+    public SpilledRun newRun() {
         lastRun = lastRun.next();
         return new SpilledRun(lastRun);
     }
@@ -62,7 +62,7 @@ public final class ChunkWriter {
     private void encode(QueuedMessage entry, long position) {
         SharedChunks.Location location = shared.find(entry.held());
         int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), entry.unlessOutdated(), entry.parkedPacketId());
-        ChunkFormat.writeFlags(flags | (location == null ? 0 : ChunkFormat.SHARED), entries);
+        ChunkFormat.writeFlags(flags | (location == null ? 0 : ChunkFormat.SHARED), entry.order(), entries);
         ListCodec.writeInts(entry.subscriptionIds(), entries);
         if (location == null) {
             entry.held().message().write(entries);

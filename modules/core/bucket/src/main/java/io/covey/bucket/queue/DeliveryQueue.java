@@ -77,6 +77,10 @@ public final class DeliveryQueue implements SpillableQueue {
         return tenant;
     }
 
+    public String clientId() {
+        return clientId;
+    }
+
     @Override
     public Backlog backlog() {
         return waiting;
@@ -128,7 +132,8 @@ public final class DeliveryQueue implements SpillableQueue {
 
     @Override
     public long bytes() {
-        return bytes;
+        PendingBroadcasts broadcasts = waiting.broadcasts();
+        return broadcasts == null ? bytes : bytes + broadcasts.bytes();
     }
 
     public long earliestExpiryMillis() {
@@ -136,11 +141,16 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     public long droppedByLimit() {
-        return droppedByLimit;
+        return droppedByLimit + unreportedDrops(false);
     }
 
     public long droppedByExpiry() {
-        return droppedByExpiry;
+        return droppedByExpiry + unreportedDrops(true);
+    }
+
+    private long unreportedDrops(boolean expired) {
+        PendingBroadcasts broadcasts = waiting.broadcasts();
+        return broadcasts == null ? 0 : broadcasts.unreportedDrops(expired);
     }
 
     /** Counts and reports a message that is dropped because the queue is full. */
@@ -192,12 +202,12 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Returns whether the limits allow one more entry of this size. */
     public boolean admits(long entryBytes, BucketLimits limits) {
-        return admits(messages(), bytes, entryBytes, limits);
+        return admits(messages(), bytes(), entryBytes, limits);
     }
 
     /** Returns whether the limits allow this many more entries, of this total size. */
     public boolean admitsAll(int entries, long entriesBytes, BucketLimits limits) {
-        return admits(messages() + entries - 1, bytes, entriesBytes, limits);
+        return admits(messages() + entries - 1, bytes(), entriesBytes, limits);
     }
 
     private boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
@@ -214,8 +224,7 @@ public final class DeliveryQueue implements SpillableQueue {
         if (admits(entryBytes, limits)) {
             return true;
         }
-        if (limits.queueOverflow() != QueueOverflow.DROP_OLDEST
-                || !admits(dispatched.messages(), inFlightBytes(), entryBytes, limits)) {
+        if (!mayDropOldestFor(entryBytes, limits)) {
             return false; // dispatched entries must stay: the client may have received them
         }
         while (!admits(entryBytes, limits)) {
@@ -233,6 +242,12 @@ public final class DeliveryQueue implements SpillableQueue {
         return true;
     }
 
+    /** Returns whether the policy drops the oldest entries, and one of this size fits beside the dispatched ones. */
+    public boolean mayDropOldestFor(long entryBytes, BucketLimits limits) {
+        return limits.queueOverflow() == QueueOverflow.DROP_OLDEST
+                && admits(dispatched.messages(), inFlightBytes(), entryBytes, limits);
+    }
+
     /**
      * Drops and counts the oldest waiting entry, unless it belongs to a Shared Subscription, where another member could
      * receive it.
@@ -244,20 +259,20 @@ public final class DeliveryQueue implements SpillableQueue {
         if (oldest == null || oldest.share() != null) {
             return false;
         }
-        waiting.removeFirst();
         Message message = oldest.held().message();
         report(DropReport.of(clientId, cause, limit, message), message, QueueObserver.DropKind.ROOM_NEEDED);
-        discard(oldest);
+        discard(waiting.removeFirst());
         droppedByLimit++;
         return true;
     }
 
     /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
     public boolean exceedsLimits(BucketLimits limits) {
+        if (messages() <= sessionLimits.messagesMax(limits) && bytes() <= sessionLimits.bytesMax(limits)) {
+            return false;
+        }
         QueuedMessage next = limits.queueOverflow() == QueueOverflow.DROP_OLDEST ? waiting.first() : waiting.last();
-        return next != null
-                && next.share() == null
-                && (messages() > sessionLimits.messagesMax(limits) || bytes > sessionLimits.bytesMax(limits));
+        return next != null && next.share() == null;
     }
 
     @Override
@@ -358,9 +373,8 @@ public final class DeliveryQueue implements SpillableQueue {
         while (window > 0) {
             QueuedMessage next = waiting.first();
             if (next != null && isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
-                waiting.removeFirst();
                 reportExpired(next.held().message());
-                discard(next);
+                discard(waiting.removeFirst());
             } else if (!canDispatch(window)) {
                 break;
             } else if (isNextParkedGone()) {
@@ -388,13 +402,7 @@ public final class DeliveryQueue implements SpillableQueue {
         if (waiting.isEmpty() || inFlight() >= (next == null ? window / 2 + 1 : window)) {
             return null;
         }
-        long nextBytes = next == null
-                ? Objects.requireNonNull(waiting.spilled())
-                        .runs()
-                        .get(0)
-                        .front()
-                        .queueBytes()
-                : next.queueBytes();
+        long nextBytes = next == null ? waiting.frontOnDisk().queueBytes() : next.queueBytes();
         long neededBytes = inFlightBytes() + Math.max(nextBytes, next == null ? inFlightBytes() : 0);
         if (inFlight() > 0 && neededBytes > dispatchedBytesMax()) {
             return DeliveryWait.Cause.OWN_BYTES;
@@ -436,7 +444,8 @@ public final class DeliveryQueue implements SpillableQueue {
         if (!onlyWaiting) {
             dispatched.forEachMessage(add);
         }
-        for (int i = 0; i < waiting.head().size() && out.size() < max && bytesLeft[0] > 0; i++) {
+        int merged = waiting.mergedSize(waiting.head().size());
+        for (int i = 0; i < merged && out.size() < max && bytesLeft[0] > 0; i++) {
             add.accept(Objects.requireNonNull(waiting.head().at(i)), nextSequence() + i);
         }
     }
@@ -527,6 +536,10 @@ public final class DeliveryQueue implements SpillableQueue {
             }
         });
         long count = (long) topics.size() + waiting.size() - waiting.sizeInMemory();
+        QueuedMessage oldest = waiting.first();
+        if (oldest != null) {
+            topics.add(oldest.held().message().topic());
+        }
         memoryAccount
                 .drops()
                 .record(new DropReport(clientId, cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
@@ -539,9 +552,15 @@ public final class DeliveryQueue implements SpillableQueue {
 
     @Override
     public void reportDropped(DropReport drop) {
+        memoryAccount.countUnreported(drop);
+        reportCounted(drop);
+    }
+
+    /** Reports dropped messages that the bucket's totals already include. */
+    public void reportCounted(DropReport drop) {
         droppedByExpiry += drop.isExpiry() ? drop.count() : 0;
         droppedByLimit += drop.isExpiry() ? 0 : drop.count();
-        memoryAccount.countDropped(drop);
+        memoryAccount.drops().record(drop);
     }
 
     @Override
@@ -586,13 +605,18 @@ public final class DeliveryQueue implements SpillableQueue {
      * this queue's memory.
      */
     public void raiseToNewestRetained(Map<String, Long> publishedAtMillis) {
-        forEachInMemory(entry -> {
+        Consumer<QueuedMessage> raise = entry -> {
             Message message = entry.held().message();
             if (message.retain()) {
                 publishedAtMillis.computeIfPresent(
                         message.topic(), (topic, known) -> Math.max(known, message.publishedAtMillis()));
             }
-        });
+        };
+        forEachInMemory(raise);
+        PendingBroadcasts broadcasts = waiting.broadcasts();
+        if (broadcasts != null) {
+            broadcasts.forEachInMemory(raise);
+        }
     }
 
     /** Removes the waiting entries of a Shared Subscription, and adds their messages to {@code out}, oldest first. */
@@ -626,7 +650,8 @@ public final class DeliveryQueue implements SpillableQueue {
         });
     }
 
-    private void charge(QueuedMessage entry) {
+    /** Counts an entry that enters the queue, or moves into it from a broadcast log. */
+    public void charge(QueuedMessage entry) {
         SharedSubscriptionState share = entry.share();
         if (share != null) {
             share.countEntryAdded();

@@ -94,6 +94,14 @@ public final class EntryRing {
         return head + position & slots.length - 1;
     }
 
+    /** Releases the backing array of an empty ring, which is not expected to fill again soon. */
+    void shrink() {
+        if (size == 0) {
+            slots = NONE;
+            head = 0;
+        }
+    }
+
     private void trim() {
         if (size == 0 && slots.length > KEPT_CAPACITY) {
             slots = NONE;

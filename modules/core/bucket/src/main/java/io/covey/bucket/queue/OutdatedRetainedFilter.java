@@ -3,7 +3,6 @@ package io.covey.bucket.queue;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -71,8 +70,8 @@ public final class OutdatedRetainedFilter {
                 (topic, pending) -> out.string(topic).varInt(pending.entries).varLong(pending.newestMillis));
     }
 
-    void read(ByteReader in) {
-        for (int i = ListCodec.count(in); i > 0; i--) {
+    void read(int count, ByteReader in) {
+        for (int i = count; i > 0; i--) {
             put(in.string(), new Pending(in.varInt(), in.varLong()));
         }
     }

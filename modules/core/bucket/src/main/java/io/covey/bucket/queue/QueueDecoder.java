@@ -1,6 +1,7 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
@@ -51,6 +52,7 @@ public final class QueueDecoder {
             return null;
         }
         int packetId = (flags & 128) != 0 ? in.varInt() : 0;
+        long order = format >= FormatVersion.BROADCAST_LOGS ? in.varLong() : 0;
         SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
         int[] ids = ListCodec.readInts(in);
         int index = in.varInt();
@@ -64,6 +66,7 @@ public final class QueueDecoder {
         }
         entry.setUnlessOutdated((flags & 64) != 0);
         entry.setParkedPacketId(packetId);
+        entry.setOrder(order);
         if ((flags & 128) != 0 && packetId == 0) {
             entry.markPlaceholder();
         }

@@ -1,6 +1,7 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,9 @@ public final class QueueEncoder {
                 | (withPacketId ? 128 : 0));
         if (withPacketId) {
             out.varInt(entry.parkedPacketId()); // 0 for a placeholder
+        }
+        if (format >= FormatVersion.BROADCAST_LOGS) {
+            out.varLong(entry.order());
         }
         if (share != null) {
             out.varInt(share.snapshotIndex());

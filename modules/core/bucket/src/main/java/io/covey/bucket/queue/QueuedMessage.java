@@ -24,10 +24,11 @@ public final class QueuedMessage {
     private final int[] subscriptionIds;
     private final @Nullable SharedSubscriptionState share;
 
-    /** Bits instead of booleans, so that an entry takes 32 bytes. */
+    /** Bits instead of booleans, so that an entry takes 40 bytes. */
     private byte marks;
 
     private char parkedPacketId;
+    private long order;
 
     public QueuedMessage(RefCountedMessage held, QoS qos, boolean retain, int[] subscriptionIds) {
         this(held, qos, retain, subscriptionIds, null);
@@ -51,12 +52,21 @@ public final class QueuedMessage {
         this.subscriptionIds = subscriptionIds.length == 0 ? NO_IDS : subscriptionIds;
     }
 
+    /** Returns the entry of a message for a subscription with these options. */
+    public static QueuedMessage of(RefCountedMessage held, QoS granted, boolean retainAsPublished, int[] ids) {
+        Message message = held.message();
+        QoS qos = message.qos().min(granted); // [MQTT-3.8.4-8]
+        boolean retain = message.retain() && retainAsPublished; // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
+        return new QueuedMessage(held, qos, retain, ids);
+    }
+
     /** Returns the entry for a message that was loaded from disk. */
     public static QueuedMessage of(SpilledEntry loaded) {
         QueuedMessage entry = new QueuedMessage(
                 new RefCountedMessage(loaded.message()), loaded.qos(), loaded.retain(), loaded.subscriptionIds());
         entry.setUnlessOutdated(loaded.unlessOutdated());
         entry.setParkedPacketId(loaded.parkedPacketId());
+        entry.setOrder(loaded.order());
         return entry;
     }
 
@@ -89,6 +99,23 @@ public final class QueuedMessage {
 
     void setParkedPacketId(int packetId) {
         parkedPacketId = (char) packetId;
+    }
+
+    /**
+     * Returns the number of a broadcast, or, for an entry of a session's own backlog, that of the last broadcast that
+     * precedes it. It is 0 if none does.
+     */
+    public long order() {
+        return order;
+    }
+
+    public void setOrder(long number) {
+        order = number;
+    }
+
+    /** Returns the least memory that releasing this entry frees. */
+    public long exclusiveBytes() {
+        return held.references() == 1 ? queueBytes() : ownBytes();
     }
 
     private void mark(int bit, boolean on) {
@@ -159,7 +186,7 @@ public final class QueuedMessage {
     }
 
     /** Returns the bytes that the entry adds to the bucket without its message. */
-    int ownBytes() {
+    public int ownBytes() {
         return QueueEntry.ownBytes(subscriptionIds.length);
     }
 

@@ -1,12 +1,20 @@
 package io.covey.bucket.queue;
 
-import java.util.Collection;
+import io.covey.bucket.chunk.ChunkRange;
+import io.covey.bucket.chunk.ChunkRanges;
+import io.covey.bucket.chunk.RunFront;
+import io.covey.bucket.chunk.RunSize;
+import io.covey.protocol.ByteReader;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Tracks a bucket's queues with messages on disk. It is derived from the queues, and is not replicated. */
 public final class SpillIndex {
-    private final Set<SpilledQueue> all = new LinkedHashSet<>();
+    private final List<SpilledQueue> all = new ArrayList<>();
+
+    private final ChunkRanges referenced = new ChunkRanges();
 
     /** Queues that may need a read for a consumer, an operator or a limit. */
     private final Set<SpilledQueue> urgent = new LinkedHashSet<>();
@@ -23,24 +31,56 @@ public final class SpillIndex {
     private long changes;
 
     void add(SpilledQueue queue) {
+        queue.indexPosition = all.size();
         all.add(queue);
-        urgent.add(queue);
     }
 
     void remove(SpilledQueue queue) {
-        all.remove(queue);
+        SpilledQueue last = all.remove(all.size() - 1);
+        if (last != queue) {
+            last.indexPosition = queue.indexPosition;
+            all.set(last.indexPosition, last);
+        }
         urgent.remove(queue);
         expiring.remove(queue);
         consumed.remove(queue);
     }
 
-    void count(long addedMessages, long addedDiskBytes) {
+    /** Writes entries to the end of a run. */
+    public void append(SpilledRun run, List<QueuedMessage> entries, ChunkWriter writer, int chunkBytes) {
+        count(entries.size(), writer.append(run, entries, chunkBytes));
+        referenced.add(run.range());
+    }
+
+    /** Removes messages from the front of a run, and returns their size for the queue's limit. */
+    public long removeFront(SpilledRun run, long removed, RunSize size, RunFront next) {
+        referenced.remove(new ChunkRange(run.id(), run.first(), run.first() + removed));
+        RunSize actual = run.remove(removed, size, next);
+        count(-removed, -actual.diskBytes());
+        return actual.queueBytes();
+    }
+
+    /** Reads a run from a snapshot. */
+    public SpilledRun readRun(ByteReader in) {
+        SpilledRun run = SpilledRun.read(in);
+        count(run.messages(), run.size().diskBytes());
+        referenced.add(run.range());
+        return run;
+    }
+
+    /** Returns a copy of the positions of all runs. */
+    public ChunkRanges referenced() {
+        return referenced.copy();
+    }
+
+    private void count(long addedMessages, long addedDiskBytes) {
         messages += addedMessages;
         diskBytes += addedDiskBytes;
         changes += addedMessages < 0 ? 1 : 0;
     }
 
-    public Collection<SpilledQueue> all() {
+    /** Returns the queues in no particular order. */
+    public List<SpilledQueue> all() {
         return all;
     }
 

@@ -43,16 +43,18 @@ public interface SpillableQueue {
     /** Drops the oldest entries in memory while the queue exceeds its limits. */
     void dropOldestExcess(BucketLimits limits);
 
-    /** Drops the messages on disk without reporting them, and returns their count. */
+    /** Drops the messages on disk and in broadcast logs without reporting them, and returns their count. */
     default int clearSpilled() {
+        PendingBroadcasts broadcasts = backlog().broadcasts();
+        int logged = broadcasts == null ? 0 : broadcasts.clear();
         SpilledQueue spilled = backlog().spilled();
         if (spilled == null) {
-            return 0;
+            return logged;
         }
         int count = (int) spilled.messages();
         removedFromDisk(count, spilled.queueBytes());
         backlog().closeSpilled(this::discard);
-        return count;
+        return count + logged;
     }
 
     /** Returns how many of the oldest messages must be dropped from disk under {@link QueueOverflow#DROP_OLDEST}. */

@@ -2,8 +2,8 @@ package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
-import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
@@ -16,27 +16,35 @@ import org.jspecify.annotations.Nullable;
  * are still in memory. A queue needs a new run when its partition gets a new owner, and when its head is spilled again.
  */
 public final class SpilledQueue {
-    private static final int BYTES = 256;
+    /** Stands for an empty tail, and is never modified. */
+    private static final EntryRing NO_TAIL = new EntryRing();
+
     private static final int EVICTION_MILLIS = 1_000;
 
     private final QueueName name;
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
-    private final List<SpilledRun> runs = new ArrayList<>(1);
-    private final EntryRing tail = new EntryRing();
+    private List<SpilledRun> runs = List.of();
+    private EntryRing tail = NO_TAIL;
     private @Nullable OutdatedRetainedFilter retained;
     private long messages;
 
-    /** A request to the planner. It is not replicated state, because only the resulting load changes the queue. */
-    private QueueRead.Excess eviction = QueueRead.Excess.NONE;
+    /** A lower bound on the {@link QueuedMessage#order} of the first entry on disk. */
+    long frontOrder;
 
-    private long evictionUntilMillis;
+    /** Used only by {@link SpillIndex}. */
+    int indexPosition;
+
+    /** A request to the planner. It is not replicated state, because only the resulting load changes the queue. */
+    private @Nullable Eviction eviction;
+
+    private record Eviction(QueueRead.Excess excess, long untilMillis) {}
 
     SpilledQueue(QueueName name, MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.name = name;
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
-        memoryAccount.add(BYTES);
+        memoryAccount.countSpilled(1, 0);
         spillIndex.add(this);
     }
 
@@ -51,6 +59,16 @@ public final class SpilledQueue {
 
     EntryRing tail() {
         return tail;
+    }
+
+    /** Returns the tail for adding entries. */
+    EntryRing growingTail() {
+        tail = tail == NO_TAIL ? new EntryRing() : tail;
+        return tail;
+    }
+
+    void shrink() {
+        tail = tail.isEmpty() ? NO_TAIL : tail;
     }
 
     /** Returns the number of messages on disk. */
@@ -68,18 +86,20 @@ public final class SpilledQueue {
 
     /** Has the oldest messages evicted from disk. The request lapses soon, so that a later owner does not repeat it. */
     public void requestEviction(QueueRead.Excess excess, long nowMillis) {
-        eviction = excess;
-        evictionUntilMillis = nowMillis + EVICTION_MILLIS;
+        eviction = new Eviction(excess, nowMillis + EVICTION_MILLIS);
         spillIndex.urgent().add(this);
     }
 
     /** Returns what is left of {@link #requestEviction}, and deducts the first run from it. */
     public QueueRead.Excess takeEviction(long nowMillis) {
-        QueueRead.Excess taken = nowMillis < evictionUntilMillis ? eviction : QueueRead.Excess.NONE;
-        if (!taken.isEmpty()) {
-            eviction = new QueueRead.Excess(
-                    0, taken.bytes() - runs.get(0).size().queueBytes(), taken.reason(), taken.limit());
+        Eviction requested = eviction;
+        if (requested == null || nowMillis >= requested.untilMillis || requested.excess.isEmpty()) {
+            eviction = null;
+            return QueueRead.Excess.NONE;
         }
+        QueueRead.Excess taken = requested.excess;
+        long left = taken.bytes() - runs.get(0).size().queueBytes();
+        eviction = new Eviction(new QueueRead.Excess(0, left, taken.reason(), taken.limit()), requested.untilMillis);
         return taken;
     }
 
@@ -99,10 +119,12 @@ public final class SpilledQueue {
         }
         int index = runsBefore - 1;
         if (index < 0 || !writer.mayExtend(runs.get(index))) {
-            runs.add(++index, writer.newRun());
-            memoryAccount.add(SpilledRun.BYTES);
+            List<SpilledRun> more = new ArrayList<>(runs);
+            more.add(++index, writer.newRun());
+            setRuns(more);
         }
-        count(entries.size(), writer.append(runs.get(index), entries, chunkBytes));
+        spillIndex.append(runs.get(index), entries, writer, chunkBytes);
+        messages += entries.size();
     }
 
     /** Returns the index of the run that starts with this part, or -1 if the part is stale. */
@@ -119,25 +141,25 @@ public final class SpilledQueue {
     /** Removes a part from the front of a run, and returns its size for the queue's limit. */
     public long remove(int index, QueuePart part) {
         SpilledRun run = runs.get(index);
-        RunSize size = run.remove(part);
-        count(-part.messages(), -size.diskBytes());
+        long bytes = spillIndex.removeFront(run, part.messages(), part.size(), part.next());
+        messages -= part.messages();
         if (run.messages() == 0) {
-            runs.remove(index);
-            memoryAccount.add(-SpilledRun.BYTES);
+            setRuns(runs.stream().filter(other -> other != run).toList());
         }
-        return size.queueBytes();
+        return bytes;
     }
 
-    private void count(long addedMessages, long addedDiskBytes) {
-        messages += addedMessages;
-        spillIndex.count(addedMessages, addedDiskBytes);
+    private void setRuns(List<SpilledRun> next) {
+        memoryAccount.countSpilled(0, next.size() - runs.size());
+        runs = List.copyOf(next); // the smallest kind of list
     }
 
     /** Releases the runs and this object's memory. The caller takes over the tail. */
     void close() {
-        count(-messages, -diskBytes());
-        memoryAccount.add(-BYTES - (long) SpilledRun.BYTES * runs.size());
-        runs.clear();
+        runs.forEach(run -> spillIndex.removeFront(run, run.messages(), run.size(), run.front()));
+        messages = 0;
+        setRuns(List.of());
+        memoryAccount.countSpilled(-1, 0);
         if (retained != null) {
             retained.clear();
         }
@@ -146,6 +168,9 @@ public final class SpilledQueue {
 
     void write(QueueEncoder snapshot) {
         ListCodec.write(runs, (out, run) -> run.write(out), snapshot.out());
+        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+            snapshot.out().varLong(frontOrder);
+        }
         if (retained == null) {
             snapshot.out().varInt(0);
         } else {
@@ -159,12 +184,15 @@ public final class SpilledQueue {
 
     /** Reads what {@link #write} wrote, and returns the entries of the tail for the caller to add. */
     List<QueuedMessage> read(QueueDecoder snapshot) {
-        for (SpilledRun run : ListCodec.read(snapshot.in(), SpilledRun::read)) {
-            runs.add(run);
-            memoryAccount.add(SpilledRun.BYTES);
-            count(run.messages(), run.size().diskBytes());
+        setRuns(ListCodec.read(snapshot.in(), spillIndex::readRun));
+        runs.forEach(run -> messages += run.messages());
+        frontOrder = snapshot.format() >= FormatVersion.BROADCAST_LOGS
+                ? snapshot.in().varLong()
+                : 0;
+        int watchedTopics = ListCodec.count(snapshot.in());
+        if (watchedTopics > 0) {
+            retained().read(watchedTopics, snapshot.in());
         }
-        retained().read(snapshot.in());
         return ListCodec.read(snapshot.in(), in -> Objects.requireNonNull(snapshot.entry()));
     }
 }

@@ -1,7 +1,6 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.chunk.ChunkRange;
-import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
@@ -14,8 +13,6 @@ import io.covey.protocol.Message;
  * Messages are appended at the end and removed at the front.
  */
 public final class SpilledRun {
-    /** The estimated heap size of a run, including its entry in the index of the disk. */
-    static final int BYTES = 256;
 
     /** Messages whose expiry times are out of order by less than this count as expiring in order. */
     private static final long DISORDER_MILLIS_MAX = 10_000;
@@ -26,26 +23,33 @@ public final class SpilledRun {
     /** A run is rewritten when about this fraction of its expiring messages has expired. */
     private static final int EXPIRED_DIVISOR = 4;
 
-    private RunId id;
+    // The id, the size and the front are inlined, because each session of a fleet may have a run.
+    private long writer;
+    private long number;
     private long first;
     private long end;
-    private RunSize size = RunSize.ZERO;
-    private RunFront front = RunFront.unknown(0);
+    private long queueBytes;
+    private long expiringBytes;
+    private long diskBytes;
+    private long frontPublishedAtMillis;
+    private long frontExpiresAtMillis;
+    private long frontBytes;
     private long earliestExpiryMillis = Message.NEVER;
     private long latestExpiryMillis;
     private boolean expiresInOrder = true;
 
     SpilledRun(RunId id) {
-        this.id = id;
+        rename(id);
     }
 
     public RunId id() {
-        return id;
+        return new RunId(writer, number);
     }
 
     /** Changes the id of a run that leaves its bucket in a {@code Redistribution}. */
     public void rename(RunId newId) {
-        id = newId;
+        writer = newId.writer();
+        number = newId.number();
     }
 
     long first() {
@@ -61,42 +65,54 @@ public final class SpilledRun {
     }
 
     public ChunkRange range() {
-        return new ChunkRange(id, first, end);
+        return new ChunkRange(id(), first, end);
     }
 
     public RunSize size() {
-        return size;
+        return new RunSize(queueBytes, expiringBytes, diskBytes);
+    }
+
+    private void setSize(RunSize size) {
+        queueBytes = size.queueBytes();
+        expiringBytes = size.expiringBytes();
+        diskBytes = size.diskBytes();
     }
 
     public RunFront front() {
-        return front;
+        return new RunFront(frontPublishedAtMillis, frontExpiresAtMillis, frontBytes);
     }
 
-    void append(QueuedMessage entry, int diskBytes) {
+    private void setFront(RunFront front) {
+        frontPublishedAtMillis = front.publishedAtMillis();
+        frontExpiresAtMillis = front.expiresAtMillis();
+        frontBytes = front.queueBytes();
+    }
+
+    void append(QueuedMessage entry, int encodedBytes) {
         Message message = entry.held().message();
         long expiry = message.expiresAtMillis();
         if (first == end) {
-            front = RunFront.of(message, entry.queueBytes(), entry.parkedPacketId() != 0);
+            setFront(RunFront.of(message, entry.queueBytes(), entry.parkedPacketId() != 0));
         }
         if (expiry != Message.NEVER && entry.parkedPacketId() != 0) {
             expiresInOrder = false; // it stays, so later messages cannot expire from the front
         } else if (expiry != Message.NEVER) {
-            boolean allExpire = size.expiringBytes() == size.queueBytes();
+            boolean allExpire = expiringBytes == queueBytes;
             expiresInOrder &= allExpire && expiry >= latestExpiryMillis - DISORDER_MILLIS_MAX;
             earliestExpiryMillis = Math.min(earliestExpiryMillis, expiry);
             latestExpiryMillis = Math.max(latestExpiryMillis, expiry);
         }
-        size = size.plus(message, entry.queueBytes(), diskBytes);
+        setSize(size().plus(message, entry.queueBytes(), encodedBytes));
         end++;
     }
 
-    /** Removes a part's messages from the front, and returns their size. */
-    RunSize remove(QueuePart part) {
-        first += part.messages();
-        front = part.next();
+    /** Removes messages from the front, and returns their size. */
+    RunSize remove(long count, RunSize size, RunFront next) {
+        first += count;
+        setFront(next);
         // The size of unreadable messages is an estimate, which the run's last part corrects.
-        RunSize removed = first == end ? size : part.size().atMost(size);
-        size = size.minus(removed);
+        RunSize removed = first == end ? size() : size.atMost(size());
+        setSize(size().minus(removed));
         return removed;
     }
 
@@ -108,18 +124,18 @@ public final class SpilledRun {
     public long rewriteDueMillis() {
         if (expiresInOrder
                 || earliestExpiryMillis == Message.NEVER
-                || size.expiringBytes() < size.queueBytes() / EXPIRING_DIVISOR
-                || size.diskBytes() < size.queueBytes() / EXPIRING_DIVISOR) {
+                || expiringBytes < queueBytes / EXPIRING_DIVISOR
+                || diskBytes < queueBytes / EXPIRING_DIVISOR) {
             return Message.NEVER;
         }
-        long age = Math.max(0, earliestExpiryMillis - front.publishedAtMillis());
+        long age = Math.max(0, earliestExpiryMillis - frontPublishedAtMillis);
         return earliestExpiryMillis + Math.min(age, (latestExpiryMillis - earliestExpiryMillis) / EXPIRED_DIVISOR);
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         range().write(out);
-        size.write(out);
-        front.write(out);
+        size().write(out);
+        front().write(out);
         out.varLong(earliestExpiryMillis).varLong(latestExpiryMillis).bool(expiresInOrder);
     }
 
@@ -128,8 +144,8 @@ public final class SpilledRun {
         SpilledRun run = new SpilledRun(range.run());
         run.first = range.from();
         run.end = range.to();
-        run.size = RunSize.read(in);
-        run.front = RunFront.read(in);
+        run.setSize(RunSize.read(in));
+        run.setFront(RunFront.read(in));
         run.earliestExpiryMillis = in.varLong();
         run.latestExpiryMillis = in.varLong();
         run.expiresInOrder = in.bool();

@@ -23,11 +23,15 @@ public final class DurableState {
     private static final int DURABLE_BYTES = 320;
     private static final int RECEIPT_BYTES = 16;
 
+    // Most sessions of a fleet need neither object. These stand in for them, and are never modified.
+    private static final SubscriptionMatch NO_MATCH = new SubscriptionMatch();
+    private static final InboundQos2State NO_RECEIPTS = new InboundQos2State();
+
     private final SessionState session;
     private FilterList<Subscriber> subscribers = new FilterList<>();
-    private final SubscriptionMatch match = new SubscriptionMatch();
+    private SubscriptionMatch match = NO_MATCH;
     private final DeliveryQueue queue;
-    private InboundQos2State receipts = new InboundQos2State();
+    private InboundQos2State receipts = NO_RECEIPTS;
     private List<SharedSubscriptionState> shares = List.of();
 
     /** Unsubscribed Shared Subscriptions that still have messages in the queue. */
@@ -62,12 +66,22 @@ public final class DurableState {
 
     /** Restores the incoming QoS 2 state from a snapshot. */
     void restore(InboundQos2State restored) {
-        receipts = restored;
+        receipts = restored.nextNumber() == NO_RECEIPTS.nextNumber() ? NO_RECEIPTS : restored;
+    }
+
+    /** Returns the incoming QoS 2 state for adding to it. */
+    InboundQos2State growingReceipts() {
+        receipts = receipts == NO_RECEIPTS ? new InboundQos2State() : receipts;
+        return receipts;
     }
 
     /** Returns this session's subscriptions that match the message being queued. */
     public SubscriptionMatch match() {
         return match;
+    }
+
+    void setMatch(SubscriptionMatch borrowed) {
+        match = borrowed;
     }
 
     /**

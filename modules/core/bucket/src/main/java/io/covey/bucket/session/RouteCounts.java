@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * since their messages go directly to the connection's shard.
  */
 public final class RouteCounts implements RouteFeed.Origin {
-    private final TopicTrie<Subscriber> subscribers;
+    private final TopicTrie<?> subscribers;
     /** The filters of the Shared Subscription groups that are routed to this bucket, and its topic shapes. */
     private final TreeSet<String> shared = new TreeSet<>();
 
@@ -34,7 +34,7 @@ public final class RouteCounts implements RouteFeed.Origin {
     private long version;
     private int qos0Subscriptions;
 
-    RouteCounts(TopicTrie<Subscriber> subscribers) {
+    RouteCounts(TopicTrie<?> subscribers) {
         this.subscribers = subscribers;
     }
 

@@ -37,7 +37,7 @@ public final class SessionCommands {
         this.events = sessions.events();
     }
 
-    public Result subscribe(Command.Subscribe subscribe) {
+    public Result subscribe(Command.Subscribe subscribe, long nowMillis) {
         DurableState durable = sessions.findDurable(subscribe.clientId(), subscribe.epoch());
         if (durable == null || durable.session().isSinkQueue()) {
             return EmptyResults.FENCED;
@@ -51,6 +51,7 @@ public final class SessionCommands {
             memoryAccount.countRejected();
             return new Result.QuotaExceeded(quotaReason);
         }
+        sessions.membership().leave(durable);
         List<Boolean> existed = new ArrayList<>(subscribe.subscriptions().size());
         for (Subscription subscription : subscribe.subscriptions()) {
             existed.add(durable.subscribe(subscription, index));
@@ -58,6 +59,7 @@ public final class SessionCommands {
                 events.record(durable.session(), new ClientEvent.Subscribed(subscription.filter(), subscription.qos()));
             }
         }
+        sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());
         return new Result.SubscriptionsChanged(existed);
     }
@@ -79,6 +81,7 @@ public final class SessionCommands {
         }
         DurableState durable = sessions.addPrepared(prepare, nowMillis);
         prepare.subscriptions().forEach(subscription -> durable.subscribe(subscription, index));
+        sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());
         return new Result.SessionPrepared(true, true);
     }
@@ -110,11 +113,12 @@ public final class SessionCommands {
         return bytes;
     }
 
-    public Result unsubscribe(Command.Unsubscribe unsubscribe) {
+    public Result unsubscribe(Command.Unsubscribe unsubscribe, long nowMillis) {
         DurableState durable = sessions.findDurable(unsubscribe.clientId(), unsubscribe.epoch());
         if (durable == null) {
             return EmptyResults.FENCED;
         }
+        sessions.membership().leave(durable);
         List<Boolean> existed = new ArrayList<>(unsubscribe.filters().size());
         for (String filter : unsubscribe.filters()) {
             Subscriber present = events.wants(EventKind.UNSUBSCRIBED) ? durable.subscriber(filter) : null;
@@ -126,6 +130,7 @@ public final class SessionCommands {
             }
             existed.add(durable.unsubscribe(filter, index)); // [MQTT-3.10.4-1]
         }
+        sessions.membership().join(durable, nowMillis);
         sessions.update(durable.session());
         return new Result.SubscriptionsChanged(existed);
     }
@@ -145,7 +150,7 @@ public final class SessionCommands {
         if (durable == null) {
             return EmptyResults.FENCED;
         }
-        InboundQos2State receipts = durable.receipts();
+        InboundQos2State receipts = durable.growingReceipts();
         long known = receipts.numberOf(receive.packetId());
         if (known != 0) { // [MQTT-4.3.3-10]
             return new Result.Qos2Received(known, receipts.floor(), true);

@@ -1,5 +1,7 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.broadcast.Audience;
+import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.InFlightPublishes;
@@ -9,7 +11,12 @@ import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.protocol.ListCodec;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** Moves sessions to the partitions of another partition count. */
 public final class SessionRedistribution {
@@ -31,6 +38,32 @@ public final class SessionRedistribution {
                     DeduplicationId.ofClient(id, change.incarnation(id, session.incarnation()), pending.number(), 0),
                     InFlightPublishes.ANY_PARTITION);
         }
+    }
+
+    /** Returns the new partitions of the sessions for which each audience has messages. */
+    public static Map<Audience, Set<Integer>> audienceTargets(SessionTable sessions, PartitionCountChange change) {
+        Map<Audience, Set<Integer>> targets = new HashMap<>();
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            BroadcastReader reader = durable == null ? null : BroadcastReader.of(durable.queue());
+            for (Audience audience : reader == null ? List.<Audience>of() : reader.sources()) {
+                targets.computeIfAbsent(audience, first -> new TreeSet<>())
+                        .add(Partitions.ofClient(session.clientId(), change.after()));
+            }
+        }
+        return targets;
+    }
+
+    /** Takes all sessions out of their audiences, and groups the logs by the new partitions that need them. */
+    public static FragmentSection<?> splitAudiences(
+            SessionTable sessions, PartitionCountChange change, LongSupplier newIds) {
+        for (SessionState session : sessions.sessions()) {
+            DurableState durable = session.durable();
+            if (durable != null) {
+                sessions.membership().leave(durable);
+            }
+        }
+        return sessions.audiences().split(audienceTargets(sessions, change), newIds);
     }
 
     /** Renumbers the sessions, and groups them by their new partitions. */

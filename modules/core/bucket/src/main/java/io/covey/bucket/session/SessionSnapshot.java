@@ -1,8 +1,10 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.batch.ResultCodec;
+import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.queue.QueueDecoder;
@@ -28,6 +30,9 @@ public final class SessionSnapshot {
     private SessionSnapshot() {}
 
     public static void write(SessionTable sessions, QueueEncoder snapshot) {
+        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+            sessions.membership().writeSnapshot(snapshot);
+        }
         snapshot.out().varLong(sessions.lastEpoch()).varInt(sessions.sessions().size());
         for (SessionState session : sessions.sessions()) {
             writeSession(session, snapshot);
@@ -35,6 +40,9 @@ public final class SessionSnapshot {
     }
 
     public static void read(SessionTable sessions, SubscriptionIndex index, QueueDecoder snapshot) {
+        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+            sessions.membership().readSnapshot(snapshot);
+        }
         sessions.restoreLastEpoch(snapshot.in().varLong());
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             sessions.add(readSession(sessions, index, snapshot));
@@ -108,6 +116,9 @@ public final class SessionSnapshot {
         ListCodec.write(durable.receipts().list(), ResultCodec::writeReceipt, out);
         writeShares(durable, out);
         durable.queue().write(snapshot);
+        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+            BroadcastReader.write(durable.queue(), out);
+        }
     }
 
     private static void writeShares(DurableState durable, ByteWriter out) {
@@ -146,6 +157,12 @@ public final class SessionSnapshot {
             durable.restore(readReceipts(in));
             snapshot.setShares(readShares(durable, in));
             durable.queue().read(snapshot);
+            if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+                sessions.membership().readSpans(durable, in);
+            }
+            if (owner != null || durable.queue().backlog().isPinned(0)) {
+                durable.queue().backlog().requestRead();
+            }
         }
         return session;
     }

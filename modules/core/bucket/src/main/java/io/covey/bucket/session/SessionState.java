@@ -51,7 +51,7 @@ public final class SessionState implements EventSubject {
     private long willDueAtMillis = Message.NEVER;
     private long disconnectedAtMillis = -1;
 
-    /** The deadline under which this session is filed in the {@link SessionTable}'s schedule. */
+    /** The deadline under which this session is filed in the {@link SessionSchedule}. */
     private long scheduledAtMillis = Message.NEVER;
 
     /** The bytes currently charged to the memory account for this session. */
@@ -59,6 +59,9 @@ public final class SessionState implements EventSubject {
 
     /** Used only by {@link ConnectedSessions}. */
     boolean isListedAsPending;
+
+    /** Used only by {@link SessionSchedule}. */
+    boolean isScheduledWithWill;
     /** Used only by {@link OldestMessageScan}. */
     int scanIndex;
 

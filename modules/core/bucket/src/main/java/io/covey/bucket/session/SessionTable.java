@@ -1,5 +1,6 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.Result;
@@ -23,14 +24,12 @@ import io.covey.protocol.topic.EventKind;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,12 +46,10 @@ public final class SessionTable {
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
     private final SessionIndex byClientId = new SessionIndex();
 
-    /**
-     * Sessions ordered by their next deadline (session expiry, will or message expiry). A session's deadline must not
-     * change while it is in this set.
-     */
-    private final TreeSet<SessionState> schedule = new TreeSet<>(
-            Comparator.comparingLong(SessionState::scheduledAtMillis).thenComparingLong(SessionState::incarnation));
+    private final SessionsByAge byAge = new SessionsByAge();
+    private final SessionSchedule schedule = new SessionSchedule();
+    private final Audiences audiences;
+    private final AudienceMembership membership;
 
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
@@ -76,6 +73,20 @@ public final class SessionTable {
         this.connections = new ConnectedSessions(memoryAccount.tenants());
         this.events = new EventRecorder(eventLog, sessions::get);
         this.predecessors = new SupersededConnections(memoryAccount);
+        this.audiences = new Audiences(memoryAccount, spillIndex);
+        this.membership = new AudienceMembership(memoryAccount, index, audiences, byAge);
+    }
+
+    public Audiences audiences() {
+        return audiences;
+    }
+
+    public AudienceMembership membership() {
+        return membership;
+    }
+
+    public SessionsByAge byAge() {
+        return byAge;
     }
 
     public EventRecorder events() {
@@ -144,6 +155,7 @@ public final class SessionTable {
         DurableState durable = session.durable();
         if (durable != null) {
             DeliveryQueue queue = durable.queue();
+            membership.leave(durable);
             queue.reopen();
             if (memoryAccount.lendsGroupMessages()) {
                 durable.dispatchOrderedShares();
@@ -314,6 +326,7 @@ public final class SessionTable {
             if (memoryAccount.hasFormat(FormatVersion.PARKED_MESSAGES) && durable.mayPark()) {
                 durable.queue().park();
             }
+            membership.join(durable, session.disconnectedAtMillis());
         }
     }
 
@@ -338,9 +351,9 @@ public final class SessionTable {
      */
     public void finishDue(long nowMillis, int sessionsMax, int entriesMax) {
         int entries = 0;
-        for (int i = 0; i < sessionsMax && entries < entriesMax && !schedule.isEmpty(); i++) {
-            SessionState first = schedule.first();
-            if (first.scheduledAtMillis() > nowMillis) {
+        for (int i = 0; i < sessionsMax && entries < entriesMax; i++) {
+            SessionState first = schedule.nextDue(nowMillis, memoryAccount.hasFormat(FormatVersion.WILLS_FIRST));
+            if (first == null) {
                 return;
             }
             DurableState durable = first.durable();
@@ -355,7 +368,7 @@ public final class SessionTable {
 
     /** Returns the time at which {@link #finishDue} next has work, or {@link Message#NEVER}. */
     public long finishDueMillis() {
-        return schedule.isEmpty() ? Message.NEVER : schedule.first().scheduledAtMillis();
+        return schedule.dueMillis();
     }
 
     /** Updates the session's memory charge and deadline. Call it after every change to a session. */
@@ -370,15 +383,7 @@ public final class SessionTable {
      */
     public void reschedule(SessionState session) {
         connections.changed(session);
-        long due = session.dueAtMillis();
-        if (due == session.scheduledAtMillis()) {
-            return;
-        }
-        unschedule(session);
-        session.schedule(due);
-        if (due != Message.NEVER) {
-            schedule.add(session);
-        }
+        schedule.update(session);
     }
 
     /** Returns all sessions, oldest first. */
@@ -412,6 +417,7 @@ public final class SessionTable {
         sessions.put(session.clientId(), session);
         countForTenant(session, 1);
         scan.add(session);
+        byAge.add(session);
         byClientId.add(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.add(session);
@@ -495,14 +501,16 @@ public final class SessionTable {
         sessions.remove(session.clientId());
         countForTenant(session, -1);
         scan.remove(session);
+        byAge.remove(session);
         byClientId.remove(session);
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.remove(session);
         }
         selfTests -= session.kind() == SessionKind.LOOPBACK ? 1 : 0;
-        unschedule(session);
+        schedule.remove(session);
         DurableState durable = session.durable();
         if (durable != null) {
+            membership.leave(durable);
             SharedMessageReturn.returnAll(durable, outbox);
             durable.queue().reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
@@ -515,13 +523,6 @@ public final class SessionTable {
         if (will != null) {
             outbox.publish(session.clientId(), will, nowMillis);
             session.discardWill();
-        }
-    }
-
-    private void unschedule(SessionState session) {
-        if (session.scheduledAtMillis() != Message.NEVER) {
-            schedule.remove(session);
-            session.schedule(Message.NEVER);
         }
     }
 

@@ -61,6 +61,10 @@ public final class Subscriber implements FilterEntry {
      * Returns the Subscription Identifier as an array of length 0 or 1. The array is shared and must not be modified.
      */
     public int[] ids() {
+        return idsOf(subscription);
+    }
+
+    static int[] idsOf(Subscription subscription) {
         int id = subscription.subscriptionId();
         return id < COMMON_IDS.length ? COMMON_IDS[id] : new int[] {id};
     }

@@ -1,12 +1,17 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.broadcast.Audience;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.protocol.QoS;
+import io.covey.routing.FilterEntry;
+import io.covey.routing.MatchSample;
 import io.covey.routing.Subscription;
 import io.covey.routing.TopicTrie;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -14,16 +19,24 @@ import java.util.function.Consumer;
  * match, they are merged, so that the session gets the message once [MQTT-3.3.4-2], except for those with
  * {@link Subscription#separateCopy}. Also counts the filters that are the bucket's routes.
  */
-public final class SubscriptionIndex implements Consumer<Subscriber> {
+public final class SubscriptionIndex implements Consumer<FilterEntry> {
     private static final Comparator<DurableState> BY_INCARNATION = Comparator.comparingLong(DurableState::incarnation);
     private static final Comparator<Subscriber> BY_SESSION_AND_FILTER =
             Comparator.comparing(Subscriber::session, BY_INCARNATION).thenComparing(Subscriber::filter);
 
-    private final TopicTrie<Subscriber> trie = new TopicTrie<>();
+    /** Has a {@link Subscriber} for each subscription, except those for which an {@link Audience.Route} stands. */
+    private final TopicTrie<FilterEntry> trie = new TopicTrie<>();
+
+    /** The routes of the audiences, which are also in {@link #trie}. */
+    private final TopicTrie<Audience.Route> audienceRoutes = new TopicTrie<>();
+
     private final RouteCounts routes = new RouteCounts(trie);
 
     private final ArrayList<DurableState> matched = new ArrayList<>();
     private final ArrayList<Subscriber> separate = new ArrayList<>();
+    private final ArrayList<Audience> audiences = new ArrayList<>();
+    private final ArrayList<DurableState> offline = new ArrayList<>();
+    private final ArrayList<SubscriptionMatch> matchPool = new ArrayList<>();
     private final TenantLedger tenants;
     private String publisher = "";
     private QoS published = QoS.AT_LEAST_ONCE;
@@ -79,9 +92,55 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
         count(subscriber.subscription(), 1);
     }
 
-    /** Passes each subscription that matches the topic to the consumer. */
-    public void match(String topic, Consumer<Subscriber> each) {
-        trie.match(topic, each);
+    /**
+     * Passes at least {@code max} of the subscriptions that match a topic to the consumer, with their client ids.
+     * Returns the number of the others.
+     */
+    public int sample(String topic, int max, BiConsumer<String, Subscription> each) {
+        int[] skipped = {0};
+        MatchSample<FilterEntry> sample = new MatchSample<>(max, entry -> {
+            if (entry instanceof Audience.Route route) {
+                route.audience()
+                        .members()
+                        .limit(max)
+                        .forEach(queue -> each.accept(queue.clientId(), route.subscription()));
+                skipped[0] -= Math.min(max, route.audience().size()) - 1;
+            } else if (entry instanceof Subscriber subscriber) {
+                each.accept(subscriber.session().clientId(), subscriber.subscription());
+            }
+        });
+        trie.match(topic, sample);
+        audienceRoutes.match(topic, route -> skipped[0] += route.audience().size() - 1);
+        return sample.skipped() + skipped[0];
+    }
+
+    /** Returns whether a filter has an audience, or at least this many subscriptions. */
+    boolean isPopular(String filter, int subscriptionsMin) {
+        return audienceRoutes.count(filter) > 0 || trie.count(filter) >= subscriptionsMin;
+    }
+
+    /** Lets an audience stand for the subscriptions of its new member. The bucket's routes do not change. */
+    void joined(DurableState member, Audience audience) {
+        for (Audience.Route route : audience.routes()) {
+            if (audience.size() == 1) {
+                trie.add(route);
+                audienceRoutes.add(route);
+            }
+            Subscriber subscriber = Objects.requireNonNull(member.subscriber(route.filter()));
+            trie.remove(subscriber);
+            subscriber.replace(route.subscription()); // an equal one, which all members share
+        }
+    }
+
+    /** Reverts {@link #joined} for a member that is about to leave. */
+    void leaving(DurableState member, Audience audience) {
+        for (Audience.Route route : audience.routes()) {
+            trie.add(Objects.requireNonNull(member.subscriber(route.filter())));
+            if (audience.size() == 1) {
+                trie.remove(route);
+                audienceRoutes.remove(route);
+            }
+        }
     }
 
     void remove(Subscriber subscriber) {
@@ -121,6 +180,8 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
         published = qos;
         matched.clear();
         separate.clear();
+        audiences.clear();
+        offline.clear();
         publisher = publishingClientId;
         matchNumber++;
         trie.match(topic, this);
@@ -142,24 +203,52 @@ public final class SubscriptionIndex implements Consumer<Subscriber> {
         return separate;
     }
 
+    /** Returns the audiences that the last {@link #match} found, unsorted, and once for each matching filter. */
+    public List<Audience> audiences() {
+        return audiences;
+    }
+
+    /** Returns the offline sessions that the last {@link #match} found at any QoS, like {@link #audiences}. */
+    public List<DurableState> offline() {
+        return offline;
+    }
+
     /** Returns whether the last {@link #match} returned this session. */
     public boolean hasMatched(DurableState session) {
-        return session.match().isOf(matchNumber) && session.match().queues(published);
+        return session.match().isOf(session, matchNumber) && session.match().queues(published);
     }
 
     @Override
-    public void accept(Subscriber subscriber) {
+    public void accept(FilterEntry entry) {
+        if (entry instanceof Subscriber subscriber) {
+            collect(subscriber);
+        } else {
+            audiences.add(((Audience.Route) entry).audience());
+        }
+    }
+
+    private void collect(Subscriber subscriber) {
         DurableState session = subscriber.session();
         if (subscriber.subscription().noLocal() && session.clientId().equals(publisher)) { // [MQTT-3.8.3-3]
             return;
+        }
+        if (session.session().owner() == null) {
+            offline.add(session);
         }
         if (subscriber.subscription().separateCopy()) {
             if (subscriber.subscription().queues(published)) {
                 separate.add(subscriber);
             }
-        } else if (session.match().add(subscriber, matchNumber)) {
+            return;
+        }
+        if (!session.match().isOf(session, matchNumber)) {
+            if (matchPool.size() == matched.size()) {
+                matchPool.add(new SubscriptionMatch());
+            }
+            matchPool.get(matched.size()).lendTo(session);
             matched.add(session);
         }
+        session.match().add(subscriber.subscription(), matchNumber);
     }
 
     /** Removes sessions that receive the message at QoS 0 and do not queue it. */

@@ -1,18 +1,24 @@
 package io.covey.bucket.session;
 
+import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.queue.QueuedMessage;
 import io.covey.protocol.QoS;
 import io.covey.routing.Subscription;
 import java.util.Arrays;
 
 /**
  * Merges the subscriptions of one session that match a topic: the highest QoS [MQTT-3.3.4-2], all Subscription
- * Identifiers [MQTT-3.3.4-3..4], and Retain As Published if any of them has it. Each session has one such object and
- * uses it for all messages, which saves garbage.
+ * Identifiers [MQTT-3.3.4-3..4], and Retain As Published if any of them has it. A session borrows such an object from the
+ * {@link SubscriptionIndex} for one search, which saves garbage.
  */
 public final class SubscriptionMatch {
     private static final int[] NO_IDS = {};
 
     private long matchNumber;
+
+    /** The incarnation of the session that has borrowed this object last. */
+    private long borrower;
+
     private QoS qos = QoS.AT_MOST_ONCE;
     private boolean retainAsPublished;
     private boolean queuesQos0;
@@ -22,45 +28,42 @@ public final class SubscriptionMatch {
      * Merges a subscription that matches the topic.
      *
      * @param number the id of the current search; a new id resets the merged state
-     * @return whether this is the session's first match in this search
      */
-    boolean add(Subscriber subscriber, long number) {
-        Subscription subscription = subscriber.subscription();
+    public void add(Subscription subscription, long number) {
         if (matchNumber != number) {
             matchNumber = number;
             qos = subscription.qos();
             retainAsPublished = subscription.retainAsPublished();
             queuesQos0 = subscription.queuesQos0();
-            ids = subscriber.ids();
-            return true;
+            ids = Subscriber.idsOf(subscription);
+            return;
         }
         if (subscription.qos().value() > qos.value()) {
             qos = subscription.qos();
         }
         retainAsPublished |= subscription.retainAsPublished();
         queuesQos0 |= subscription.queuesQos0();
-        ids = merge(ids, subscriber.ids());
-        return false;
+        ids = merge(ids, Subscriber.idsOf(subscription));
     }
 
-    /** Returns whether this state belongs to the search with the given id. */
-    boolean isOf(long number) {
-        return matchNumber == number;
+    void lendTo(DurableState session) {
+        borrower = session.incarnation();
+        session.setMatch(this);
     }
 
-    /** Returns the highest QoS of the subscriptions. */
+    /** Returns whether this state belongs to the session in the search with the given id. */
+    boolean isOf(DurableState session, long number) {
+        return matchNumber == number && borrower == session.incarnation();
+    }
+
     /** Returns whether the session gets a message of this QoS through its queue. */
-    boolean queues(QoS published) {
+    public boolean queues(QoS published) {
         return queuesQos0 || published.min(qos) != QoS.AT_MOST_ONCE;
     }
 
-    public QoS qos() {
-        return qos;
-    }
-
-    /** Returns whether RETAIN is forwarded as published [MQTT-3.3.1-12..13]. */
-    public boolean retainAsPublished() {
-        return retainAsPublished;
+    /** Returns the queue entry of a message for the merged subscriptions. */
+    public QueuedMessage entryFor(RefCountedMessage held) {
+        return QueuedMessage.of(held, qos, retainAsPublished, ids);
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.covey.bucket.spill;
 
+import io.covey.bucket.broadcast.Audience;
+import io.covey.bucket.broadcast.Audiences;
+import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.ChunkRange;
@@ -10,6 +13,7 @@ import io.covey.bucket.queue.SpilledQueue;
 import io.covey.protocol.ByteWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Sends the chunks of one partition of a backup to the new partitions of their queues, without decoding a message. */
@@ -17,14 +21,17 @@ public final class ChunkRouter {
     private static final long ODD_CONSTANT = 0xBF58_476D_1CE4_E5B9L;
 
     private final int partition;
-    private final Map<RunId, Integer> targets = new HashMap<>();
+    private final Map<RunId, Set<Integer>> targets = new HashMap<>();
 
-    public ChunkRouter(int partition, SpillIndex spillIndex, int countAfter) {
+    /** @param audiences the new partitions that need the logs of each audience */
+    public ChunkRouter(int partition, SpillIndex spillIndex, Map<Audience, Set<Integer>> audiences, int countAfter) {
         this.partition = partition;
         for (SpilledQueue queue : spillIndex.all()) {
             int target = queue.name().partition(countAfter);
-            queue.runs().forEach(run -> targets.put(run.id(), target));
+            queue.runs().forEach(run -> targets.put(run.id(), Set.of(target)));
         }
+        audiences.forEach((audience, partitions) ->
+                audience.logs().forEach(log -> log.storage().runs().forEach(run -> targets.put(run.id(), partitions))));
     }
 
     /**
@@ -38,11 +45,10 @@ public final class ChunkRouter {
 
     /** Returns the chunk's copies by new partition. A shared chunk has one for each partition that references it. */
     public Map<Integer, Chunk> route(Chunk chunk) {
-        Integer target = targets.get(chunk.range().run());
-        if (target != null) {
-            return Map.of(target, new Chunk(renamed(chunk.range()), chunk.bytes()));
-        }
         Map<Integer, Chunk> copies = new TreeMap<>();
+        for (int target : targets.getOrDefault(chunk.range().run(), Set.of())) {
+            copies.put(target, new Chunk(renamed(chunk.range()), chunk.bytes()));
+        }
         if (chunk.range().run().isShared()) {
             referrersByTarget(chunk).forEach((each, referrers) -> copies.put(each, withReferrers(chunk, referrers)));
         }
@@ -52,8 +58,7 @@ public final class ChunkRouter {
     private Map<Integer, ChunkRanges> referrersByTarget(Chunk shared) {
         Map<Integer, ChunkRanges> referrers = new TreeMap<>();
         for (ChunkRange range : shared.referrers().list()) {
-            Integer target = targets.get(range.run());
-            if (target != null) {
+            for (int target : targets.getOrDefault(range.run(), Set.of())) {
                 referrers.computeIfAbsent(target, first -> new ChunkRanges()).add(renamed(range));
             }
         }
@@ -72,7 +77,10 @@ public final class ChunkRouter {
     }
 
     /** Gives the runs of a former partition the ids under which their chunks are copied. */
-    public static void renameRuns(int partition, SpillIndex spillIndex) {
+    public static void renameRuns(int partition, SpillIndex spillIndex, Audiences audiences) {
+        for (BroadcastLog log : audiences.logs()) {
+            log.storage().runs().forEach(run -> run.rename(renamed(run.id(), partition)));
+        }
         for (SpilledQueue queue : spillIndex.all()) {
             queue.runs().forEach(run -> run.rename(renamed(run.id(), partition)));
         }

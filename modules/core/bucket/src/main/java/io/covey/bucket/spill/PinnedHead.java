@@ -2,6 +2,7 @@ package io.covey.bucket.spill;
 
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.queue.Backlog;
+import io.covey.bucket.queue.DeliveryQueue;
 import java.util.Objects;
 
 /** Defines how much of a spilled queue is kept in memory while an operator reads or moves its messages. */
@@ -11,8 +12,26 @@ public final class PinnedHead {
 
     private PinnedHead() {}
 
-    /** Returns whether messages that an operator may read or move at a time are on disk. */
+    /** Returns whether messages that an operator may read or move at a time are on disk or in a broadcast log. */
     public static boolean isShort(Backlog backlog) {
+        if (!backlog.hasBroadcasts()) {
+            return needsOwnMessages(backlog);
+        }
+        int merged = mergedSize(backlog);
+        return merged < HEAD_MESSAGES && bytes(backlog, merged) < MaintenanceCommand.ReadQueue.BYTES_MAX;
+    }
+
+    static int mergedSize(Backlog backlog) {
+        return backlog.mergedSize(HEAD_MESSAGES);
+    }
+
+    /** Copies the broadcasts that an operator may read or move into the head, as far as they are in memory. */
+    static void merge(DeliveryQueue queue) {
+        queue.backlog().merge(HEAD_MESSAGES, MaintenanceCommand.ReadQueue.BYTES_MAX, queue::trackExpiry);
+    }
+
+    /** Returns whether the queue's own runs may have messages for the head. */
+    static boolean needsOwnMessages(Backlog backlog) {
         return backlog.spilled() != null
                 && backlog.head().size() < HEAD_MESSAGES
                 && backlog.headBytes() < MaintenanceCommand.ReadQueue.BYTES_MAX;
@@ -20,7 +39,10 @@ public final class PinnedHead {
 
     /** Returns the size of the shortest part of the head that is not {@linkplain #isShort short}, or of all of it. */
     static long bytes(Backlog backlog) {
-        int count = Math.min(HEAD_MESSAGES, backlog.head().size());
+        return bytes(backlog, Math.min(HEAD_MESSAGES, backlog.head().size()));
+    }
+
+    private static long bytes(Backlog backlog, int count) {
         long bytes = 0;
         for (int i = 0; i < count && bytes < MaintenanceCommand.ReadQueue.BYTES_MAX; i++) {
             bytes += Objects.requireNonNull(backlog.head().at(i)).queueBytes();

@@ -2,6 +2,9 @@ package io.covey.bucket.spill;
 
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.Spill;
+import io.covey.bucket.broadcast.BroadcastLog;
+import io.covey.bucket.broadcast.BroadcastReader;
+import io.covey.bucket.broadcast.LogStorage;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.EmptyResults;
@@ -12,6 +15,7 @@ import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
@@ -26,8 +30,11 @@ import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +46,12 @@ public final class QueueSpiller {
 
     private static final int REWRITTEN_CHUNK_BYTES = 64 << 10;
 
+    /** The number of sessions' queues that one spill moves, unless its batch has added more entries than that. */
+    private static final int SLICE_QUEUES = 1_024;
+
+    /** How many sessions a spill may check for each queue that it may move. */
+    private static final int SCANNED_PER_QUEUE = 8;
+
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
     private final SessionTable sessions;
@@ -46,6 +59,10 @@ public final class QueueSpiller {
     private final OfflineQueueEviction eviction;
     private @Nullable ReplicationStep step;
     private @Nullable ChunkWriter writer;
+    private long spillableBeforeBatch;
+
+    /** The incarnation of the session after which the next spill continues. */
+    private long spilledUpTo;
 
     /** A queue with waiting messages in memory. */
     private record Candidate(QueueName name, Backlog backlog, boolean consumed) {}
@@ -65,6 +82,15 @@ public final class QueueSpiller {
 
     public void beginBatch(ReplicationStep next) {
         step = next;
+        spillableBeforeBatch = memoryAccount.spillableBytes();
+    }
+
+    public void writeSnapshot(ByteWriter out) {
+        out.varLong(spilledUpTo);
+    }
+
+    public void readSnapshot(ByteReader in) {
+        spilledUpTo = in.varLong();
     }
 
     /** Spills if the owner has decided so, and returns the chunks that the batch has written. */
@@ -85,35 +111,77 @@ public final class QueueSpiller {
         return writer;
     }
 
-    /** Spills all queues together, so that a message for several of them can be stored once. */
+    /** Spills many queues together, so that a message for several of them can be stored once. */
     private void spill(Spill spill, long nowMillis) {
-        List<Candidate> candidates = candidates();
+        Collection<SessionState> slice =
+                memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS) ? nextSlice() : sessions.sessions();
+        long keptInSlice = slice.isEmpty()
+                ? spill.keepBytes()
+                : spill.keepBytes() / (sessions.sessions().size() / slice.size());
+        List<Candidate> candidates = candidates(slice);
         long consumers = candidates.stream().filter(Candidate::consumed).count();
         SharedChunks shared = writer().shared();
         List<Backlog.Outgoing> outgoing = new ArrayList<>(candidates.size());
         for (Candidate candidate : candidates) {
-            long keepBytes = candidate.consumed ? spill.keepBytes() / consumers : 0;
+            long keepBytes = candidate.consumed ? keptInSlice / consumers : 0;
             if (candidate.backlog.isPinned(nowMillis)) {
                 keepBytes = Math.max(keepBytes, PinnedHead.bytes(candidate.backlog));
             }
-            Backlog.Outgoing taken = candidate.backlog.takeForSpill(keepBytes);
+            Backlog.Outgoing taken = candidate.backlog.takeForSpill(keepBytes, writer());
             int index = outgoing.size();
             taken.fromHead().forEach(entry -> shared.count(entry.held(), index));
             taken.fromTail().forEach(entry -> shared.count(entry.held(), index));
             outgoing.add(taken);
         }
+        List<LogStorage> logs = logsToWrite(candidates.size());
         shared.place(spill.chunkBytes());
         for (int i = 0; i < candidates.size(); i++) {
+            Candidate candidate = candidates.get(i);
             Backlog.Outgoing taken = outgoing.get(i);
             if (!taken.fromHead().isEmpty() || !taken.fromTail().isEmpty()) {
-                candidates.get(i).backlog.spill(candidates.get(i).name, taken, writer(), spill.chunkBytes());
+                candidate.backlog.spill(candidate.name, taken, writer(), spill.chunkBytes());
+            }
+            if (candidate.consumed) {
+                candidate.backlog.requestRead();
             }
         }
+        logs.forEach(log -> log.spill(writer(), spill.chunkBytes()));
+        sessions.audiences().logs().forEach(log -> log.storage().releaseWritten());
     }
 
-    private List<Candidate> candidates() {
+    /** Selects the broadcast logs of a spill, and counts their messages like those of further queues. */
+    private List<LogStorage> logsToWrite(int queues) {
+        List<LogStorage> logs = sessions.audiences().logs().stream()
+                .map(BroadcastLog::storage)
+                .filter(log -> log.isWorthWriting(writer()))
+                .toList();
+        for (int i = 0; i < logs.size(); i++) {
+            int index = queues + i;
+            logs.get(i).forEachUnwritten(entry -> writer().shared().count(entry.held(), index));
+        }
+        return logs;
+    }
+
+    /** Returns the sessions after those of the previous spill. The slice keeps up with what its batch has queued. */
+    private List<SessionState> nextSlice() {
+        int all = sessions.sessions().size();
+        long addedEntries = (memoryAccount.spillableBytes() - spillableBeforeBatch) / QueueEntry.ownBytes(0);
+        long queuesLeft = Math.max(SLICE_QUEUES, addedEntries);
+        int scanned = (int) Math.min(all, SCANNED_PER_QUEUE * queuesLeft);
+        List<SessionState> slice = sessions.byAge().after(spilledUpTo, scanned);
+        slice.addAll(sessions.byAge().after(0, scanned - slice.size()));
+        int size = 0;
+        while (size < scanned && queuesLeft > 0) {
+            DurableState durable = slice.get(size++).durable();
+            queuesLeft -= durable != null && durable.queue().backlog().sizeInMemory() > 0 ? 1 : 0;
+        }
+        spilledUpTo = size == all ? 0 : slice.get(size - 1).incarnation();
+        return slice.subList(0, size);
+    }
+
+    private List<Candidate> candidates(Collection<SessionState> slice) {
         List<Candidate> candidates = new ArrayList<>();
-        for (SessionState session : sessions.sessions()) {
+        for (SessionState session : slice) {
             DurableState durable = session.durable();
             if (durable != null && durable.queue().backlog().sizeInMemory() > 0) {
                 candidates.add(new Candidate(
@@ -134,7 +202,10 @@ public final class QueueSpiller {
     public Result pin(MaintenanceCommand.PinQueue pin, long nowMillis) {
         DurableState durable = durable(pin.clientId());
         if (durable != null) {
+            sessions.membership().leave(durable); // or each new broadcast would make the head short again
             durable.queue().backlog().pinUntil(nowMillis + PIN_MILLIS);
+            PinnedHead.merge(durable.queue());
+            sessions.reschedule(durable.session());
         }
         return EmptyResults.DONE;
     }
@@ -145,7 +216,15 @@ public final class QueueSpiller {
             String name = part.queue().name();
             GroupBacklog group = part.queue().group() ? groups.backlog(part.queue()) : null;
             DurableState durable = part.queue().group() ? null : durable(name);
-            if (group != null && apply(part, group)) {
+            if (part.queue().isBroadcastLog()) {
+                dropBroadcasts(part);
+            } else if (part.queue().isBroadcastReader()) {
+                sessions.audiences().cache(part);
+                if (durable != null) {
+                    dropAfterBroadcastLoad(part, durable.queue());
+                    dispatch(durable, nowMillis, consumers);
+                }
+            } else if (group != null && apply(part, group)) {
                 countEvicted(part, List.of(name));
                 group.owner().loaded(nowMillis);
             } else if (durable != null && apply(part, durable.queue())) {
@@ -154,6 +233,23 @@ public final class QueueSpiller {
             }
         }
         return new Result.QueuesLoaded(consumers);
+    }
+
+    private void dropBroadcasts(QueuePart part) {
+        long lost = sessions.audiences().drop(part);
+        if (lost > 0 && part.drops().get(0).reason() == QueuePart.Reason.EVICTED) {
+            eviction.countEvicted(List.of(part.queue().name()), lost);
+        }
+    }
+
+    private void dropAfterBroadcastLoad(QueuePart part, DeliveryQueue queue) {
+        BroadcastReader reader = BroadcastReader.of(queue);
+        if (reader != null && part.kept().isEmpty() && part.messages() > 0) {
+            reader.skipUnreadable(part);
+        }
+        if (memoryAccount.limits().queueOverflow() == QueueOverflow.DROP_OLDEST) {
+            queue.dropOldestExcess(memoryAccount.limits());
+        }
     }
 
     private @Nullable DurableState durable(String clientId) {
@@ -217,6 +313,9 @@ public final class QueueSpiller {
         DeliveryQueue queue = durable.queue();
         long before = queue.inFlightBytes();
         queue.dispatchWaiting(session.window(), nowMillis, dispatched);
+        if (queue.backlog().isPinned(nowMillis)) {
+            PinnedHead.merge(queue);
+        }
         if (!dispatched.isEmpty()) {
             spillIndex.recent().dispatched(queue, queue.inFlightBytes() - before, nowMillis);
         }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,13 +49,22 @@ public final class SpillPlanner {
     /** A consumer whose share of the read-ahead is smaller gets its messages only when its window is half empty. */
     private static final int READ_AHEAD_DIVISOR_MAX = 128;
 
+    /** The number of queues without a consumer that one review checks. */
+    private static final int REVIEWED_MAX = 2_048;
+
+    /** The size up to which adjacent runs are merged to free the memory of a descriptor. */
+    private static final long MERGED_BYTES_MAX = 256 << 10;
+
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final GroupTable groups;
     private final LongSupplier timeMillis;
     private final SpillIndex index;
 
+    private final LongSupplier writer;
+    private final BroadcastPlanner broadcasts;
     private long plannedBytes;
+    private int nextReviewed;
 
     /**
      * The limits of a plan.
@@ -63,8 +73,15 @@ public final class SpillPlanner {
      * @param bytesMax the size after which a plan ends, and the most that one read loads
      * @param expiryDelayMillis how long expired messages stay on disk, so that one read can drop many of them
      * @param startsLarge whether to load a large message for a connection that has not acknowledged any message yet
+     * @param mergesRuns whether to merge the small runs that each new owner adds to the queues of offline sessions
      */
-    public record Budget(long readAheadBytes, long bytesMax, long expiryDelayMillis, boolean startsLarge) {
+    public record Budget(
+            long readAheadBytes, long bytesMax, long expiryDelayMillis, boolean startsLarge, boolean mergesRuns) {
+        /** Creates limits under which no runs are merged. */
+        public Budget(long readAheadBytes, long bytesMax, long expiryDelayMillis, boolean startsLarge) {
+            this(readAheadBytes, bytesMax, expiryDelayMillis, startsLarge, false);
+        }
+
         /** Creates limits under which every consumer is served. */
         public Budget(long readAheadBytes, long bytesMax, long expiryDelayMillis) {
             this(readAheadBytes, bytesMax, expiryDelayMillis, true);
@@ -102,13 +119,19 @@ public final class SpillPlanner {
         public static final long GROUP_OFFLINE = Long.MAX_VALUE - 1;
     }
 
-    /** @param timeMillis returns the time of the bucket's last batch */
+    /**
+     * @param timeMillis returns the time of the bucket's last batch
+     * @param writer returns the {@code RunId.writer} of the bucket's last batch
+     */
     public SpillPlanner(
             MemoryAccount memoryAccount,
             SpillIndex index,
             SessionTable sessions,
             GroupTable groups,
-            LongSupplier timeMillis) {
+            LongSupplier timeMillis,
+            LongSupplier writer) {
+        this.writer = writer;
+        this.broadcasts = new BroadcastPlanner(memoryAccount, sessions, timeMillis);
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.sessions = sessions;
@@ -121,7 +144,7 @@ public final class SpillPlanner {
         return memoryAccount.spillableBytes();
     }
 
-    /** Returns the number of messages on disk. A message counts once for each queue. */
+    /** Returns the number of messages on disk. A message counts once for each queue or broadcast log. */
     public long messages() {
         return index.messages();
     }
@@ -136,15 +159,14 @@ public final class SpillPlanner {
         return index.changes();
     }
 
-    /** Returns the positions that this replica's disk must have. Scans every spilled queue. */
+    /** Returns the positions that this replica's disk must have. */
     public ChunkRanges referenced() {
-        ChunkRanges ranges = new ChunkRanges();
-        index.all().forEach(queue -> queue.runs().forEach(run -> ranges.add(run.range())));
-        return ranges;
+        return index.referenced();
     }
 
     public List<Summary> summaries() {
-        return index.all().stream().map(this::summary).toList();
+        return Stream.concat(index.all().stream().map(this::summary), broadcasts.summaries())
+                .toList();
     }
 
     private Summary summary(SpilledQueue queue) {
@@ -158,12 +180,19 @@ public final class SpillPlanner {
 
     /** Returns whether {@link #plan} may have work. The call is cheap. */
     public boolean mayNeedReads() {
-        return !index.urgent().isEmpty() || !index.expiring().isEmpty();
+        return !index.urgent().isEmpty() || !index.expiring().isEmpty() || broadcasts.mayNeedReads();
     }
 
-    /** Makes the next plans consider every queue that has a consumer or expired messages. Call it every few seconds. */
+    /**
+     * Makes the next plans consider every queue that has a consumer, and the expired messages of a slice of all queues.
+     * Call it every few seconds.
+     */
     public void review(Budget budget) {
-        for (SpilledQueue queue : index.all()) {
+        broadcasts.review(budget);
+        index.urgent().addAll(index.consumed());
+        int from = nextReviewed < index.all().size() && index.all().size() > REVIEWED_MAX ? nextReviewed : 0;
+        nextReviewed = Math.min(index.all().size(), from + REVIEWED_MAX);
+        for (SpilledQueue queue : index.all().subList(from, nextReviewed)) {
             if (offlineSince(queue) == Summary.CONNECTED
                     || queueOf(queue).backlog().isPinned(timeMillis.getAsLong())
                     || !queueOf(queue).excess(memoryAccount.limits()).isEmpty()) {
@@ -182,7 +211,10 @@ public final class SpillPlanner {
      * its consumer makes progress, and after {@link #review}.
      */
     public List<QueueRead> plan(Budget budget) {
+        List<QueueRead> shared = new ArrayList<>();
         List<QueueRead> reads = new ArrayList<>();
+        // Broadcasts have a budget of their own, so that neither kind of read starves the other.
+        long broadcastBytes = broadcasts.plan(budget, READS_MAX, shared);
         long bytes = 0;
         while (!index.urgent().isEmpty() && reads.size() < READS_MAX && bytes < budget.bytesMax) {
             SpilledQueue queue = removeFirst(index.urgent());
@@ -200,7 +232,8 @@ public final class SpillPlanner {
                 bytes += Math.min(read.keepBytes(), read.size().queueBytes());
             }
         }
-        plannedBytes = bytes;
+        plannedBytes = broadcastBytes + bytes;
+        reads.addAll(shared);
         return reads;
     }
 
@@ -223,6 +256,9 @@ public final class SpillPlanner {
 
     /** Returns the reads that evict at least this much of a queue's oldest messages on disk, or all of them. */
     public List<QueueRead> planEviction(QueueName name, long queueBytes, long limit) {
+        if (name.isBroadcastLog()) {
+            return broadcasts.planEviction(name, queueBytes, limit);
+        }
         SpillableQueue queue = find(name);
         SpilledQueue spilled = queue == null ? null : queue.backlog().spilled();
         List<QueueRead> reads = new ArrayList<>();
@@ -246,11 +282,15 @@ public final class SpillPlanner {
         } else {
             index.consumed().remove(spilled);
         }
-        if (queue.backlog().isPinned(timeMillis.getAsLong()) && PinnedHead.isShort(queue.backlog())) {
+        if (queue.backlog().isPinned(timeMillis.getAsLong()) && PinnedHead.needsOwnMessages(queue.backlog())) {
             keepBytes = Math.min(budget.bytesMax, WINDOW_BYTES_MAX);
         }
         QueueRead.Excess excess = queue.excess(memoryAccount.limits());
         excess = excess.isEmpty() ? spilled.takeEviction(timeMillis.getAsLong()) : excess;
+        if (!excess.isEmpty() && queue.backlog().hasBroadcasts()) { // which are the oldest shows only in memory
+            excess = QueueRead.Excess.NONE;
+            keepBytes = queue.backlog().isBroadcastBefore(0) ? keepBytes : Math.max(keepBytes, 1);
+        }
         return keepBytes == 0 && excess.isEmpty()
                 ? null
                 : read(spilled, spilled.runs().get(0), excess, keepBytes, false);
@@ -269,7 +309,7 @@ public final class SpillPlanner {
         int consumers = index.consumed().size();
         long readAhead = consumers > READ_AHEAD_DIVISOR_MAX ? 0 : budget.readAheadBytes / consumers / 2;
         long bytes = backlog.headBytes() + frontBytes <= readAhead ? readAhead : 0;
-        if (backlog.first() == null) {
+        if (backlog.head().size() == 0 && !backlog.isBroadcastBefore(0)) {
             long average = run.size().queueBytes() / run.messages() + 1;
             bytes = Math.max(bytes, Math.min(WINDOW_BYTES_MAX, refillBytes(spilled.name(), frontBytes, average)));
         }
@@ -294,6 +334,19 @@ public final class SpillPlanner {
             RunFront front = run.front();
             if (limits.expiresAtMillis(front.publishedAtMillis(), front.expiresAtMillis()) <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, 0, false);
+            }
+        }
+        return budget.mergesRuns && offlineSince(spilled) != Summary.CONNECTED ? mergeRead(spilled) : null;
+    }
+
+    /** Returns a rewrite that appends a small run to its predecessor, or first lets this owner extend that. */
+    private @Nullable QueueRead mergeRead(SpilledQueue spilled) {
+        List<SpilledRun> runs = spilled.runs();
+        for (int i = 1; i < runs.size(); i++) {
+            SpilledRun previous = runs.get(i - 1);
+            if (previous.size().queueBytes() + runs.get(i).size().queueBytes() <= MERGED_BYTES_MAX) {
+                SpilledRun run = previous.id().writer() == writer.getAsLong() ? runs.get(i) : previous;
+                return read(spilled, run, QueueRead.Excess.NONE, MERGED_BYTES_MAX, true);
             }
         }
         return null;

@@ -286,7 +286,8 @@ class BatchCodecTest {
 
     @Test
     void aLoadIsReadAsItWasWritten() {
-        SpilledEntry entry = new SpilledEntry(new RandomCommands(SEED).message(5, 2), 14, new int[] {1, 268_435_455});
+        SpilledEntry entry =
+                new SpilledEntry(new RandomCommands(SEED).message(5, 2), 14, new int[] {1, 268_435_455}, 1L << 40);
         QueuePart part = new QueuePart(
                 new QueueName("$share/g/a", true),
                 new RunId(Long.MIN_VALUE, 1L << 50),

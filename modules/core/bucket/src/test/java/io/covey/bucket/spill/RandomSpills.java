@@ -18,7 +18,7 @@ final class RandomSpills {
     RandomSpills(RandomGenerator random, TestBucket bucket) {
         this.random = random;
         this.bucket = bucket;
-        this.budget = new SpillPlanner.Budget(random.nextInt(3) * 1_500L, 1 + random.nextInt(2_000), 0);
+        this.budget = new SpillPlanner.Budget(random.nextInt(3) * 1_500L, 1 + random.nextInt(2_000), 0, true, true);
     }
 
     /** Draws the spill of the next batch. It may first apply a load. */

@@ -67,7 +67,8 @@ class SpillModelTest {
     private static void playAnyCommands(int seed, int format) {
         RandomCommands commands = new RandomCommands(seed);
         BucketLimits limits = new BucketLimits(seed % 2 == 0 ? 12 : 200, 1 << 30, 1L << 40, 1)
-                .withQueueOverflow(QueueOverflow.of(seed % 3));
+                .withQueueOverflow(QueueOverflow.of(seed % 3))
+                .withAudienceMin(seed % 4 == 3 ? BucketLimits.AUDIENCE_MIN : 1 + seed / 4 % 2);
         TestBucket bucket = new TestBucket(limits);
         bucket.format = format;
         ModelBucket model = new ModelBucket(limits);

@@ -60,6 +60,7 @@ class SpillTest {
 
     @Test
     void aPayloadForManySessionsIsStoredOnce() {
+        bucket.active = bucket.limits.withAudienceMin(Integer.MAX_VALUE); // each session gets its own entries
         for (int i = 0; i < 100; i++) {
             queues.offline("c" + i);
         }

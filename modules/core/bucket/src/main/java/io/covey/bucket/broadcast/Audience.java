@@ -1,0 +1,186 @@
+package io.covey.bucket.broadcast;
+
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.QueueDecoder;
+import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.queue.QueuedMessage;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import io.covey.protocol.QoS;
+import io.covey.routing.FilterEntry;
+import io.covey.routing.ShardRoute;
+import io.covey.routing.Subscription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The offline sessions of a bucket that have the same subscription, or the same set of overlapping ones. They get the
+ * same messages with the same options, so its logs store each message once for all of them.
+ */
+public final class Audience {
+    private static final int BYTES = 256;
+
+    private final Audiences audiences;
+    private final Key key;
+    private final List<Route> routes;
+    private final List<BroadcastLog> logs = new ArrayList<>(1);
+
+    /** The open spans, in an order that differs between replicas. */
+    private final List<Span> members = new ArrayList<>();
+
+    long id;
+
+    /** The number of spans, including the closed ones. The audience ends with the last. */
+    int spans;
+
+    // Adding the bucket's appended totals to these gives upper bounds on each member's queue. They only save scans, so
+    // replicas need not agree on them.
+    private long messagesBound = Long.MIN_VALUE;
+    private long bytesBound = Long.MIN_VALUE;
+
+    /** @param subscriptions sorted by filter */
+    public record Key(String tenant, List<Subscription> subscriptions) {}
+
+    /** Takes the place of all members' subscriptions to one filter in the bucket's trie. */
+    public record Route(Audience audience, Subscription subscription) implements FilterEntry {
+        @Override
+        public String filter() {
+            return subscription.filter();
+        }
+
+        @Override
+        public int wants() {
+            return subscription.queues(QoS.EXACTLY_ONCE) ? ShardRoute.WANTS_QOS_ABOVE_0 : 0;
+        }
+    }
+
+    Audience(Audiences audiences, long id, Key key) {
+        this.audiences = audiences;
+        this.id = id;
+        this.key = key;
+        this.routes =
+                key.subscriptions.stream().map(each -> new Route(this, each)).toList();
+        audiences.memoryAccount().add(BYTES);
+    }
+
+    /** Returns a number that is unique within the bucket, and equal on all replicas. */
+    public long id() {
+        return id;
+    }
+
+    public Key key() {
+        return key;
+    }
+
+    public List<Route> routes() {
+        return routes;
+    }
+
+    /** Returns the name under which operators see the logs. */
+    public QueueName name() {
+        return QueueName.ofBroadcastLog(routes.get(0).filter());
+    }
+
+    public List<BroadcastLog> logs() {
+        return logs;
+    }
+
+    /** Returns the number of sessions that get the next message. */
+    public int size() {
+        return members.size();
+    }
+
+    /** Returns the members' queues, in an order that differs between replicas. */
+    public Stream<DeliveryQueue> members() {
+        return members.stream().map(span -> span.reader().queue());
+    }
+
+    void add(Span span) {
+        span.memberIndex = members.size();
+        members.add(span);
+    }
+
+    void remove(Span span) {
+        Span last = members.remove(members.size() - 1);
+        if (last != span) {
+            last.memberIndex = span.memberIndex;
+            members.set(last.memberIndex, last);
+        }
+    }
+
+    /** Records the size of a queue that has joined, or has grown other than by a broadcast. */
+    void measure(DeliveryQueue member) {
+        messagesBound = Math.max(messagesBound, member.messages() - audiences.lastOrder());
+        bytesBound = Math.max(bytesBound, member.bytes() - audiences.appendedBytes());
+    }
+
+    /** Returns the members whose limits do not allow these entries, by client id. Scans only if there may be any. */
+    public List<DeliveryQueue> fullMembers(int entries, long bytes, BucketLimits limits) {
+        if (messagesBound + audiences.lastOrder() + entries <= limits.queueMessagesMax()
+                && bytesBound + audiences.appendedBytes() + bytes <= limits.queueBytesMax()) {
+            return List.of();
+        }
+        messagesBound = Long.MIN_VALUE;
+        bytesBound = Long.MIN_VALUE;
+        members().forEach(this::measure);
+        return members()
+                .filter(queue -> !queue.admitsAll(entries, bytes, limits))
+                .sorted(Comparator.comparing(DeliveryQueue::clientId))
+                .toList();
+    }
+
+    /** Returns an upper bound on the memory that appending an entry takes, without its message. */
+    public static long bytesToAppend(QueuedMessage entry) {
+        return BroadcastLog.BYTES + LogStorage.SLOT_BYTES + (long) entry.ownBytes();
+    }
+
+    /** Queues an entry for all members. */
+    public void append(QueuedMessage entry, long nowMillis) {
+        audiences.number(entry);
+        logFor(BroadcastLog.lifetimeClassOf(entry.held().message(), nowMillis)).append(entry, nowMillis);
+    }
+
+    private BroadcastLog logFor(int lifetimeClass) {
+        for (BroadcastLog log : logs) {
+            if (log.lifetimeClass() == lifetimeClass) {
+                return log;
+            }
+        }
+        BroadcastLog log = new BroadcastLog(this, audiences, lifetimeClass);
+        log.use(log.end(), size(), 0);
+        logs.add(log);
+        return log;
+    }
+
+    void close() {
+        logs.forEach(BroadcastLog::close);
+        audiences.memoryAccount().add(-BYTES);
+    }
+
+    void write(QueueEncoder snapshot) {
+        ByteWriter out = snapshot.out().varLong(id).string(key.tenant);
+        ListCodec.write(key.subscriptions, (to, subscription) -> subscription.write(to), out);
+        out.varInt(logs.size());
+        for (BroadcastLog log : logs) {
+            out.u8(log.lifetimeClass());
+            log.write(snapshot);
+        }
+    }
+
+    static Audience read(Audiences audiences, QueueDecoder snapshot) {
+        ByteReader in = snapshot.in();
+        Audience audience =
+                new Audience(audiences, in.varLong(), new Key(in.string(), ListCodec.read(in, Subscription::read)));
+        for (int i = ListCodec.count(in); i > 0; i--) {
+            BroadcastLog log = new BroadcastLog(audience, audiences, in.u8());
+            log.read(snapshot);
+            audience.logs.add(log);
+        }
+        return audience;
+    }
+}

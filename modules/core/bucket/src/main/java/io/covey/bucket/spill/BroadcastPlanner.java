@@ -1,0 +1,192 @@
+package io.covey.bucket.spill;
+
+import io.covey.bucket.broadcast.BroadcastLog;
+import io.covey.bucket.broadcast.BroadcastReader;
+import io.covey.bucket.broadcast.ReadRequests;
+import io.covey.bucket.chunk.ChunkRange;
+import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.chunk.RunId;
+import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.queue.Backlog;
+import io.covey.bucket.queue.DeliveryQueue;
+import io.covey.bucket.queue.SpilledRun;
+import io.covey.bucket.session.SessionTable;
+import io.covey.protocol.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what to read from the broadcast logs on disk, as a part of the {@link SpillPlanner}. */
+final class BroadcastPlanner {
+    private static final long LOAD_BYTES_MAX = 256 << 10;
+
+    /** The most runs of a log that one plan scans for expired messages. */
+    private static final int EXPIRED_RUNS_MAX = 8;
+
+    /** The range of a read that only has the bucket serve a session from memory. */
+    private static final ChunkRange NOTHING = new ChunkRange(new RunId(0, 0), 0, 0);
+
+    private final MemoryAccount memoryAccount;
+    private final SessionTable sessions;
+    private final ReadRequests requests;
+    private final LongSupplier timeMillis;
+
+    /** The logs whose oldest messages on disk may have expired. */
+    private final ArrayDeque<BroadcastLog> expiring = new ArrayDeque<>();
+
+    BroadcastPlanner(MemoryAccount memoryAccount, SessionTable sessions, LongSupplier timeMillis) {
+        this.memoryAccount = memoryAccount;
+        this.sessions = sessions;
+        this.requests = sessions.audiences().requests();
+        this.timeMillis = timeMillis;
+    }
+
+    boolean mayNeedReads() {
+        return !requests.isEmpty() || !expiring.isEmpty();
+    }
+
+    void review(SpillPlanner.Budget budget) {
+        requests.review();
+        expiring.clear();
+        sessions.audiences().logs().stream()
+                .filter(log -> !expiryReads(log, budget).isEmpty())
+                .forEach(expiring::add);
+    }
+
+    /** Adds reads to an empty plan, and returns how much they load. Sessions at the same position share one load. */
+    long plan(SpillPlanner.Budget budget, int readsMax, List<QueueRead> reads) {
+        if (!expiring.isEmpty()) {
+            reads.addAll(expiryReads(expiring.remove(), budget));
+        }
+        Set<ChunkRange> loading = new HashSet<>();
+        long bytes = 0;
+        while (!requests.isEmpty() && reads.size() < readsMax && bytes < budget.bytesMax()) {
+            BroadcastReader reader = requests.next();
+            QueueRead read = readFor(reader, budget);
+            if (read != null) {
+                read = loading.add(read.range()) ? read : resume(reader);
+                reads.add(read);
+                bytes += read.keepBytes() == 0
+                        ? 0
+                        : Math.max(read.keepBytes(), reader.front().queueBytes());
+            }
+        }
+        return bytes;
+    }
+
+    private @Nullable QueueRead readFor(BroadcastReader reader, SpillPlanner.Budget budget) {
+        DeliveryQueue queue = reader.queue();
+        Backlog backlog = queue.backlog();
+        BucketLimits limits = memoryAccount.limits();
+        int window = Objects.requireNonNull(sessions.find(queue.clientId())).window();
+        boolean forOperator = backlog.isPinned(timeMillis.getAsLong())
+                && PinnedHead.isShort(backlog)
+                && backlog.isBroadcastBefore(PinnedHead.mergedSize(backlog));
+        boolean forDrops = requests.takeForced(reader) || !queue.excess(limits).isEmpty();
+        if (window > 0 || forOperator || forDrops) {
+            requests.checkLater(reader);
+        }
+        if ((forOperator || backlog.isBroadcastBefore(0)) && reader.first() == null) {
+            return forOperator || forDrops || consumes(reader, window, budget)
+                    ? reader.nextRead(Math.min(LOAD_BYTES_MAX, budget.bytesMax()))
+                    : null;
+        }
+        // Another session's load may have brought what this one waits for.
+        boolean canDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && queue.exceedsLimits(limits);
+        return forOperator || canDrop || queue.canDispatch(window) ? resume(reader) : null;
+    }
+
+    private static boolean consumes(BroadcastReader reader, int window, SpillPlanner.Budget budget) {
+        long nextBytes = reader.front().queueBytes();
+        return reader.queue().refillBytes(window, nextBytes, 1) > 0
+                && (budget.startsLarge()
+                        || nextBytes < Message.LARGE_PAYLOAD_BYTES
+                        || reader.queue().hasAcknowledged());
+    }
+
+    private static QueueRead resume(BroadcastReader reader) {
+        return withoutLoad(
+                QueueName.ofBroadcastReader(reader.queue().clientId()),
+                NOTHING,
+                RunSize.ZERO,
+                QueueRead.Excess.NONE,
+                0);
+    }
+
+    private static QueueRead withoutLoad(
+            QueueName name, ChunkRange range, RunSize size, QueueRead.Excess excess, long expiredUpToMillis) {
+        return new QueueRead(name, range, size, excess, 0, false, QueueLimits.BUCKET_DEFAULTS, expiredUpToMillis);
+    }
+
+    private List<QueueRead> expiryReads(BroadcastLog log, SpillPlanner.Budget budget) {
+        long nowMillis = timeMillis.getAsLong();
+        return !log.expires()
+                ? List.of()
+                : log.storage().runs().stream()
+                        .takeWhile(run -> run.front().expiresAtMillis() <= nowMillis - budget.expiryDelayMillis())
+                        .limit(EXPIRED_RUNS_MAX)
+                        .map(run -> withoutLoad(
+                                log.audience().name(), run.range(), run.size(), QueueRead.Excess.NONE, nowMillis))
+                        .toList();
+    }
+
+    /** Describes the logs of each filter like a session that went offline when their oldest message was published. */
+    Stream<SpillPlanner.Summary> summaries() {
+        Map<QueueName, List<SpilledRun>> runs = new LinkedHashMap<>();
+        for (BroadcastLog log : sessions.audiences().logs()) {
+            log.storage().runs().forEach(run -> runs.computeIfAbsent(
+                            log.audience().name(), first -> new ArrayList<>())
+                    .add(run));
+        }
+        return runs.entrySet().stream().map(named -> summary(named.getKey(), named.getValue()));
+    }
+
+    private static SpillPlanner.Summary summary(QueueName name, List<SpilledRun> runs) {
+        return new SpillPlanner.Summary(
+                name,
+                runs.stream()
+                        .mapToLong(run -> run.front().publishedAtMillis())
+                        .min()
+                        .orElseThrow(),
+                runs.stream().mapToLong(SpilledRun::messages).sum(),
+                runs.stream().mapToLong(run -> run.size().queueBytes()).sum(),
+                runs.stream().mapToLong(run -> run.size().diskBytes()).sum(),
+                true);
+    }
+
+    /** Returns the reads that evict at least this much of a filter's oldest broadcasts on disk, or all of them. */
+    List<QueueRead> planEviction(QueueName name, long queueBytes, long limit) {
+        List<ArrayDeque<SpilledRun>> logs = sessions.audiences().logs().stream()
+                .filter(log -> log.audience().name().equals(name))
+                .map(log -> new ArrayDeque<>(log.storage().runs()))
+                .toList();
+        List<QueueRead> reads = new ArrayList<>();
+        long left = queueBytes;
+        while (left > 0 && !logs.stream().allMatch(ArrayDeque::isEmpty)) {
+            SpilledRun run = logs.stream()
+                    .filter(runs -> !runs.isEmpty())
+                    .min(Comparator.comparingLong(runs -> runs.element().front().publishedAtMillis()))
+                    .orElseThrow()
+                    .remove();
+            reads.add(withoutLoad(
+                    name, run.range(), run.size(), new QueueRead.Excess(0, left, QueuePart.Reason.EVICTED, limit), 0));
+            left -= run.size().queueBytes();
+        }
+        return reads;
+    }
+}
