@@ -301,7 +301,7 @@ public final class QueueSpiller {
     private void countEvicted(QueuePart part, List<String> filters) {
         for (QueuePart.Drop drop : part.drops()) {
             if (drop.reason() == QueuePart.Reason.EVICTED || drop.reason() == QueuePart.Reason.TENANT_QUOTA) {
-                eviction.countEvicted(filters, (int) drop.count());
+                eviction.countEvicted(filters, drop.count());
             }
         }
     }
