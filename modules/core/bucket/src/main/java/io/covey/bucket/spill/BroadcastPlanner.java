@@ -145,24 +145,33 @@ final class BroadcastPlanner {
                         .toList();
     }
 
-    /** Describes the logs of each filter like a session that went offline when their oldest message was published. */
+    /**
+     * Describes the logs of each filter like a session that went offline when their oldest message was published.
+     * If all receivers have returned, they count as a connected session.
+     */
     Stream<SpillPlanner.Summary> summaries() {
         Map<QueueName, List<SpilledRun>> runs = new LinkedHashMap<>();
+        Set<QueueName> offline = new HashSet<>();
         for (BroadcastLog log : sessions.audiences().logs()) {
+            if (log.audience().size() > 0) {
+                offline.add(log.audience().name());
+            }
             log.storage().runs().forEach(run -> runs.computeIfAbsent(
                             log.audience().name(), first -> new ArrayList<>())
                     .add(run));
         }
-        return runs.entrySet().stream().map(named -> summary(named.getKey(), named.getValue()));
+        return runs.entrySet().stream()
+                .map(named -> summary(named.getKey(), named.getValue(), offline.contains(named.getKey())));
     }
 
-    private static SpillPlanner.Summary summary(QueueName name, List<SpilledRun> runs) {
+    private static SpillPlanner.Summary summary(QueueName name, List<SpilledRun> runs, boolean offline) {
+        long oldestMillis = runs.stream()
+                .mapToLong(run -> run.front().publishedAtMillis())
+                .min()
+                .orElseThrow();
         return new SpillPlanner.Summary(
                 name,
-                runs.stream()
-                        .mapToLong(run -> run.front().publishedAtMillis())
-                        .min()
-                        .orElseThrow(),
+                offline ? oldestMillis : SpillPlanner.Summary.CONNECTED,
                 runs.stream().mapToLong(SpilledRun::messages).sum(),
                 runs.stream().mapToLong(run -> run.size().queueBytes()).sum(),
                 runs.stream().mapToLong(run -> run.size().diskBytes()).sum(),

@@ -157,6 +157,19 @@ class BroadcastLogTest {
     }
 
     @Test
+    void aLogIsEvictedLastOnceAllItsReceiversHaveReturned() {
+        fleet(FLEET);
+        queues.publishAndSpill(10);
+        assertThat(bucket.owner.spilled().summaries().get(0).offlineSinceMillis())
+                .isEqualTo(bucket.nowMillis);
+
+        IntStream.range(0, FLEET).forEach(i -> bucket.connect("d" + i));
+
+        assertThat(bucket.owner.spilled().summaries().get(0).offlineSinceMillis())
+                .isEqualTo(SpillPlanner.Summary.CONNECTED);
+    }
+
+    @Test
     void aSalvageSkipsOnlyTheUnreadableBroadcasts() {
         fleet(FLEET);
         queues.publish(10);
