@@ -68,7 +68,9 @@ final class SpillPolicy {
         long waiting = Math.min(sum, load.bytes());
         boolean isFarOver = waiting > settings.ownedBytesMax() / 4 * 5;
         boolean isOver = waiting > settings.ownedBytesMax() || load.isAboveLowWatermark();
-        boolean isLarge = bytes >= (isFarOver ? average : average / 10 * LARGE_TENTHS);
+        // Buckets that spill in slices stay near the average, and would wait until memory is short.
+        boolean isLarge =
+                bytes >= (isFarOver || bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
         boolean isDue = bytes > settings.bucketBytesMax() || isOver && isLarge && bytes > readAheadBytes;
         return isDue ? new Spill(Math.min(readAheadBytes, bytes / 2), CHUNK_BYTES) : null;
     }

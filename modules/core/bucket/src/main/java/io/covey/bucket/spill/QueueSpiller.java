@@ -47,7 +47,7 @@ public final class QueueSpiller {
     private static final int REWRITTEN_CHUNK_BYTES = 64 << 10;
 
     /** The number of sessions' queues that one spill moves, unless its batch has added more entries than that. */
-    private static final int SLICE_QUEUES = 1_024;
+    static final int SLICE_QUEUES = 1_024;
 
     /** How many sessions a spill may check for each queue that it may move. */
     private static final int SCANNED_PER_QUEUE = 8;

@@ -1,5 +1,6 @@
 package io.covey.bucket.spill;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
@@ -142,6 +143,12 @@ public final class SpillPlanner {
     /** Returns how much memory a {@code Spill} could free at most. */
     public long spillableBytes() {
         return memoryAccount.spillableBytes();
+    }
+
+    /** Returns whether one {@code Spill} may move only a part of the queues. */
+    public boolean spillsInSlices() {
+        return sessions.sessions().size() > QueueSpiller.SLICE_QUEUES
+                && memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
     }
 
     /** Returns the number of messages on disk. A message counts once for each queue or broadcast log. */
