@@ -71,8 +71,14 @@ final class SpillPolicy {
         // Buckets that spill in slices stay near the average, and would wait until memory is short.
         boolean isLarge =
                 bytes >= (isFarOver || bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
-        boolean isDue = bytes > settings.bucketBytesMax() || isOver && isLarge && bytes > readAheadBytes;
-        return isDue ? new Spill(Math.min(readAheadBytes, bytes / 2), CHUNK_BYTES) : null;
+        long keptBytes = currentReadAhead();
+        boolean isDue = bytes > settings.bucketBytesMax() || isOver && isLarge && bytes > keptBytes;
+        return isDue ? new Spill(Math.min(keptBytes, bytes / 2), CHUNK_BYTES) : null;
+    }
+
+    /** The full read-ahead of all buckets can be a quarter of the memory, which a large fleet does not leave. */
+    private long currentReadAhead() {
+        return load.isAboveLowWatermark() ? readAheadBytes / SHORT_DIVISOR : readAheadBytes;
     }
 
     /** Returns the limits for the bucket's next reads. */
@@ -82,7 +88,7 @@ final class SpillPolicy {
         return load.isShort(partition)
                 ? new SpillPlanner.Budget(0, TRICKLE_BYTES, EXPIRY_DELAY_MILLIS, startsLarge, true)
                 : new SpillPlanner.Budget(
-                        readAheadFitsOnDisk() ? readAheadBytes : 0,
+                        readAheadFitsOnDisk() ? currentReadAhead() : 0,
                         loadBytesMax(),
                         EXPIRY_DELAY_MILLIS,
                         startsLarge,
