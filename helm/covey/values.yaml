@@ -81,7 +81,7 @@ clusterSecret:
 # installation, the current setting for an upgrade, and permissive when rendering without cluster access.
 clusterEncryption: ""
 
-# The newest format version that the cluster may write. Set 9 in the upgrade from Covey 0.2, or 8 from 0.1, to keep a
+# The newest format version that the cluster may write. Set 12 in the upgrade from Covey 0.3, or 9 from 0.2, to keep a
 # rollback possible, and auto afterwards. A version that was raised cannot be lowered (docs/guides/operate/upgrading.md).
 formatVersion: auto
 
