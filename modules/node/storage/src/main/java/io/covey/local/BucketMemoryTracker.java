@@ -51,6 +51,7 @@ public final class BucketMemoryTracker {
     private final SharedPayloads payloads;
     private final DeliveryMemory delivery;
     private final MemoryShares shares;
+    private final FailoverReserve reserve;
 
     /** The bytes of all replicas without their large payloads. */
     private final AtomicLong bytes = new AtomicLong();
@@ -145,7 +146,10 @@ public final class BucketMemoryTracker {
         this.replicas = new AtomicReferenceArray<>(partitions);
         this.payloads = new SharedPayloads(partitions);
         this.delivery = new DeliveryMemory(partitions, bytesMax);
-        this.shares = new MemoryShares(partitions, bytesMax);
+        long ceiling = FailoverReserve.ceilingOf(Runtime.getRuntime().maxMemory());
+        this.reserve = new FailoverReserve(
+                partitions, bytesMax, ceiling, this::bytes, () -> spills.getAsBoolean(), this::evicts);
+        this.shares = new MemoryShares(partitions, bytesMax, reserve);
         this.scannedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
         this.comparedWith = new BucketLimits[partitions];
@@ -178,7 +182,7 @@ public final class BucketMemoryTracker {
 
     /** Like {@link #limits()}, with the shares that the bucket must not grow. Call it on the partition's thread. */
     public @Nullable BucketLimits limits(int partition) {
-        if (bytes() >= bytesMax && !evictsFromMemory()) {
+        if (countedBytes() >= bytesMax && !evictsFromMemory()) {
             shares.warnFull(bytes());
         }
         BucketLimits active = limits();
@@ -187,6 +191,10 @@ public final class BucketMemoryTracker {
 
     public DeliveryMemory delivery() {
         return delivery;
+    }
+
+    public FailoverReserve reserve() {
+        return reserve;
     }
 
     /** Returns the current memory pressure level for an owned bucket. */
@@ -208,8 +216,12 @@ public final class BucketMemoryTracker {
         return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added);
     }
 
-    private MemoryPressure pressure(int partition, long held, long added) {
-        // A failover takes one of three nodes from the high watermark to 135 %, and its consumers must still connect.
+    private MemoryPressure pressure(int partition, long total, long added) {
+        if (reserve.isExhausted(total)) {
+            return MemoryPressure.NOTHING;
+        }
+        long held = total - reserve.exemptBytes(total);
+        // A failover takes queues that cannot spill from the high watermark to 135 %, and consumers must still connect.
         if (held >= bytesMax + bytesMax / 4
                 && (held >= bytesMax + bytesMax / 5 * 2 || !isProtected() || spills.getAsBoolean())) {
             return MemoryPressure.NOTHING;
@@ -272,6 +284,7 @@ public final class BucketMemoryTracker {
                         > bytesMax / 2;
     }
 
+    /** Includes the failover reserve, so that messages spill instead of filling it. */
     boolean isAboveLowWatermark() {
         return bytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
@@ -279,7 +292,7 @@ public final class BucketMemoryTracker {
     /** Returns whether the node is above the high watermark, or the partition's bucket above the low one. */
     boolean isShort(int partition) {
         ReplicaUsage replica = replicas.get(partition);
-        return isNearlyFull(bytes(), bytesMax)
+        return isNearlyFull(countedBytes(), bytesMax)
                 || replica != null && replica.bucketBytes() > eviction.bucketBytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
 
@@ -320,6 +333,7 @@ public final class BucketMemoryTracker {
         delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
         shares.track(partition, bucket);
         BucketStatistics now = bucket.statistics();
+        reserve.track(partition, now.bytes(), bucket.spilled().spillableBytes());
         BucketStatistics before = update(
                 partition,
                 new ReplicaUsage(
@@ -389,10 +403,12 @@ public final class BucketMemoryTracker {
         payloads.track(partition, bucket);
         delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
         shares.track(partition, bucket);
+        BucketStatistics now = bucket.statistics();
+        reserve.track(partition, now.bytes(), bucket.spilled().spillableBytes());
         update(
                 partition,
                 new ReplicaUsage(
-                        bucket.statistics(),
+                        now,
                         bucket.largePayloadBytes(),
                         bucket.exemptBytes(),
                         bucket.inFlightBytes(),
@@ -408,6 +424,7 @@ public final class BucketMemoryTracker {
         delivery.track(partition, 0, 0);
         shares.track(partition, null);
         update(partition, null);
+        reserve.forget(partition);
     }
 
     private @Nullable BucketStatistics update(int partition, @Nullable ReplicaUsage replica) {
@@ -434,7 +451,7 @@ public final class BucketMemoryTracker {
         long held = replica.bucketBytes();
         long onNode = bytes();
         double share = (double) held / Math.max(1, onNode);
-        return Math.max(excess(held, eviction.bucketBytesMax), (long) (share * excess(onNode, bytesMax)));
+        return Math.max(excess(held, eviction.bucketBytesMax), (long) (share * excess(countedBytes(), bytesMax)));
     }
 
     private static long excess(long held, long max) {
@@ -456,6 +473,12 @@ public final class BucketMemoryTracker {
     /** Returns the estimated size of all replicas on this node in bytes. A large payload counts once. */
     public long bytes() {
         return bytes.get() + payloads.bytes();
+    }
+
+    /** Returns the part of {@link #bytes} that counts towards the limit. */
+    private long countedBytes() {
+        long total = bytes();
+        return total - reserve.exemptBytes(total);
     }
 
     /** Returns the memory limit above which the replicas on this node reject new messages. */

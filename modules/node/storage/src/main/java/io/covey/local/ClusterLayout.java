@@ -14,7 +14,7 @@ public record ClusterLayout(int nodes, int fewestNodes, int replicas, long balan
     }
 
     /** Returns whether this node may hold replicas in place of another node. */
-    boolean isDegraded() {
+    public boolean isDegraded() {
         return fewestNodes < nodes;
     }
 

@@ -19,13 +19,15 @@ final class MemoryShares {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryShares.class);
 
     private final long memoryLimit;
+    private final FailoverReserve reserve;
     private final long[][] partitionBytes;
     private final AtomicLongArray nodeBytes = new AtomicLongArray(SHARES.length);
     private final LogThrottle[] warnings = new LogThrottle[SHARES.length];
 
     private final LogThrottle fullWarning = new LogThrottle(WARNING_NANOS);
 
-    MemoryShares(int partitions, long memoryLimit) {
+    MemoryShares(int partitions, long memoryLimit, FailoverReserve reserve) {
+        this.reserve = reserve;
         this.memoryLimit = memoryLimit;
         this.partitionBytes = new long[partitions][SHARES.length];
         Arrays.setAll(warnings, share -> new LogThrottle(WARNING_NANOS));
@@ -49,7 +51,7 @@ final class MemoryShares {
         for (int i = 0; i < SHARES.length; i++) {
             MemoryShare share = SHARES[i];
             boolean configured = share == MemoryShare.RETAINED && limits.retainedBytesMax() != Long.MAX_VALUE;
-            boolean onNode = nodeBytes.get(i) >= share.ofNode(memoryLimit);
+            boolean onNode = reserve.ownPart(nodeBytes.get(i)) >= share.ofNode(memoryLimit);
             if (!configured && (onNode || partitionBytes[partition][i] >= share.ofBucket(limits.bucketBytesMax()))) {
                 exhausted |= share.bit();
                 warn(share, onNode);

@@ -42,6 +42,11 @@ public record BalancedTable(List<List<Member>> rows) {
                 .toList();
     }
 
+    /** Returns the number of replicas that a member has. */
+    public int replicasOf(Member member) {
+        return (int) rows.stream().filter(row -> row.contains(member)).count();
+    }
+
     public Set<Member> holders() {
         Set<Member> holders = new HashSet<>();
         rows.forEach(holders::addAll);

@@ -280,7 +280,7 @@ public final class PartitionHost {
         return replicas;
     }
 
-    BucketMemoryTracker load() {
+    public BucketMemoryTracker load() {
         return load;
     }
 

@@ -98,6 +98,12 @@ public final class LayoutMonitor implements LayoutView {
                         Math.min(before.fewestNodes(), staying.size()),
                         before.replicas(),
                         before.balancedAtNanos());
+        if (balanced && !layout.isDegraded()) {
+            host.load()
+                    .reserve()
+                    .balanced(table.replicasOf(hazelcast.getCluster().getLocalMember()));
+        }
+        host.load().reserve().review(layout);
     }
 
     /** Hazelcast starts migrating to a new data member only after a delay. */
