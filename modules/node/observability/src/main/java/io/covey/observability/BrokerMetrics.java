@@ -177,6 +177,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.BUCKETS_LIMIT_BYTES, () -> heldBytesMax);
     }
 
+    /** Registers the metrics of the memory for a failover. */
+    public void addFailoverReserve(LongSupplier failoverBytes, LongSupplier reserveBytes, long reserveBytesMax) {
+        meters.register(Metric.BUCKETS_FAILOVER_BYTES, failoverBytes::getAsLong);
+        meters.register(Metric.BUCKETS_RESERVE_BYTES, reserveBytes::getAsLong);
+        meters.register(Metric.BUCKETS_RESERVE_LIMIT_BYTES, () -> reserveBytesMax);
+    }
+
     /** Registers the metrics of the delivery budget. */
     public void addDelivery(
             LongSupplier bytes, long bytesMax, LongSupplier throttledBatches, LongSupplier throttledLoads) {

@@ -742,6 +742,21 @@ public enum Metric {
             "covey_buckets_limit_bytes",
             "replica memory above which publishes are rejected (`mqtt.memory-limit`)",
             ""),
+    BUCKETS_FAILOVER_BYTES(
+            Kind.GAUGE,
+            "covey_buckets_failover_bytes",
+            "estimated covey_buckets_bytes with one node missing, without messages that can spill; 0 if this node would get no more replicas",
+            "Above covey_buckets_limit_bytes: a failover needs the reserve. Add nodes or increase the heap."),
+    BUCKETS_RESERVE_BYTES(
+            Kind.GAUGE,
+            "covey_buckets_reserve_bytes",
+            "the part of covey_buckets_bytes that is held for missing nodes and does not count towards the limit",
+            "Above covey_buckets_reserve_limit_bytes: the heap may run out. Start or add a node."),
+    BUCKETS_RESERVE_LIMIT_BYTES(
+            Kind.GAUGE,
+            "covey_buckets_reserve_limit_bytes",
+            "size of the failover reserve: up to 75 % of the heap minus `mqtt.memory-limit`",
+            ""),
     EVENT_LOOP_LAG_SECONDS(
             Kind.HISTOGRAM,
             "covey_event_loop_lag_seconds",

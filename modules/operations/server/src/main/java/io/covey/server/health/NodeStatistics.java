@@ -6,6 +6,7 @@ import io.covey.config.MqttKeys;
 import io.covey.grid.RefusedMembers;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.local.DeliveryMemory;
+import io.covey.local.FailoverReserve;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.Health;
 import io.covey.observability.LoopLag;
@@ -59,6 +60,8 @@ public final class NodeStatistics {
     /** Registers the process-wide metrics. */
     public void registerMetrics(Health health, ReadinessProbe readinessProbe) {
         metrics.addBuckets(load::owned, this::oldestQueuedSeconds, load::bytes, load.bytesMax());
+        FailoverReserve reserve = load.reserve();
+        metrics.addFailoverReserve(reserve::failoverBytes, reserve::bytes, reserve.bytesMax());
         DeliveryMemory delivery = load.delivery();
         metrics.addDelivery(delivery::bytes, delivery.bytesMax(), delivery::throttledBatches, delivery::throttledLoads);
         metrics.addListeners(gate::halfOpen, gate::outputBytes);
