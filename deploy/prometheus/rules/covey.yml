@@ -224,13 +224,22 @@ groups:
           description: "The node copies the messages from another replica, if there is one. Check the log and the disk."
 
       - alert: CoveyMemoryNearlyUsed
-        expr: covey_buckets_bytes{job="covey"} / covey_buckets_limit_bytes{job="covey"} > 0.9
+        expr: (covey_buckets_bytes{job="covey"} - covey_buckets_reserve_bytes{job="covey"} or covey_buckets_bytes{job="covey"}) / covey_buckets_limit_bytes{job="covey"} > 0.9
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "Sessions and queues use {{ $value | humanizePercentage }} of the memory limit on {{ or $labels.pod $labels.instance }}"
           description: "At the limit, publishes are rejected with reason node_full. The usual cause is offline subscribers. Otherwise add nodes or memory."
+
+      - alert: CoveyMemoryLowForFailover
+        expr: covey_buckets_failover_bytes{job="covey"} / covey_buckets_limit_bytes{job="covey"} > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "With one node missing, {{ or $labels.pod $labels.instance }} needs {{ $value | humanizePercentage }} of its memory limit"
+          description: "A failover takes the rest from a reserve of the heap, which leaves less for connections; covey status shows whether the reserve suffices. Add nodes or memory, or delete sessions."
 
   - name: covey-messages
     rules:

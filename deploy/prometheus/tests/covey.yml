@@ -695,6 +695,37 @@ tests:
           - labels: 'ALERTS{alertname="CoveyMemoryNearlyUsed", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyMemoryLowForFailover
+    interval: 1m
+    input_series:
+      - series: 'covey_buckets_failover_bytes{job="covey",instance="a:8080"}'
+        values: '99x5 105x10'
+      - series: 'covey_buckets_limit_bytes{job="covey",instance="a:8080"}'
+        values: '100x15'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyMemoryLowForFailover", alertstate="firing"}'
+        eval_time: 8m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyMemoryLowForFailover", alertstate="firing"}'
+        eval_time: 12m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyMemoryLowForFailover", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
+            value: 1
+
+  - name: CoveyMemoryNearlyUsed ignores the failover reserve
+    interval: 1m
+    input_series:
+      - series: 'covey_buckets_bytes{job="covey",instance="a:8080"}'
+        values: '120x15'
+      - series: 'covey_buckets_reserve_bytes{job="covey",instance="a:8080"}'
+        values: '40x15'
+      - series: 'covey_buckets_limit_bytes{job="covey",instance="a:8080"}'
+        values: '100x15'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyMemoryNearlyUsed", alertstate="firing"}'
+        eval_time: 12m
+        exp_samples: []
+
   - name: CoveyQueuesGrow
     interval: 1m
     input_series:

@@ -148,7 +148,7 @@ public final class ClusterApi {
                     List.of(reason),
                     new NodeCounts(null, null, null, null, null, null, null),
                     null,
-                    new NodeMemory(null, null, null, null),
+                    new NodeMemory(null, null, null, null, null),
                     null,
                     null,
                     null);
@@ -196,7 +196,15 @@ public final class ClusterApi {
             @OmitIfNull @Nullable Long heapBytes,
             @OmitIfNull @Nullable Long heapBytesMax,
             @Doc("the memory used by sessions, queues and retained messages") @OmitIfNull @Nullable Long memoryBytes,
-            @OmitIfNull @Nullable Long memoryBytesMax) {}
+            @OmitIfNull @Nullable Long memoryBytesMax,
+            @Doc("omitted if the loss of a node would give this one no more replicas") @OmitIfNull @Nullable
+                    FailoverMemory failoverMemory) {}
+
+    /** The value of {@link NodeMemory#failoverMemory}. */
+    public record FailoverMemory(
+            @Doc("the estimated memoryBytes with one node missing, without messages that can spill") long neededBytes,
+            @Doc("the part of memoryBytes that is held for missing nodes, outside memoryBytesMax") long reserveBytes,
+            @Doc("the heap above memoryBytesMax that is reserved for that") long reserveBytesMax) {}
 
     /** The latest sample of a node's load. */
     public record NodeLoad(

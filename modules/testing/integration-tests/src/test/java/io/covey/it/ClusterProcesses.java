@@ -71,7 +71,7 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts only the first nodes, of a cluster that is to have more. */
-    static ClusterProcesses startFirst(int first, int size, List<String> assignments, List<String> javaOptions)
+    public static ClusterProcesses startFirst(int first, int size, List<String> assignments, List<String> javaOptions)
             throws IOException, InterruptedException {
         return startFirst(first, new ClusterProcesses(size, assignments, javaOptions));
     }

@@ -8,6 +8,7 @@ import io.covey.api.BridgesApi.BridgeSummary;
 import io.covey.api.ClusterApi;
 import io.covey.api.ClusterApi.ClusterStatus;
 import io.covey.api.ClusterApi.ConfigurationDifference;
+import io.covey.api.ClusterApi.FailoverMemory;
 import io.covey.api.ClusterApi.NodeCounts;
 import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeStatus;
@@ -82,6 +83,7 @@ public final class StatusCommands {
                 printFormat(nodes);
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
+                nodes.forEach(StatusCommand::printMemoryWarning);
                 nodes.forEach(node -> printHiddenKeys(node.name(), node.hiddenKeys()));
                 printDifferences(cluster.differences());
             }
@@ -143,6 +145,30 @@ public final class StatusCommands {
             System.out.println("  Raise storage.max-size or add capacity, and check the largest queues: "
                     + Table.textOf(
                             disk.largest().stream().map(QueueOnDisk::name).toList()));
+        }
+
+        private static void printMemoryWarning(NodeStatus node) {
+            FailoverMemory failover = node.memory().failoverMemory();
+            Long held = node.memory().memoryBytes();
+            Long limit = node.memory().memoryBytesMax();
+            if (failover == null || held == null || limit == null) {
+                return;
+            }
+            boolean inUse = failover.reserveBytes() > 0 && held > limit;
+            long bytes = inUse ? held : failover.neededBytes();
+            if (bytes <= limit) {
+                return;
+            }
+            System.out.println(printable("Warning: " + node.name()
+                    + (inUse
+                            ? " uses its failover reserve for the replicas of missing nodes: "
+                            : " would exceed mqtt.memory-limit after the loss of a node: ")
+                    + bytes / MIB + " of " + limit / MIB + " MiB."));
+            System.out.println("  The reserve of " + failover.reserveBytesMax() / MIB + " MiB "
+                    + (bytes - limit <= failover.reserveBytesMax()
+                            ? "covers that. "
+                            : "is too small, so the heap may run out. ")
+                    + (inUse ? "Start or add a node." : "Add memory or a node, or delete sessions."));
         }
 
         private static void printDifferences(List<ConfigurationDifference> differences) {

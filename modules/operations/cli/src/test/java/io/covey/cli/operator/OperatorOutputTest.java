@@ -204,6 +204,29 @@ class OperatorOutputTest {
     }
 
     @Test
+    void statusWarnsBeforeAndWhileAFailoverExceedsTheMemoryLimit() throws IOException {
+        assertThat(statusWithMemory(80, 99, 0)).doesNotContain("Warning");
+        assertThat(statusWithMemory(90, 90, 30)).doesNotContain("Warning");
+        assertThat(statusWithMemory(70, 105, 0))
+                .contains("a would exceed mqtt.memory-limit", "105 of 100 MiB", "reserve of 40 MiB covers");
+        assertThat(statusWithMemory(96, 144, 0)).contains("would exceed", "is too small");
+        assertThat(statusWithMemory(120, 105, 40)).contains("a uses its failover reserve", "120 of 100 MiB", "covers");
+        assertThat(statusWithMemory(144, 144, 48)).contains("uses its failover reserve", "is too small");
+    }
+
+    private String statusWithMemory(int heldMib, int neededMib, int reserveMib) throws IOException {
+        return run(
+                "status",
+                200,
+                """
+                {'nodes': [{'name': 'a', 'state': 'ready', 'memoryBytes': %d, 'memoryBytesMax': %d,
+                  'failoverMemory': {'neededBytes': %d, 'reserveBytes': %d, 'reserveBytesMax': %d}}]}
+                """
+                        .formatted(heldMib << 20, 100 << 20, neededMib << 20, reserveMib << 20, 40 << 20),
+                0);
+    }
+
+    @Test
     void aReplayReportsWhatFailedAgainAndWhatIsOnlyQueued() throws IOException {
         assertThat(run("sinks a --replay", 200, "{'replayed': 9, 'failed': 5, 'filtered': 1}", 1))
                 .contains("5 failed again", "1 filtered out", "3 queued for delivery; the target can still reject");

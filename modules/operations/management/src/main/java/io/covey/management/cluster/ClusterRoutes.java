@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.covey.api.ClusterApi;
 import io.covey.api.ClusterApi.ClusterStatus;
 import io.covey.api.ClusterApi.ConfigurationDifference;
+import io.covey.api.ClusterApi.FailoverMemory;
 import io.covey.api.ClusterApi.NodeCounts;
 import io.covey.api.ClusterApi.NodeFormat;
 import io.covey.api.ClusterApi.NodeMemory;
@@ -157,10 +158,19 @@ public final class ClusterRoutes implements Routes {
                         LoadHistory.heapBytes(),
                         Runtime.getRuntime().maxMemory(),
                         (long) meters.sum(Metric.BUCKETS_BYTES),
-                        (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES)),
+                        (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES),
+                        failoverMemory(meters)),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden);
+    }
+
+    private static @Nullable FailoverMemory failoverMemory(Meters meters) {
+        long needed = (long) meters.sum(Metric.BUCKETS_FAILOVER_BYTES);
+        long reserved = (long) meters.sum(Metric.BUCKETS_RESERVE_BYTES);
+        return needed == 0 && reserved == 0
+                ? null
+                : new FailoverMemory(needed, reserved, (long) meters.sum(Metric.BUCKETS_RESERVE_LIMIT_BYTES));
     }
 
     private static NodeCounts counts(Meters meters) {

@@ -90,9 +90,30 @@ function ofZone(zone) {
   return found;
 }
 
+/**
+ * @param {{name: string, memoryBytes: number, memoryBytesMax: number,
+ *     failoverMemory?: {neededBytes: number, reserveBytes: number, reserveBytesMax: number}}[]} nodes those of GET /api/v1/nodes
+ * @returns {object[]} the findings about their memory for a failover
+ */
+function ofFailoverMemory(nodes) {
+  const inUse = (node) => node.failoverMemory.reserveBytes > 0 && node.memoryBytes > node.memoryBytesMax;
+  const excess = (node) => (inUse(node) ? node.memoryBytes : node.failoverMemory.neededBytes) - node.memoryBytesMax;
+  const over = nodes.filter((node) => node.failoverMemory && excess(node) > 0);
+  const outlook = (affected, advice) => affected.some((node) => excess(node) > node.failoverMemory.reserveBytesMax)
+    ? {kind: 'bad', text: `${t('findings.reserveTooSmall')} ${advice}`}
+    : {kind: 'warning', text: `${t('findings.reserveSuffices')} ${advice}`};
+  return [
+    ...once('reserve', over.filter(inUse), (subject, affected) => ({title: t('findings.nodeUsesReserve', subject),
+      ...outlook(affected, t('findings.startOrAddNode'))})),
+    ...once('failover', over.filter((node) => !inUse(node)), (subject, affected) => ({title: t('findings.nodeNeedsReserve', subject),
+      ...outlook(affected, t('findings.addMemoryOrNode'))})),
+  ];
+}
+
 function ofNodes(nodes) {
   const inState = (state) => nodes.filter((node) => node.state === state);
-  const nearMemoryLimit = nodes.filter((node) => node.memoryBytesMax > 0 && node.memoryBytes / node.memoryBytesMax > FULL);
+  const nearMemoryLimit = nodes.filter((node) => node.memoryBytesMax > 0
+    && (node.memoryBytes - (node.failoverMemory?.reserveBytes ?? 0)) / node.memoryBytesMax > FULL);
   return [
     ...once('gone', inState('gone'), (subject) => ({kind: 'bad', title: t('findings.nodeDown', subject),
       text: t('findings.stillCountsToward')})),
@@ -234,7 +255,7 @@ function ofRefusals(refusals) {
 }
 
 export function findings(nodes, refusals, bridges, sinks, validations) {
-  const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...ofDrops(nodes.nodes, validations),
+  const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...ofFailoverMemory(nodes.nodes), ...ofDrops(nodes.nodes, validations),
     ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
     ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
     ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
