@@ -125,6 +125,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
      */
     private boolean disconnectReceived;
 
+    /** Whether the client has closed its side. Its last packets may still wait for the broker. */
+    private boolean inputClosed;
+
     private boolean decoding;
     private boolean readingWanted = true;
     private boolean backPressured;
@@ -239,6 +242,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     private void decodeRest() {
         try {
             decode();
+            if (inputClosed && phase != Phase.LOST) {
+                closeWhenDecoded();
+            }
         } catch (RuntimeException | AssertionError internalError) {
             failed(internalError);
         }
@@ -429,7 +435,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
         boolean on = phase == Phase.OPEN ? mayRead() : version().isV5() || discardedBytes < DISCARDED_BYTES_MAX;
-        if (channel.config().isAutoRead() != on) {
+        if (!inputClosed && channel.config().isAutoRead() != on) { // epoll cannot resume reading after EOF
             channel.config().setAutoRead(on);
         }
         if (on && !decoding && receiveBuffer.hasArrived()) {
@@ -615,7 +621,17 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     }
 
     private void clientClosed() {
+        inputClosed = true;
         decodePaused();
+        closeWhenDecoded();
+    }
+
+    /** Closes the connection, unless the broker has paused it with packets left, as during a burst of broadcasts. */
+    private void closeWhenDecoded() {
+        // If reading has just resumed, decodeRest is about to run.
+        if (phase == Phase.OPEN && answered && receiveBuffer.hasArrived() && (!readingWanted || mayRead())) {
+            return;
+        }
         if (maySend()) {
             phase = Phase.CLOSING;
             countUnfinished();

@@ -378,6 +378,25 @@ class TcpTest {
     }
 
     @Test
+    void packetsBeforeTheClientsCloseWaitUntilReadingIsOn() throws Exception {
+        client.send(connectPacket(ProtocolVersion.V5));
+        server.event();
+        server.runAndWait(() -> {
+            server.wire.send(new ConnAck(false, ReasonCode.SUCCESS, Properties.EMPTY));
+            server.wire.reading(false);
+        });
+
+        client.send(publish("a", PAYLOAD), publish("b", PAYLOAD));
+        client.socket.shutdownOutput();
+        assertThat(server.events.poll(200, TimeUnit.MILLISECONDS)).isNull();
+
+        server.run(() -> server.wire.reading(true));
+        assertThat(((Publish) server.event()).topic()).isEqualTo("a");
+        assertThat(((Publish) server.event()).topic()).isEqualTo("b");
+        assertThat(server.event()).isEqualTo("lost");
+    }
+
+    @Test
     void aDefectOfTheBrokerClosesOnlyItsConnection() throws Exception {
         FakeBroker defective = new FakeBroker((broken, packet) -> {
             if (packet.type() == PacketType.PINGREQ) {
