@@ -30,6 +30,7 @@ import io.covey.broker.operator.SessionSearch;
 import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicSearch;
 import io.covey.broker.publish.Admission;
+import io.covey.broker.publish.BroadcastThrottle;
 import io.covey.broker.publish.DispatchedWills;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.IncomingPublishes;
@@ -231,7 +232,8 @@ final class Shard implements ShardLifecycle {
                 spread,
                 hints,
                 sinkAppends,
-                new DispatchedWills(loop, channels, recent));
+                new DispatchedWills(loop, channels, recent),
+                new BroadcastThrottle(loop, status, channels, events, lanes.count()));
         this.admission = new Admission(state, limits, tenants, events, tracing);
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
@@ -254,7 +256,7 @@ final class Shard implements ShardLifecycle {
         this.sessionLookup = new SessionLookup(self, loop, status, link, lanes, registry);
         this.scatterGather = new ScatterGather(self, loop, status, link, state);
         this.statistics = new StatisticsExchange(link, state);
-        IncomingPublishes incoming = new IncomingPublishes(clock, channels, local, shared, legacy);
+        IncomingPublishes incoming = new IncomingPublishes(loop, status, clock, channels, local, shared, legacy);
         this.inbox = new ShardInbox(
                 status,
                 hints,

@@ -151,6 +151,7 @@ public final class TestCluster {
         int acknowledged;
         int refused;
         public int repeated;
+        public int throttled;
         public int reconciled;
         public int kicked;
         public int stuck;
@@ -193,6 +194,11 @@ public final class TestCluster {
         @Override
         public void lost(DropReport drop) {
             lost.add(drop);
+        }
+
+        @Override
+        public void broadcastThrottled() {
+            throttled++;
         }
 
         @Override

@@ -763,6 +763,11 @@ public enum Metric {
             "delay of an event loop's timers; sampled once a second",
             "Above 0.1: CPU saturation, long GC pauses or a frozen process.",
             "loop"),
+    BROADCASTS_THROTTLED(
+            Kind.COUNTER,
+            "covey_broadcasts_throttled_total",
+            "times that a publish waited for its publisher's earlier broadcasts",
+            "Normal during a burst to many receivers. Only that publisher is slowed down."),
     EVENT_LOOP_OVERLOAD_SECONDS(
             Kind.COUNTER,
             "covey_event_loop_overload_seconds_total",

@@ -54,7 +54,8 @@ final class ShardMetrics implements BrokerEvents {
     private static final int KICKED = 15;
     private static final int LOST = 16;
     private static final int SHARED = 17;
-    private static final int ADMITTED = 18;
+    private static final int THROTTLED = 18;
+    private static final int ADMITTED = 19;
     private static final int CELLS_COUNT = ADMITTED + MessageSource.values().length;
 
     /** Padding at both ends of the array, which prevents false sharing between event loops. */
@@ -86,6 +87,7 @@ final class ShardMetrics implements BrokerEvents {
                     ADMITTED + source.ordinal(),
                     source.name().toLowerCase(Locale.ROOT));
         }
+        show(meters, Metric.BROADCASTS_THROTTLED, THROTTLED);
         show(meters, Metric.HINTS_LOST, LOST);
         show(meters, Metric.HINTS_RECONCILED, RECONCILED);
         show(meters, Metric.SUBSCRIPTIONS_TRANSIENT, SUBSCRIPTIONS);
@@ -144,6 +146,11 @@ final class ShardMetrics implements BrokerEvents {
     public void batchConfirmed(int commands, long latencyMicros) {
         batchCommands.record(commands);
         batches.record(latencyMicros);
+    }
+
+    @Override
+    public void broadcastThrottled() {
+        add(THROTTLED, 1);
     }
 
     @Override

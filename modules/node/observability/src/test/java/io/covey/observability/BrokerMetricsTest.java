@@ -51,6 +51,7 @@ class BrokerMetricsTest {
             events.publishDelivered(3);
             events.batchConfirmed(5, 30_000_000);
             events.hintsLost();
+            events.broadcastThrottled();
             events.hintsReconciled(2);
             events.takenOver(40);
             events.subscriptions(7, 3);
@@ -71,6 +72,7 @@ class BrokerMetricsTest {
                 .contains("covey_batch_seconds_bucket{le=\"10.0\"} 0")
                 .contains("covey_batch_seconds_bucket{le=\"+Inf\"} 2")
                 .contains("covey_hints_lost_total 2.0")
+                .contains("covey_broadcasts_throttled_total 2.0")
                 .contains("covey_hints_reconciled_total 4.0")
                 .contains("mqtt_takeover_seconds_count 2")
                 .contains("mqtt_subscriptions_shared 6.0")

@@ -52,6 +52,9 @@ public final class DelayedPublisher {
 
         /** Whether dispatching pauses until a timer fires. */
         private boolean paused;
+
+        /** Whether the first message waits for the client's earlier broadcasts. */
+        private boolean throttled;
     }
 
     public DelayedPublisher(
@@ -102,11 +105,25 @@ public final class DelayedPublisher {
                 pause(clientId, queue, BLOCKED_RETRY_MICROS);
                 return;
             }
+            if (queue.throttled || fanOut.throttles(next)) {
+                throttle(queue, next);
+                return;
+            }
             queue.waiting.pollFirstEntry();
             if (queue.waiting.isEmpty()) {
                 queues.remove(clientId);
             }
             first.fanOut();
+        }
+    }
+
+    private void throttle(ClientQueue queue, Publication next) {
+        if (!queue.throttled) {
+            queue.throttled = true;
+            fanOut.whenUnthrottled(next, () -> {
+                queue.throttled = false;
+                dispatch(next.publisher);
+            });
         }
     }
 
@@ -145,7 +162,7 @@ public final class DelayedPublisher {
                 certificates.store(publication);
             }
             attempted = true;
-            fanOut.start(publication, clock.nowMillis());
+            fanOut.startCounted(publication, clock.nowMillis());
         }
 
         @Override

@@ -31,9 +31,11 @@ public final class LocalDelivery {
         private boolean own;
 
         private long nowMillis;
+        private int receivers;
 
         @Override
         public void deliver(Receiver session, QoS qos, boolean retainAsPublished, int[] subscriptionIds) {
+            receivers++;
             Message delivered = message;
             if (delivered != null
                     && (!own || session.canSendNow())
@@ -67,13 +69,15 @@ public final class LocalDelivery {
      * Delivers a publish to this shard's transient sessions, and at QoS 0 also to persistent ones.
      *
      * @param origin the deduplication number [exactly once], or null
+     * @return the number of matching connections
      */
-    public void deliver(Message message, String publisher, @Nullable DeduplicationId origin, long nowMillis) {
+    public int deliver(Message message, String publisher, @Nullable DeduplicationId origin, long nowMillis) {
         if (origin != null && recent.isDuplicate(origin)) {
-            return;
+            return 0;
         }
         local.message = message;
         local.nowMillis = nowMillis;
+        local.receivers = 0;
         delivering = true;
         deliveringOrigin = origin;
         subscriptions.match(message.topic(), message.qos(), publisher, !local.own, local);
@@ -85,6 +89,7 @@ public final class LocalDelivery {
             goneWhileDelivering.forEach(subscriptions::removeAll);
             goneWhileDelivering.clear();
         }
+        return local.receivers;
     }
 
     /** Returns the origin of the publish that is being delivered to this shard's connections, or null. */

@@ -58,6 +58,7 @@ public final class Channel implements BackPressureSource {
     private long bytes;
     private final List<Paused> paused = new ArrayList<>();
     private final Deque<ReceiptWaiter> waiting = new ArrayDeque<>();
+    private final Deque<ReceiptWaiter> waitingUnlessSilent = new ArrayDeque<>();
     private boolean closed;
     /** When the receiver last responded or, if nothing was outstanding, when the next batch was sent. */
     private long answeredMillis;
@@ -159,11 +160,16 @@ public final class Channel implements BackPressureSource {
             silent = false;
             resend(nowMillis);
         }
-        while (!waiting.isEmpty() && waiting.getFirst().sequence <= upTo) {
-            waiting.removeFirst().arrived.run();
-        }
+        release(waiting, upTo);
+        release(waitingUnlessSilent, upTo);
         if (!isAboveAQuarter()) {
             resumePaused();
+        }
+    }
+
+    private static void release(Deque<ReceiptWaiter> waiters, long upTo) {
+        while (!waiters.isEmpty() && waiters.getFirst().sequence <= upTo) {
+            waiters.removeFirst().arrived.run();
         }
     }
 
@@ -186,10 +192,21 @@ public final class Channel implements BackPressureSource {
         }
     }
 
+    /** Like {@link #whenReceived(long, Runnable)}, but does not wait for an unresponsive receiver. */
+    void whenReceivedOrSilent(long nowMillis, Runnable arrived) {
+        flush(nowMillis);
+        if (silent || unacknowledged.isEmpty()) {
+            arrived.run();
+        } else {
+            waitingUnlessSilent.add(new ReceiptWaiter(sequence, arrived));
+        }
+    }
+
     /** Resends the batches whose acknowledgement is overdue. */
     void resend(long nowMillis) {
         if (!silent && !unacknowledged.isEmpty() && nowMillis - answeredMillis >= TIMEOUT_MILLIS) {
             silent = true;
+            release(waitingUnlessSilent, sequence);
             resumePaused(); // QoS 1 and 2 publishers pause again if necessary
         }
         int budget = RESEND_BATCHES_MAX;
@@ -219,6 +236,7 @@ public final class Channel implements BackPressureSource {
         List<ReceiptWaiter> released = List.copyOf(waiting);
         waiting.clear();
         released.forEach(each -> each.arrived.run());
+        release(waitingUnlessSilent, sequence);
         resumePaused();
     }
 

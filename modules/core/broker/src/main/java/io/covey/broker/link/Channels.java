@@ -15,7 +15,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +143,15 @@ public final class Channels {
      * Runs the callback, possibly immediately, once all shards have received everything offered so far or have left.
      */
     public void whenReceived(Runnable arrived) {
+        awaitAll(arrived, (channel, one) -> channel.whenReceived(loop.monotonicMillis(), one));
+    }
+
+    /** Like {@link #whenReceived(Runnable)}, but does not wait for unresponsive shards. */
+    public void whenReceivedOrSilent(Runnable arrived) {
+        awaitAll(arrived, (channel, one) -> channel.whenReceivedOrSilent(loop.monotonicMillis(), one));
+    }
+
+    private void awaitAll(Runnable arrived, BiConsumer<Channel, Runnable> await) {
         int[] awaited = {1};
         Runnable one = () -> {
             awaited[0]--;
@@ -149,11 +159,10 @@ public final class Channels {
                 arrived.run();
             }
         };
-        long now = loop.monotonicMillis();
         for (Channel channel : List.copyOf(outgoing.values())) {
             if (!channel.isIdle()) {
                 awaited[0]++;
-                channel.whenReceived(now, one);
+                await.accept(channel, one);
             }
         }
         one.run();
@@ -169,13 +178,19 @@ public final class Channels {
         }
     }
 
-    /** Passes the publishes from another shard to {@code deliver}, once each and in order. */
-    public void arrived(ShardMessage.Publishes publishes, Consumer<ShardMessage.Publishes.PublishItem> deliver) {
+    /**
+     * Passes the publishes from another shard to {@code deliver}, once each and in order.
+     *
+     * @param deliver returns the receivers that count towards a slice
+     * @return whether publishes wait for {@link #nextSlice}
+     */
+    public boolean arrived(
+            ShardMessage.Publishes publishes, ToIntFunction<ShardMessage.Publishes.PublishItem> deliver) {
         ShardAddress from = publishes.from();
         ChannelInbox inbox = incoming.get(from);
         if (inbox == null) {
             if (closed || !isMember(from)) {
-                return;
+                return false;
             }
             inbox = new ChannelInbox();
             incoming.put(from, inbox);
@@ -183,6 +198,22 @@ public final class Channels {
         inbox.accept(publishes, deliver);
         unanswered.add(from);
         flushAtEndOfTurn();
+        return inbox.hasBacklog();
+    }
+
+    /** Delivers a slice of each shard's waiting publishes. Returns whether more are waiting. */
+    public boolean nextSlice(ToIntFunction<ShardMessage.Publishes.PublishItem> deliver) {
+        boolean more = false;
+        for (ShardAddress from : List.copyOf(incoming.keySet())) {
+            ChannelInbox inbox = incoming.get(from);
+            if (inbox != null && inbox.hasBacklog()) {
+                inbox.nextSlice(deliver);
+                unanswered.add(from);
+                more |= inbox.hasBacklog();
+            }
+        }
+        flushAtEndOfTurn();
+        return more;
     }
 
     /** Handles another shard's acknowledgement. */

@@ -20,6 +20,7 @@ import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.SharedRoute;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class FanOut {
     private final HintRouter hints;
     private final Sinks sinks;
     private final DispatchedWills wills;
+    private final BroadcastThrottle broadcasts;
 
     /** Appends the output of rules to the queues of sinks. */
     public interface Sinks {
@@ -62,7 +64,8 @@ public final class FanOut {
             SpreadAppends spread,
             HintRouter hints,
             Sinks sinks,
-            DispatchedWills wills) {
+            DispatchedWills wills,
+            BroadcastThrottle broadcasts) {
         this.routes = routes;
         this.lanes = lanes;
         this.retained = retained;
@@ -74,6 +77,7 @@ public final class FanOut {
         this.hints = hints;
         this.sinks = sinks;
         this.wills = wills;
+        this.broadcasts = broadcasts;
     }
 
     /** Stores a publication as its topic's retained message, unless that is in flight. Its owner gets the result. */
@@ -91,6 +95,31 @@ public final class FanOut {
      * @return the overloaded lane or channel for which the publisher has to pause, or null
      */
     public @Nullable BackPressureSource start(Publication publication, long nowMillis) {
+        return start(publication, nowMillis, false);
+    }
+
+    /** Like {@link #start}, and counts the receivers of a broadcast. Check {@link #throttles} first. */
+    public @Nullable BackPressureSource startCounted(Publication publication, long nowMillis) {
+        return start(publication, nowMillis, true);
+    }
+
+    /** Returns whether a publication has to wait for its publisher's earlier broadcasts. */
+    public boolean throttles(Publication publication) {
+        BroadcastThrottle.Window window = broadcasts.find(publication.publisher);
+        if (window == null) {
+            return false;
+        }
+        Message message = publication.message;
+        RouteCache.Destinations to = routes.destinations(message.topic(), message.qos() != QoS.AT_MOST_ONCE);
+        return window.blocks(to.appends().partitions().length);
+    }
+
+    /** Runs the callback once, when a publication for which {@link #throttles} has just returned true may start. */
+    public void whenUnthrottled(Publication publication, Runnable resume) {
+        Objects.requireNonNull(broadcasts.find(publication.publisher)).await(resume);
+    }
+
+    private @Nullable BackPressureSource start(Publication publication, long nowMillis, boolean counted) {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
         QuotaReason refusedBefore = publication.refused;
@@ -106,11 +135,17 @@ public final class FanOut {
             wills.precede(publication, to.others());
         }
         SharedAppends appends = publication.origin == null ? to.appends() : to.numbered();
+        if (counted) {
+            broadcasts.appending(publication, appends.partitions().length);
+        }
         BackPressureSource full = append(publication, appends);
         congested = full == null ? congested : full;
         if (to.own()) {
             publication.matched++;
-            local.deliver(message, publication.publisher, publication.origin, nowMillis);
+            int receivers = local.deliver(message, publication.publisher, publication.origin, nowMillis);
+            if (counted) {
+                broadcasts.delivered(publication, receivers);
+            }
         }
         for (int i = 0; i < to.others().size(); i++) {
             publication.matched++;

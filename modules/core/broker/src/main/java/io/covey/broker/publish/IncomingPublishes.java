@@ -4,22 +4,35 @@ import io.covey.broker.delivery.LocalDelivery;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
-import java.util.function.Consumer;
+import io.covey.control.EventLoop;
+import java.util.function.ToIntFunction;
 
 /** Delivers the publishes that other shards send through channels. Confined to the shard's event loop. */
 public final class IncomingPublishes {
 
+    private final EventLoop loop;
+    private final ShardStatus status;
     private final ShardClock clock;
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
     private final LegacyGroups legacy;
-    private final Consumer<ShardMessage.Publishes.PublishItem> deliver = this::deliver;
+    private final ToIntFunction<ShardMessage.Publishes.PublishItem> deliver = this::deliver;
+    private boolean sliceScheduled;
 
     public IncomingPublishes(
-            ShardClock clock, Channels channels, LocalDelivery local, SharedFanOut shared, LegacyGroups legacy) {
+            EventLoop loop,
+            ShardStatus status,
+            ShardClock clock,
+            Channels channels,
+            LocalDelivery local,
+            SharedFanOut shared,
+            LegacyGroups legacy) {
+        this.loop = loop;
+        this.status = status;
         this.clock = clock;
         this.channels = channels;
         this.local = local;
@@ -29,18 +42,40 @@ public final class IncomingPublishes {
 
     public void arrived(ShardMessage.Publishes publishes) {
         clock.nowMillis();
-        channels.arrived(publishes, deliver);
+        if (channels.arrived(publishes, deliver)) {
+            scheduleSlice();
+        }
     }
 
-    private void deliver(ShardMessage.Publishes.PublishItem item) {
+    /** Continues in the next loop iteration, so that the loop polls its sockets first. */
+    private void scheduleSlice() {
+        if (!sliceScheduled) {
+            sliceScheduled = true;
+            loop.atEndOfTurn(() -> loop.submit(this::nextSlice));
+        }
+    }
+
+    private void nextSlice() {
+        sliceScheduled = false;
+        clock.nowMillis();
+        if (status.mayServe() && channels.nextSlice(deliver)) {
+            scheduleSlice();
+        }
+    }
+
+    /** Delivers a publish. Returns its receivers if it is a broadcast, otherwise 0. */
+    private int deliver(ShardMessage.Publishes.PublishItem item) {
         clock.heardOf(item.message().publishedAtMillis());
         ShardMessage.Publishes.SharedTarget share = item.share();
         if (share == null) {
-            local.deliver(item.message(), item.publisher(), item.origin(), clock.lastMillis());
-        } else if (share.loan() == null) {
+            int receivers = local.deliver(item.message(), item.publisher(), item.origin(), clock.lastMillis());
+            return receivers >= BroadcastThrottle.DIRECT_RECEIVERS_MIN ? receivers : 0;
+        }
+        if (share.loan() == null) {
             shared.arrived(item, share);
         } else {
             legacy.lent(share.filter(), share.loan(), item.message());
         }
+        return 0;
     }
 }

@@ -67,6 +67,13 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     @Nullable
     QuotaReason refused;
 
+    /** The window that counts this broadcast until all buckets have confirmed it, or null. */
+    BroadcastThrottle.@Nullable Window window;
+    /** The receivers that {@link #window} has counted in advance. */
+    int estimate;
+    /** The receivers that the buckets have reported. A bucket's broadcast logs count as one. */
+    int receivers;
+
     /** Receives the progress of a publication. All results have been confirmed by the backups. */
     public interface Owner {
 
@@ -178,8 +185,17 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public void confirmed(@Nullable QuotaReason rejection) {
         refused = refused == null ? rejection : refused;
         outstanding--;
-        if (outstanding == 0) {
-            owner.finished(this);
+        if (outstanding != 0) {
+            return;
+        }
+        BroadcastThrottle.Window counting = window;
+        window = null;
+        try {
+            owner.finished(this); // first, so that the owner can hold back the messages behind a rejected one
+        } finally {
+            if (counting != null) {
+                counting.confirmed(this);
+            }
         }
     }
 
@@ -187,6 +203,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public void accept(Result result) {
         if (result instanceof Result.Appended appended) {
             matched += appended.matched();
+            receivers += appended.matched() - Math.max(0, appended.logged() - 1);
             owner.appended(this, appended);
             confirmed(appended.refused());
         } else if (result instanceof Result.RetainedStored stored) {

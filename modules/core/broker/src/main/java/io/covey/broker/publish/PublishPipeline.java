@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * subscriptions. A SUBSCRIBE or UNSUBSCRIBE waits for earlier publishes, but not for other requests.
  *
  * <p>A publish is dispatched when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's
- * bucket has stored it (RETAIN), and the lanes have capacity. {@link PublishResponses} acknowledges it when every
- * bucket has confirmed it.
+ * bucket has stored it (RETAIN), and the lanes and the {@link BroadcastThrottle} have capacity.
+ * {@link PublishResponses} acknowledges it when every bucket has confirmed it.
  */
 public final class PublishPipeline implements PublishHandler, Publication.Owner { // [MQTT-4.6.0-5..6]
 
@@ -76,6 +76,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private boolean starting;
 
     private boolean channelled;
+
+    /** Whether the first queued publish waits for the client's earlier broadcasts. */
+    private boolean throttled;
 
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
     private boolean overRate;
@@ -274,7 +277,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             before.await();
             return false;
         }
-        if (publication.numbering || publication.retaining) {
+        if (publication.numbering || publication.retaining || throttled) {
             return false;
         }
         if (behindWills && wills.blocks(session, publication.message.topic())) {
@@ -293,24 +296,42 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             storeDelayed(publication);
             return true;
         }
-        BackPressureSource blocked = noSubscribers ? null : fanOut.blocked(publication.message);
+        if (noSubscribers) {
+            remove(publication);
+            finished(publication);
+            return true;
+        }
+        return dispatch(publication);
+    }
+
+    /** Sends the publish at the head of the queue to its receivers. Returns false if it has to wait. */
+    private boolean dispatch(Publication publication) {
+        BackPressureSource blocked = fanOut.blocked(publication.message);
         if (blocked != null) {
             connection.pause(blocked);
             return false;
         }
-        remove(publication);
-        if (noSubscribers) {
-            finished(publication);
-            return true;
+        if (fanOut.throttles(publication)) {
+            // Reading continues up to the limit of pending publishes, so that pings and acknowledgements arrive.
+            throttled = true;
+            fanOut.whenUnthrottled(publication, this::unthrottled);
+            return false;
         }
+        remove(publication);
         noteNumber(publication);
         certificates.store(publication);
-        BackPressureSource congested = fanOut.start(publication, clock.lastMillis());
+        BackPressureSource congested = fanOut.startCounted(publication, clock.lastMillis());
         channelled |= publication.channelled;
         if (congested != null) {
             connection.pause(congested);
         }
         return true;
+    }
+
+    private void unthrottled() {
+        throttled = false;
+        clock.nowMillis();
+        session.settle();
     }
 
     /** Applies the tenant's rates. Returns false if the publish has to wait. */

@@ -113,10 +113,14 @@ public final class RepublishBatch implements Publication.Owner {
                 loop.schedule(BLOCKED_RETRY_MICROS, this::dispatch);
                 return;
             }
+            if (next.rejection() == null && fanOut.throttles(next)) {
+                fanOut.whenUnthrottled(next, this::dispatch);
+                return;
+            }
             if (next.rejection() == null) {
                 started++;
                 certificates.store(next);
-                fanOut.start(next, clock.nowMillis());
+                fanOut.startCounted(next, clock.nowMillis());
             } else {
                 // The rest waits for the retry, so that it does not overtake this message.
                 finished += publications.size() - started - 1;

@@ -53,6 +53,9 @@ public interface BrokerEvents {
      */
     void publishRefused(ReasonCode reason, @Nullable QuotaReason quotaReason);
 
+    /** Reports that a publish waits for its publisher's earlier broadcasts. */
+    void broadcastThrottled();
+
     /** Messages were dropped. */
     void dropped(DropReason reason, int count);
 

@@ -55,6 +55,9 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
     public void batchRetried(String cause) {}
 
     @Override
+    public void broadcastThrottled() {}
+
+    @Override
     public void hintsLost() {}
 
     @Override

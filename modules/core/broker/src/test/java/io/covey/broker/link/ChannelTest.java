@@ -9,6 +9,7 @@ import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 
 class ChannelTest {
@@ -34,7 +35,10 @@ class ChannelTest {
     }
 
     private void take(ShardMessage.Publishes publishes) {
-        inbox.accept(publishes, item -> delivered.add(item.message().topic()));
+        inbox.accept(publishes, item -> {
+            delivered.add(item.message().topic());
+            return 0;
+        });
     }
 
     @Test
@@ -166,6 +170,10 @@ class ChannelTest {
             ChannelInbox receiver = new ChannelInbox();
             List<String> expected = new ArrayList<>();
             List<String> arrived = new ArrayList<>();
+            ToIntFunction<ShardMessage.Publishes.PublishItem> sink = item -> {
+                arrived.add(item.message().topic());
+                return random.nextInt(ChannelInbox.SLICE_RECEIVERS);
+            };
             for (long now = 0; now < 20_000 || !sender.isIdle(); now += 20) {
                 for (int i = now < 20_000 ? random.nextInt(4) : 0; i > 0; i--) {
                     expected.add("t" + expected.size());
@@ -173,9 +181,10 @@ class ChannelTest {
                 }
                 sender.flush(now);
                 sender.resend(now);
+                receiver.nextSlice(sink);
                 while (!link.isEmpty() && random.nextInt(4) > 0) {
                     ShardMessage.Publishes next = link.remove(random.nextInt(Math.min(3, link.size())));
-                    receiver.accept(next, item -> arrived.add(item.message().topic()));
+                    receiver.accept(next, sink);
                     acknowledgements.add(receiver.received());
                 }
                 while (!acknowledgements.isEmpty() && random.nextInt(3) > 0) {
