@@ -74,6 +74,22 @@ class BroadcastThrottleTest {
     }
 
     @Test
+    void offlineSessionsThatShareALogDoNotCount() {
+        subscribe(0, true);
+        devices.forEach(TestClient::disconnect);
+        cluster.time.pass(100);
+        TestClient sender = connect("sender", 0, false);
+
+        burst(sender, "all/", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(50); // the estimate falls during the first burst
+        burst(sender, "all/", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(50);
+
+        assertThat(sender.pubAcks()).hasSize(2 * BURST);
+        assertThat(largestBatch()).isGreaterThan(2 * IN_FLIGHT_MAX);
+    }
+
+    @Test
     void publishersShareTheWindow() {
         subscribe(0, true);
         List<TestClient> senders = List.of(connect("a", 0, false), connect("b", 0, false), connect("c", 0, false));
