@@ -44,6 +44,7 @@ class ClusterSimulationTest {
         assertMostSeedsSpill(
                 reports.stream().map(ClusterSimulation.Report::spill).toList());
         assertEveryReleaseIsUpgraded(reports);
+        assertThat(reports).filteredOn(report -> report.logged() > 0).hasSizeGreaterThan(SEEDS / 4);
     }
 
     private static void assertEveryReleaseIsUpgraded(List<ClusterSimulation.Report> reports) {

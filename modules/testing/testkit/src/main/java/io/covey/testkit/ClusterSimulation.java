@@ -5,6 +5,7 @@ import io.covey.testkit.check.History;
 import io.covey.testkit.check.Missing;
 import io.covey.testkit.client.BadNeighbours;
 import io.covey.testkit.client.ClientPopulation;
+import io.covey.testkit.client.SimulatedBroadcasts;
 import io.covey.testkit.client.SimulatedClient;
 import io.covey.testkit.client.SimulatedEventReader;
 import io.covey.testkit.client.SimulatedFeature;
@@ -47,6 +48,7 @@ public final class ClusterSimulation {
      * @param scenario the features and limits of the run
      * @param acknowledged the number of acknowledged publishes
      * @param deliveries the number of messages that subscribers received
+     * @param logged how many times a session got a message through a broadcast log
      * @param faults the log of injected faults and host events
      * @param formats the format versions at which buckets changed, oldest first
      * @param spill what happened to queues on disk
@@ -58,6 +60,7 @@ public final class ClusterSimulation {
             String scenario,
             int acknowledged,
             long deliveries,
+            long logged,
             List<String> faults,
             List<Integer> formats,
             SpillCounts spill,
@@ -94,7 +97,8 @@ public final class ClusterSimulation {
         this.seed = seed;
         this.tampering = tampering;
         events = new EventQueue(new SplittableRandom(seed));
-        scenario = shape.resize(Scenario.draw(events, spill), seed);
+        Scenario drawn = shape.resize(Scenario.draw(events, spill), seed);
+        scenario = tampering == Tampering.NONE ? drawn.withSmallAudiences(seed) : drawn;
         workers = tampering == Tampering.NONE ? WorkerScenario.of(seed) : WorkerScenario.NONE;
         SimulatedNetwork network = new SimulatedNetwork(events, scenario.hosts(), 0.02, 0.02);
         history = new History(events, scenario);
@@ -192,6 +196,7 @@ public final class ClusterSimulation {
                 scenario.toString(),
                 history.acknowledgedCount(),
                 history.deliveries(),
+                hosts.grid().loggedMessages(),
                 List.copyOf(faults),
                 hosts.grid().releases().appliedFormats(),
                 hosts.spill().counts(),
@@ -213,6 +218,8 @@ public final class ClusterSimulation {
         population.addWorkers(workers);
         if (workers.has(WorkerScenario.Disruption.RESTORES)) {
             disturbances.addRestores();
+        } else if (feature instanceof SimulatedBroadcasts && SimulatedBroadcasts.hasRestores(seed)) {
+            disturbances.addRedistributingRestores();
         }
         population.start();
         if (addOn == SimulationAddOn.NONE && BadNeighbours.arePartOf(seed, tampering, scenario)) {
@@ -240,6 +247,9 @@ public final class ClusterSimulation {
         }
         if (SimulatedTenants.arePartOf(seed, tampering, scenario, workers)) {
             return new SimulatedTenants(world, tampering);
+        }
+        if (SimulatedBroadcasts.arePartOf(seed, tampering, scenario)) {
+            return new SimulatedBroadcasts(world, scenario, tampering);
         }
         return SimulatedFleet.isPartOf(seed, tampering, scenario) ? new SimulatedFleet(world, tampering) : null;
     }

@@ -72,7 +72,8 @@ public final class SimulationMain {
 
     private static void print(ClusterSimulation.Report report, PrintStream out) {
         out.println("seed " + report.seed() + ": " + report.scenario() + ", " + report.acknowledged()
-                + " acknowledged, " + report.deliveries() + " delivered, " + report.spill() + ", " + report.events()
+                + " acknowledged, " + report.deliveries() + " delivered, " + report.logged() + " through logs, "
+                + report.spill() + ", " + report.events()
                 + " events, digest "
                 + Long.toHexString(report.digest()) + ", formats " + report.formats() + ", faults " + report.faults());
     }

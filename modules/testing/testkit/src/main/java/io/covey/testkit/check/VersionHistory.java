@@ -40,6 +40,12 @@ public final class VersionHistory {
         }
     }
 
+    /** Begins a new history, because a redistribution has replaced the bucket. */
+    public void restart(int partition, BucketVersion version) {
+        made.get(partition).clear();
+        confirmed[partition] = version;
+    }
+
     /** Records that an owner applied a batch for the first time. */
     public void applied(int partition, Batch batch, ReplicationStep step) {
         made.get(partition)

@@ -26,6 +26,7 @@ public final class FaultInjector {
     private final Consumer<String> note;
     private boolean over;
     private boolean restores;
+    private boolean redistributes;
     private long lastHealthyMicros;
     private long quietFromMicros;
     private long cutUntilMicros;
@@ -85,6 +86,12 @@ public final class FaultInjector {
         restores = !scenario.has(Scenario.Feature.CLOCKS);
     }
 
+    /** Like {@link #addRestores}, but half of the restores pass through another partition count. */
+    public void addRedistributingRestores() {
+        addRestores();
+        redistributes = true;
+    }
+
     /** Completes a rolling upgrade: restarts the hosts with an earlier release, and starts those that never ran. */
     public void finishUpgrade() {
         if (hosts.isUpgraded()) {
@@ -132,8 +139,7 @@ public final class FaultInjector {
             return;
         }
         if (restores && scenario.zones() == 0 && events.chance(0.3)) {
-            note.accept(events.nowMillis() + " ms: the cluster is restored from a backup");
-            BackupRestore.run(hosts);
+            restore();
         } else if (hosts.grid().isPlacedByZones() && events.chance(0.5)) {
             failZone(scenario.zoneOf(host));
 
@@ -340,5 +346,14 @@ public final class FaultInjector {
                 back.run();
             }
         });
+    }
+
+    private void restore() {
+        int partitions = redistributes && events.chance(0.5)
+                ? (int) events.between(1, 3L * scenario.partitions())
+                : scenario.partitions();
+        note.accept(events.nowMillis() + " ms: the cluster is restored from a backup"
+                + (partitions == scenario.partitions() ? "" : ", redistributed through " + partitions + " partitions"));
+        BackupRestore.run(hosts, partitions);
     }
 }

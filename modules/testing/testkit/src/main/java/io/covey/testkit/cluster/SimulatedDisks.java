@@ -11,6 +11,7 @@ import io.covey.testkit.scenario.SpillScenario;
 import io.covey.testkit.time.EventQueue;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -55,6 +56,32 @@ final class SimulatedDisks {
 
     void erase(int host) {
         Arrays.stream(disks[host]).forEach(SimulatedDisk::erase);
+    }
+
+    void erasePartition(int partition) {
+        Arrays.stream(disks).forEach(host -> host[partition].erase());
+    }
+
+    /** Reads positions from whichever disks have them. Each chunk follows the shared ones that it depends on. */
+    List<Chunk> collect(int partition, ChunkRanges ranges) {
+        Map<ChunkRange, Chunk> chunks = new LinkedHashMap<>();
+        for (ChunkRange range : ranges.list()) {
+            for (long position = range.from(); position < range.to(); ) {
+                Chunk chunk = find(partition, range.startingAt(position));
+                chunk.dependencies().forEach(shared -> chunks.put(shared, find(partition, shared)));
+                chunks.put(chunk.range(), chunk);
+                position = chunk.range().to();
+            }
+        }
+        return List.copyOf(chunks.values());
+    }
+
+    private Chunk find(int partition, ChunkRange range) {
+        return Arrays.stream(disks)
+                .flatMap(host -> host[partition].read(range, 1).stream())
+                .findFirst()
+                .orElseThrow(() -> new InvariantViolated(
+                        "[durable before ack] no disk has " + range + " of partition " + partition));
     }
 
     /** Returns how long one read or write takes. */

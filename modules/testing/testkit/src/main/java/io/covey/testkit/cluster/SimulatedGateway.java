@@ -209,6 +209,7 @@ final class SimulatedGateway implements BucketGateway {
             if (!bucket.version().equals(before)) {
                 grid.lineage().applied(partition, batch, step);
                 grid.releases().applied(step.format());
+                grid.countLogged(applied.result());
                 spill.applied(owner, partition, bucket);
                 if (step.ownerBefore() != 0 && step.owner() != step.ownerBefore()) {
                     grid.ownerChanges(owner);

@@ -1,6 +1,8 @@
 package io.covey.testkit.cluster;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.BatchResult;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.control.RejoinRule;
 import io.covey.protocol.ByteReader;
@@ -68,6 +70,7 @@ public final class SimulatedGrid {
     private final int partitions;
     private final int backups;
     private final BucketLimits limits;
+    private long loggedMessages;
     private final Host host;
     private final GridBuckets buckets;
     private final VersionHistory lineage;
@@ -101,6 +104,17 @@ public final class SimulatedGrid {
 
     int backups() {
         return backups;
+    }
+
+    /** Counts the receivers that the broadcast logs have served in a batch. */
+    void countLogged(BatchResult batch) {
+        for (Result result : batch.results()) {
+            loggedMessages += result instanceof Result.Appended appended ? appended.logged() : 0;
+        }
+    }
+
+    public long loggedMessages() {
+        return loggedMessages;
     }
 
     BucketLimits limits() {

@@ -167,6 +167,17 @@ final class SimulatedSpill implements SpillModel {
         return true;
     }
 
+    @Override
+    public List<Chunk> backUp(int partition, Bucket bucket) {
+        return disks.collect(partition, bucket.spilled().referenced());
+    }
+
+    @Override
+    public void restore(int partition, List<GridMember> holders, List<Chunk> chunks) {
+        disks.erasePartition(partition);
+        holders.forEach(holder -> chunks.forEach(disks.of(holder, partition)::store));
+    }
+
     private List<ChunkMaintenance> maintenanceOf(GridMember member) {
         return Objects.requireNonNull(maintenance.get(member));
     }

@@ -3,6 +3,8 @@ package io.covey.testkit.cluster;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.bucket.batch.Spill;
+import io.covey.bucket.chunk.Chunk;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the simulated grid needs for queues on disk. The default methods keep all queues in memory. */
@@ -29,6 +31,14 @@ public interface SpillModel {
     default boolean loseDisk(GridMember member) {
         return false;
     }
+
+    /** Returns the chunks that a bucket references, each after the shared ones that it depends on. */
+    default List<Chunk> backUp(int partition, Bucket bucket) {
+        return List.of();
+    }
+
+    /** Erases a partition on all disks, and stores the chunks on those of its holders. */
+    default void restore(int partition, List<GridMember> holders, List<Chunk> chunks) {}
 
     /** Returns whether every replica has its chunks, and no disk has garbage. */
     default boolean isSettled() {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param spill how queues spill to disk, or null if they stay in memory
  * @param partitions the number of partitions
  * @param zones the number of zones, which get the hosts in turn; 0 for none
+ * @param audienceMin see {@link BucketLimits#audienceMin}
  */
 public record Scenario(
         int hosts,
@@ -31,7 +32,8 @@ public record Scenario(
         Set<Scenario.Feature> features,
         @Nullable SpillScenario spill,
         int partitions,
-        int zones) {
+        int zones,
+        int audienceMin) {
     public static final long LEASE_MILLIS = 5_000;
 
     /** The Message Expiry Interval of messages that must not expire during the run. */
@@ -47,7 +49,7 @@ public record Scenario(
             QueueOverflow overflow,
             Set<Scenario.Feature> features,
             @Nullable SpillScenario spill) {
-        this(hosts, backups, queueMessagesMax, overflow, features, spill, PARTITIONS, 0);
+        this(hosts, backups, queueMessagesMax, overflow, features, spill, PARTITIONS, 0, BucketLimits.AUDIENCE_MIN);
     }
 
     /** An optional feature of a run, in addition to persistent subscribers, publishers and single-host faults. */
@@ -124,7 +126,25 @@ public record Scenario(
 
     Scenario resized(int hostCount, int backupCount, int partitionCount, int zoneCount) {
         return new Scenario(
-                hostCount, backupCount, queueMessagesMax, overflow, features, spill, partitionCount, zoneCount);
+                hostCount,
+                backupCount,
+                queueMessagesMax,
+                overflow,
+                features,
+                spill,
+                partitionCount,
+                zoneCount,
+                audienceMin);
+    }
+
+    /**
+     * Lets one to three offline sessions share a broadcast log, in five of six seeds. One is the most likely,
+     * because most filters have few subscribers. Uses its own random numbers, so that the rest stays the same.
+     */
+    public Scenario withSmallAudiences(long seed) {
+        int[] choices = {1, 1, 1, 2, 3, BucketLimits.AUDIENCE_MIN};
+        int drawn = choices[new SplittableRandom(Long.reverse(seed)).nextInt(choices.length)];
+        return new Scenario(hosts, backups, queueMessagesMax, overflow, features, spill, partitions, zones, drawn);
     }
 
     public int zoneOf(int host) {
@@ -135,7 +155,8 @@ public record Scenario(
         BucketLimits limits = BucketLimits.DEFAULT;
         int prefetchMin = spill == null ? limits.prefetchMin() : spill.prefetchMin();
         return new BucketLimits(queueMessagesMax, limits.queueBytesMax(), limits.bucketBytesMax(), prefetchMin)
-                .withQueueOverflow(overflow);
+                .withQueueOverflow(overflow)
+                .withAudienceMin(audienceMin);
     }
 
     /** The default of {@code mqtt.shared.stall-timeout}. Order is not promised for the messages of an overdue member. */

@@ -99,6 +99,8 @@ public enum Tampering {
     DEAD_LETTER_LOST,
     /** A session that is created in advance lacks its subscriptions. */
     PREPARED_UNSUBSCRIBED,
+    /** A bucket queues the previous broadcast in place of a new one. */
+    BROADCAST_REPLACED,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
     STALE_SIDE_RESUMES;
 
