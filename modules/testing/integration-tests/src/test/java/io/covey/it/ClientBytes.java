@@ -6,6 +6,8 @@ import static io.covey.it.Bytes.packet;
 import static io.covey.it.Bytes.text;
 import static io.covey.it.Bytes.u16;
 
+import java.util.List;
+
 /** The packets of a client other than CONNECT, in one version of MQTT. Properties are left out before MQTT 5. */
 public record ClientBytes(Mqtt mqtt) {
     static final byte[] PINGREQ = of(0xC0, 0);
@@ -47,6 +49,14 @@ public record ClientBytes(Mqtt mqtt) {
     /** A SUBSCRIBE for one filter. */
     public byte[] subscribe(int id, String filter, int options, byte[]... properties) {
         return subscribe(id, join(text(filter), of(options)), properties);
+    }
+
+    public byte[] subscribe(int id, List<String> filters, int options) {
+        return subscribe(
+                id,
+                join(filters.stream()
+                        .map(filter -> join(text(filter), of(options)))
+                        .toArray(byte[][]::new)));
     }
 
     byte[] subscribe(int id, byte[] payload, byte[]... properties) {

@@ -14,6 +14,9 @@ public record MessageStream(int id, String topic, Shape shape) {
     public static final int HEADER_BYTES = 10;
     public static final int PAYLOAD_BYTES_MAX = 1_000_000;
 
+    /** The number of values that a {@code +} in the topic takes. */
+    public static final int TOPICS = 7;
+
     /** Random letters, which LZ4 cannot compress and JSON need not escape. */
     private static final byte[] PADDING = padding();
 
@@ -43,7 +46,7 @@ public record MessageStream(int id, String topic, Shape shape) {
 
     /** Returns the topic of a message. A {@code +} in the stream's topic takes several values in turn. */
     public String topic(int number) {
-        return topic.replace("+", Integer.toString(number % 7));
+        return topic.replace("+", Integer.toString(number % TOPICS));
     }
 
     /** Returns the payload of a message. Each order of magnitude within the shape's sizes is equally likely. */

@@ -27,6 +27,9 @@ public final class SoakClients implements AutoCloseable {
     /** The consumers that go offline and return together. */
     final List<SoakConsumer> intermittent = new ArrayList<>();
 
+    /** The consumers that are mostly offline. */
+    final SoakOfflineFleet fleet = new SoakOfflineFleet();
+
     /** The publishers that flood to build a backlog. */
     final List<SoakPublisher> bulk = new ArrayList<>();
 
@@ -75,6 +78,7 @@ public final class SoakClients implements AutoCloseable {
             willClients.forEach(RoamingClient::look);
             all().forEach(client -> client.faults().forEach(ledger::violation));
         });
+        tasks.repeat("rotate the offline fleet", 500, () -> fleet.rotate(paused));
         tasks.repeat("trigger wills", 1_500, () -> {
             for (SoakWillClient client : willClients) {
                 if (!paused) {

@@ -10,7 +10,9 @@ import io.covey.it.ledger.MessageLedger;
 import io.covey.it.ledger.MessageStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +41,7 @@ public final class SoakConsumer extends RoamingClient {
     private static final long SUBSCRIBE_RETRY_MILLIS = 250;
 
     private final Profile profile;
+    private final List<String> filters = new ArrayList<>();
     private final MessageLedger ledger;
 
     /** The header of each QoS 2 message that awaits its PUBREL, by Packet Identifier. */
@@ -55,6 +58,12 @@ public final class SoakConsumer extends RoamingClient {
         super(clientId, profile.mqtt(), ports);
         this.profile = profile;
         this.ledger = ledger;
+        filters.add(profile.filter());
+    }
+
+    /** Adds a Topic Filter to that of the profile. Call it before {@link #begin}. */
+    void addFilter(String filter) {
+        filters.add(filter);
     }
 
     @Override
@@ -68,7 +77,7 @@ public final class SoakConsumer extends RoamingClient {
     @Override
     public void connected(Wire connection, boolean sessionPresent) throws IOException {
         if (!subscribed) {
-            send(connection, connection.make.subscribe(connection.nextId(), profile.filter(), 2));
+            send(connection, connection.make.subscribe(connection.nextId(), filters, 2));
         }
     }
 
@@ -100,7 +109,7 @@ public final class SoakConsumer extends RoamingClient {
             connected(connection, true);
             return;
         }
-        if (suback.code() != 2) {
+        if (!suback.codes().equals(Collections.nCopies(filters.size(), 2))) {
             fault("the subscription was rejected: " + suback);
         }
         subscribed = true;

@@ -50,6 +50,7 @@ final class SoakWorkload {
         sinks();
         acl();
         strategies();
+        offlineFleet();
         if (site.options.distribution == null) { // an earlier release has none
             declaredGroups();
         }
@@ -86,6 +87,22 @@ final class SoakWorkload {
         List<MessageStream> streams = bothQos("news");
         publisher("news", streams, 10);
         onlineAndIntermittent("fan-out", "news/#", streams);
+    }
+
+    private void offlineFleet() {
+        MessageStream notices = ledger.newStream("fleet/notice", small(1));
+        MessageStream offers = ledger.newStream("fleet/offer", small(1).expiring(20));
+        MessageStream plans = ledger.newStream(SoakOfflineFleet.PLANS, small(2));
+        List<MessageStream> commands = new ArrayList<>();
+        for (String clientId : SoakOfflineFleet.clientIds()) {
+            MessageStream own = ledger.newStream("fleet/command/" + clientId, small(1 + commands.size() % 2));
+            commands.add(own);
+            SoakConsumer device = session("fleet", clientId, own.topic(), List.of(notices, offers, plans, own));
+            device.addFilter("fleet/+");
+            clients.fleet.add(device, plans);
+        }
+        publisher("fleet-broadcasts", List.of(notices, offers, plans), 2);
+        publisher("fleet-commands", commands, 4);
     }
 
     private void sharedGroups() {
