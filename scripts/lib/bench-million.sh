@@ -20,6 +20,7 @@ kept=${fleet:-$scratch/fleet}
 if [ -f "$kept/devices" ]; then
   [ -z "$register_only" ] || fail "--fleet: $kept already holds a fleet; delete it, or choose another directory"
   [ "${devices:-$(<"$kept/devices")}" = "$(<"$kept/devices")" ] || fail "--fleet: $kept holds $(<"$kept/devices") devices, not $devices"
+  [ -f "$kept/broadcasts" ] || fail "--fleet: the devices in $kept do not subscribe to broadcasts; register them again"
   devices=$(<"$kept/devices")
 elif [ -e "$kept" ] && [ -n "$(ls -A "$kept")" ]; then
   fail "--fleet: $kept is not empty, and holds no complete fleet"
@@ -89,6 +90,7 @@ register_covey() {
   done
   for node in "${stops[@]}"; do wait "$node"; done
   for node in 1 2 3; do mv "$scratch/cluster/$node/data" "$kept/$node"; done
+  : >"$kept/broadcasts"
   echo "$devices" >"$kept/devices"
   keep_logs
   on_cluster down

@@ -21,6 +21,11 @@ public interface ClientBehavior {
         return null;
     }
 
+    /** Returns the Will Delay Interval for an MQTT 5 CONNECT. */
+    default int willDelaySeconds() {
+        return 0;
+    }
+
     /** Called when the client is connected and, if it has a filter, subscribed. */
     void onReady(Connection connection, boolean sessionPresent, int receiveMaximum);
 

@@ -206,7 +206,8 @@ public final class Connection implements PacketHandler {
                 role.keepAliveSeconds(),
                 spec.version(),
                 role.receiveMaximum(),
-                role.willTopic()));
+                role.willTopic(),
+                role.willDelaySeconds()));
     }
 
     private void write(byte[] packet) {

@@ -29,6 +29,7 @@ public final class WireFormat {
     public static final int ACK_BYTES = 4;
 
     private static final int SESSION_EXPIRY_INTERVAL = 0x11;
+    private static final int WILL_DELAY_INTERVAL = 0x18;
     private static final int RECEIVE_MAXIMUM = 0x21;
     private static final int RETAINED_QOS_1_WILL = 0x2C;
 
@@ -44,7 +45,7 @@ public final class WireFormat {
      * @param kept whether the session outlives the connection; in 3.1.1 it does unless {@code clean} is set
      */
     public static byte[] connect(String clientId, boolean clean, boolean kept, int keepAliveSeconds, int version) {
-        return connect(clientId, clean, kept, keepAliveSeconds, version, 65_535, null);
+        return connect(clientId, clean, kept, keepAliveSeconds, version, 65_535, null, 0);
     }
 
     static byte[] connect(
@@ -54,7 +55,8 @@ public final class WireFormat {
             int keepAliveSeconds,
             int version,
             int receiveMaximum,
-            @Nullable String willTopic) {
+            @Nullable String willTopic,
+            int willDelaySeconds) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         writeString(body, "MQTT");
         body.write(version);
@@ -73,12 +75,21 @@ public final class WireFormat {
         writeString(body, clientId);
         if (willTopic != null) {
             if (version == 5) {
-                body.write(0); // no Will Properties
+                writeWillProperties(body, willDelaySeconds);
             }
             writeString(body, willTopic);
             writeString(body, "offline");
         }
         return packet(CONNECT << 4, body);
+    }
+
+    private static void writeWillProperties(ByteArrayOutputStream out, int delaySeconds) {
+        out.write(delaySeconds == 0 ? 0 : 5);
+        if (delaySeconds > 0) {
+            out.write(WILL_DELAY_INTERVAL);
+            writeShort(out, delaySeconds >>> 16);
+            writeShort(out, delaySeconds);
+        }
     }
 
     public static byte[] subscribe(int packetId, String filter, int qos, int version) {

@@ -18,6 +18,8 @@ abstract class DeviceVisit implements ClientBehavior {
         COMPLETE,
         SESSION_MISSING,
         SUBSCRIPTION_MISSING,
+        /** A queued message was missing, duplicated, out of order or for another device. */
+        BACKLOG_WRONG,
         /** The connection was refused, closed or too slow, so the visit must be retried. */
         INTERRUPTED
     }
@@ -45,9 +47,13 @@ abstract class DeviceVisit implements ClientBehavior {
         message.write(connection().reserve(message.bytes()), packetId, 0, 0);
     }
 
+    final boolean isFinished() {
+        return outcome != Outcome.INTERRUPTED;
+    }
+
     /** Sends DISCONNECT. The first outcome counts. */
     final void finish(Outcome result) {
-        if (outcome == Outcome.INTERRUPTED) {
+        if (!isFinished()) {
             outcome = result;
             connection().disconnect();
         }
@@ -119,11 +125,19 @@ abstract class DeviceVisit implements ClientBehavior {
 
     /**
      * Resumes the session without subscribing, and publishes a QoS 1 probe to each of its own subscriptions. Receiving
-     * them proves that the subscriptions are stored, and that this node has their routes.
+     * them proves that the subscriptions are stored, and that this node has their routes. The queued messages
+     * precede the probes.
      */
     static final class Check extends DeviceVisit {
         /** A visit whose PUBACKs came later than this before its timeout is retried, because the broker has stalled. */
         static final long DELIVERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+        private static final int DUP = 8;
+
+        private final FleetBacklog backlog;
+
+        /** The messages of earlier visits, whose PUBACKs may have been lost. */
+        private final int receivedBefore;
 
         private final List<String> topics = device.probeTopics();
         private int acknowledged;
@@ -132,8 +146,10 @@ abstract class DeviceVisit implements ClientBehavior {
         /** One bit per probe, because a retried visit also receives the probes of the earlier one. */
         private int received;
 
-        Check(RegisteredDevice device, Consumer<Outcome> whenClosed) {
+        Check(RegisteredDevice device, FleetBacklog backlog, Consumer<Outcome> whenClosed) {
             super(device, whenClosed);
+            this.backlog = backlog;
+            this.receivedBefore = backlog.received(device.id());
         }
 
         @Override
@@ -159,11 +175,16 @@ abstract class DeviceVisit implements ClientBehavior {
             if (packetId == 0) {
                 return; // QoS 0 does not prove a QoS 1 subscription
             }
-            if (!hasAllProbes()) {
-                WireFormat.writeAck(connection().reserve(WireFormat.ACK_BYTES), WireFormat.PUBACK, packetId);
-                received |= 1 << in.get(payloadAt);
+            if (isFinished()) {
+                return;
             }
-            if (hasAllProbes()) {
+            WireFormat.writeAck(connection().reserve(WireFormat.ACK_BYTES), WireFormat.PUBACK, packetId);
+            if (payloadBytes != FleetBacklog.PAYLOAD_BYTES) {
+                received |= 1 << in.get(payloadAt);
+            } else if (!backlog.receive(device.id(), in, payloadAt, (flags & DUP) == 0 ? 0 : receivedBefore)) {
+                finish(Outcome.BACKLOG_WRONG);
+            }
+            if (hasAllProbes() && backlog.hasAll(device.id())) {
                 finish(Outcome.COMPLETE);
             }
         }
@@ -175,7 +196,7 @@ abstract class DeviceVisit implements ClientBehavior {
         @Override
         void onTimeout(long nowNanos) {
             if (acknowledged == topics.size() && nowNanos - lastAckNanos >= DELIVERY_TIMEOUT_NANOS) {
-                finish(Outcome.SUBSCRIPTION_MISSING);
+                finish(backlog.hasAll(device.id()) ? Outcome.SUBSCRIPTION_MISSING : Outcome.BACKLOG_WRONG);
             }
         }
     }

@@ -21,6 +21,7 @@ final class FleetSweep implements EventLoop.Ticker {
 
     private final TargetOptions target;
     private final LoopGroup loops;
+    private final int first;
     private final int every;
     private final int total;
     private final BiFunction<RegisteredDevice, Consumer<Outcome>, DeviceVisit> visits;
@@ -34,12 +35,14 @@ final class FleetSweep implements EventLoop.Ticker {
             TargetOptions target,
             LoopGroup loops,
             int devices,
+            int first,
             int every,
             BiFunction<RegisteredDevice, Consumer<Outcome>, DeviceVisit> visits) {
         this.target = target;
         this.loops = loops;
         this.every = every;
-        this.total = sampleSize(devices, every);
+        this.first = first;
+        this.total = sampleSize(devices - first, every);
         this.visits = visits;
     }
 
@@ -71,7 +74,11 @@ final class FleetSweep implements EventLoop.Ticker {
     }
 
     int unvisited() {
-        return total - count(Outcome.COMPLETE) - count(Outcome.SESSION_MISSING) - count(Outcome.SUBSCRIPTION_MISSING);
+        return total
+                - count(Outcome.COMPLETE)
+                - count(Outcome.SESSION_MISSING)
+                - count(Outcome.SUBSCRIPTION_MISSING)
+                - count(Outcome.BACKLOG_WRONG);
     }
 
     @Override
@@ -90,7 +97,7 @@ final class FleetSweep implements EventLoop.Ticker {
         private long dueNanos;
 
         void visitNext() {
-            device = started < total ? new RegisteredDevice(started++ * every) : null;
+            device = started < total ? new RegisteredDevice(first + started++ * every) : null;
             if (device != null) {
                 connect(device);
             }

@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Operates the nodes of {@code scripts/cluster}, and reads their logs. No method waits for a node. */
+/** Operates the nodes of {@code scripts/cluster}, and reads their logs. Only requests wait for a node. */
 final class LocalCluster {
     /** The distance from a node's MQTT port to its management port in {@code scripts/cluster}. */
     private static final int MANAGEMENT_OFFSET = 8080 - 1883;
 
     private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
+    private static final Pattern NOTHING_LEFT =
+            Pattern.compile("\"ended\"\\s*:\\s*0,\\s*\"partitionsMissing\"\\s*:\\s*0");
     private static final Pattern SAFE_TO_STOP = Pattern.compile("\"safeToStop\"\\s*:\\s*true");
 
     private final Path scripts;
@@ -89,17 +91,38 @@ final class LocalCluster {
     CompletableFuture<String> stopBlockers(int node) {
         return CompletableFuture.supplyAsync(() -> {
             try {
-                HttpURLConnection request = (HttpURLConnection)
-                        URI.create(url(node) + "/api/v1/nodes").toURL().openConnection(Proxy.NO_PROXY);
-                request.setConnectTimeout(REQUEST_TIMEOUT_MILLIS);
-                request.setReadTimeout(REQUEST_TIMEOUT_MILLIS);
-                try (InputStream body = request.getInputStream()) {
-                    return stopBlockers(new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                }
+                return stopBlockers(request("GET", node, "/api/v1/nodes", REQUEST_TIMEOUT_MILLIS));
             } catch (IOException failure) {
                 return failure.toString();
             }
         });
+    }
+
+    String metrics(int node) throws IOException {
+        return request("GET", node, "/metrics", timeoutSeconds * 1_000);
+    }
+
+    /** Deletes the sessions of all registered devices. One request works for only a few seconds. */
+    void deleteFleet(int node) throws IOException, InterruptedException {
+        int requests = 1;
+        while (!NOTHING_LEFT
+                .matcher(request("DELETE", node, "/api/v1/sessions?match=meter-*", timeoutSeconds * 1_000))
+                .find()) {
+            requests++;
+            Thread.sleep(1); // ends the loop when the step times out
+        }
+        System.out.println("deleted the fleet: requests=" + requests);
+    }
+
+    private String request(String method, int node, String path, int timeoutMillis) throws IOException {
+        HttpURLConnection request =
+                (HttpURLConnection) URI.create(url(node) + path).toURL().openConnection(Proxy.NO_PROXY);
+        request.setRequestMethod(method);
+        request.setConnectTimeout(timeoutMillis);
+        request.setReadTimeout(timeoutMillis);
+        try (InputStream body = request.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     static String stopBlockers(String json) {

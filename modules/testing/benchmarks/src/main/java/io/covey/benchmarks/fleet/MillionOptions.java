@@ -2,6 +2,7 @@ package io.covey.benchmarks.fleet;
 
 import io.covey.benchmarks.report.Options;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,7 +24,25 @@ public final class MillionOptions {
     int periodMillis = 3_333;
 
     @Option(names = "--steps", paramLabel = "LIST", description = "the operations (default: ${DEFAULT-VALUE})")
-    String steps = "steady,kill,rejoin,rolling,add,drain,backup,restart";
+    String steps = "steady,queue,kill,rejoin,rolling,add,drain,backup,restart,delete";
+
+    @Option(
+            names = "--broadcasts",
+            paramLabel = "N",
+            description = "messages of each broadcast step (default: ${DEFAULT-VALUE})")
+    int broadcasts = 25;
+
+    @Option(
+            names = "--command-window",
+            paramLabel = "N",
+            description = "unacknowledged commands of each of the 12 publishers (default: ${DEFAULT-VALUE})")
+    int commandWindow = 100;
+
+    @Option(
+            names = "--sample",
+            paramLabel = "N",
+            description = "offline devices that return at each step (default: ${DEFAULT-VALUE})")
+    int sample = 100;
 
     @Option(
             names = "--step-timeout",
@@ -40,8 +59,9 @@ public final class MillionOptions {
     @Option(
             names = "--check-every",
             paramLabel = "N",
-            description = "check every Nth offline device (default: ${DEFAULT-VALUE})")
-    int checkEvery = 1;
+            description = "check every Nth offline device (default: 100 with the step delete, otherwise 1)")
+    @Nullable
+    Integer checkEvery;
 
     @Option(names = "--plot", paramLabel = "FILE", description = "write the timeline as an SVG image")
     @Nullable
@@ -61,9 +81,17 @@ public final class MillionOptions {
         Options.requireRange("--connected", connected, 1, 1_000_000);
         Options.requireRange("--step-timeout", stepTimeoutSeconds, 1, 3_600);
         Options.requireRange("--settle", settleSeconds, 1, 600);
-        Options.requireRange("--check-every", checkEvery, 1, RegisteredFleet.DEVICES_MAX);
+        Options.requireRange("--check-every", checkEvery(), 1, RegisteredFleet.DEVICES_MAX);
+        Options.requireRange("--broadcasts", broadcasts, 1, 100_000);
+        Options.requireRange("--command-window", commandWindow, 1, 65_535);
+        Options.requireRange("--sample", sample, 1, 100_000);
         Step.parse(steps);
         connectedFleet().check();
+    }
+
+    /** Returns the distance between checked devices. The check empties their queues, which the deletion needs full. */
+    int checkEvery() {
+        return Objects.requireNonNullElse(checkEvery, Step.parse(steps).contains(Step.DELETE) ? 100 : 1);
     }
 
     FleetOptions connectedFleet() {

@@ -7,14 +7,19 @@ import io.covey.benchmarks.report.DriverFailure;
 import io.covey.benchmarks.report.HostLimits;
 import io.covey.benchmarks.report.Report;
 import io.covey.benchmarks.report.TargetOptions;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Starts a cluster that holds a registered fleet, operates it under load, and checks that nothing was lost. */
 public final class MillionRun {
@@ -27,18 +32,27 @@ public final class MillionRun {
     private final LocalCluster cluster;
     private final FleetLoad load;
     private final List<StepResult> results = new ArrayList<>();
+    private final List<BacklogResult> backlogResults = new ArrayList<>();
+    private final FleetBacklog backlog;
+    private final Map<ProcessHandle, Long> rejectedPublishes = new HashMap<>();
     private final Map<Integer, String> marks = new TreeMap<>();
 
     /** The nodes that should be running, by number. */
     private final TreeMap<Integer, ProcessHandle> running = new TreeMap<>();
 
     private boolean loaded;
+    private boolean checked;
+    private int samples;
     private long deadlineNanos;
     private double readySeconds;
     private long leasesBefore;
 
     private interface Operation {
         void run() throws InterruptedException;
+    }
+
+    private interface BlockingWork {
+        void run() throws IOException, InterruptedException;
     }
 
     private interface Condition {
@@ -48,6 +62,7 @@ public final class MillionRun {
     private MillionRun(TargetOptions target, MillionOptions options, LoopGroup loops, byte[] padding) {
         this.target = target;
         this.options = options;
+        backlog = new FleetBacklog(options.registered);
         cluster = new LocalCluster(
                 options.scripts, options.clusterDirectory, target.node(0).port(), options.stepTimeoutSeconds);
         load = new FleetLoad(target, options.connectedFleet(), loops, padding);
@@ -62,10 +77,18 @@ public final class MillionRun {
         target.threads = 2;
         try (LoopGroup loops = new LoopGroup(target)) {
             run = new MillionRun(target, options, loops, new byte[payloadBytes - PublishTemplate.PAYLOAD_HEAD_BYTES]);
+            target.threads = 1;
             run.execute(report);
         }
-        target.threads = 1;
-        return run.loaded ? RegisteredFleet.check(target, options.registered, options.checkEvery, report) : report;
+        if (run.loaded && !run.checked) {
+            run.check(report);
+        }
+        return report;
+    }
+
+    private void check(Report report) throws InterruptedException {
+        checked = true;
+        RegisteredFleet.check(target, backlog, options.checkEvery(), report);
     }
 
     private void execute(Report report) throws InterruptedException {
@@ -73,11 +96,15 @@ public final class MillionRun {
         long cpuMicros = RegisteredFleet.driverCpuMicros();
         int loadedFrom = load.seconds();
         for (Step step : Step.parse(options.steps)) {
+            if (step == Step.DELETE) {
+                complete = complete && measure("check", () -> inBackground("the check", () -> check(report)));
+            }
             complete = complete && measure(step.label(), () -> perform(step));
         }
-        System.out.print("\n" + StepResult.table(results) + "\n");
-        for (StepResult result : results) {
-            System.out.println(result.addTo(target.report("million-step")).json());
+        System.out.print("\n" + StepResult.table(results) + "\n" + BacklogResult.table(backlogResults) + "\n");
+        for (int i = 0; i < results.size(); i++) {
+            Report step = results.get(i).addTo(target.report("million-step"));
+            System.out.println(backlogResults.get(i).addTo(step).json());
         }
         report.put(
                         "lostLeases",
@@ -124,6 +151,7 @@ public final class MillionRun {
         double seconds = Double.NaN;
         double recoveredSeconds = Double.NaN;
         String failure = null;
+        backlogResults.add(new BacklogResult(name));
         readySeconds = Double.NaN;
         resetDeadline();
         try {
@@ -131,7 +159,10 @@ public final class MillionRun {
             seconds = secondsSince(startNanos);
             awaitRecovery();
             recoveredSeconds = secondsSince(startNanos);
+            recordOperationWait(from);
+            returnSample();
             settle();
+            inBackground("the metrics", this::readMetrics);
         } catch (DriverFailure incomplete) {
             failure = incomplete.getMessage();
             System.out.println("step " + name + " is incomplete, so the remaining steps are skipped: " + failure);
@@ -153,7 +184,12 @@ public final class MillionRun {
 
     private void perform(Step step) throws InterruptedException {
         switch (step) {
-            case STEADY -> {}
+            case STEADY -> inBackground("the delayed wills", () -> probeWillsUntil(() -> true));
+            case BROADCAST ->
+                inBackground("the broadcasts", () -> BacklogPublisher.broadcast(target, backlog, options.broadcasts));
+            case COMMAND ->
+                inBackground("the commands", () -> BacklogPublisher.command(target, backlog, options.commandWindow));
+            case DELETE -> deleteFleet();
             case KILL -> stop("kill", List.of(1));
             case REJOIN -> start(List.of(1));
             case ROLLING -> restartOneByOne();
@@ -166,6 +202,87 @@ public final class MillionRun {
                 leasesBefore = cluster.lostLeases(); // the last node to exit has rightly lost its quorum
                 start(all);
             }
+        }
+    }
+
+    private BacklogResult currentResult() {
+        return backlogResults.get(backlogResults.size() - 1);
+    }
+
+    private void recordOperationWait(int fromSecond) throws InterruptedException {
+        if (loaded) {
+            load.recordUntil(load.seconds() + 1);
+            currentResult().operationWaitMillis =
+                    load.between(fromSecond, load.seconds()).connectedAckLatency.maximumNanos() / 1e6;
+        }
+    }
+
+    /** Lets devices return that no earlier step has sampled, so that they have the whole backlog. */
+    private void returnSample() throws InterruptedException {
+        if (backlog.queued() > 0 && !checked) {
+            int every = Math.max(
+                    options.registered / options.sample,
+                    Step.parse(options.steps).size() + 1);
+            int first = ++samples % options.registered;
+            inBackground(
+                    "the returning devices",
+                    () -> currentResult().returned = RegisteredFleet.returnSample(target, backlog, first, every));
+        }
+    }
+
+    private void readMetrics() throws IOException {
+        for (Map.Entry<Integer, ProcessHandle> node : running.entrySet()) {
+            long before = rejectedPublishes.getOrDefault(node.getValue(), 0L);
+            rejectedPublishes.put(node.getValue(), currentResult().addNode(cluster.metrics(node.getKey()), before));
+        }
+    }
+
+    private void deleteFleet() throws InterruptedException {
+        FutureTask<?> deletion = begin(() -> cluster.deleteFleet(running.firstKey()));
+        FutureTask<?> wills = begin(() -> probeWillsUntil(deletion::isDone));
+        try {
+            join("the deletion", deletion);
+            join("the delayed wills", wills);
+        } finally {
+            wills.cancel(true);
+        }
+    }
+
+    /** Measures the lateness of wills at least once, through node 2, which no step leaves stopped. */
+    private void probeWillsUntil(BooleanSupplier done) throws InterruptedException {
+        double latest = 0;
+        do {
+            latest = Math.max(latest, WillProbe.latenessMillis(target, target.node(1), options.stepTimeoutSeconds));
+        } while (!done.getAsBoolean());
+        currentResult().willLatenessMillis = latest;
+    }
+
+    /** Waits for work on another thread, so that the timeline and the step's deadline continue. */
+    private void inBackground(String awaited, BlockingWork work) throws InterruptedException {
+        join(awaited, begin(work));
+    }
+
+    private static FutureTask<?> begin(BlockingWork work) {
+        FutureTask<?> task = new FutureTask<>(() -> {
+            work.run();
+            return true;
+        });
+        Thread thread = new Thread(task, "step");
+        thread.setDaemon(true);
+        thread.start();
+        return task;
+    }
+
+    private void join(String awaited, FutureTask<?> task) throws InterruptedException {
+        try {
+            await(awaited, task::isDone);
+            task.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof DriverFailure known
+                    ? known
+                    : new DriverFailure(awaited + " failed: " + failed.getCause());
+        } finally {
+            task.cancel(true);
         }
     }
 

@@ -13,6 +13,7 @@ record RegisteredDevice(int id) {
     /** MQTT 3.1.1, whose sessions do not expire. */
     static final int VERSION = 4;
 
+    static final String BROADCAST_TOPIC = "fleet/notice";
     static final int STATUS_BYTES = 100;
     private static final int SITES = 1_000;
 
@@ -22,12 +23,16 @@ record RegisteredDevice(int id) {
     }
 
     List<String> filters() {
-        return List.of(topic("command/#"), topic("config"));
+        return List.of(topic("command/#"), topic("config"), BROADCAST_TOPIC);
     }
 
-    /** Returns one matching topic for each of the {@link #filters}. */
+    /** Returns one matching topic for each of the {@link #filters} that only this device has. */
     List<String> probeTopics() {
         return List.of(topic("command/probe"), topic("config"));
+    }
+
+    String commandTopic() {
+        return topic("command/run");
     }
 
     String statusTopic() {

@@ -10,26 +10,36 @@ import java.util.stream.Collectors;
 enum Step {
     /** No operation: the baseline for the other steps. */
     STEADY,
+    BROADCAST,
+    COMMAND,
     KILL,
     REJOIN,
     ROLLING,
     ADD,
     DRAIN,
     BACKUP,
-    RESTART;
+    RESTART,
+    DELETE;
+
+    /** What {@code queue} stands for in a list of steps. */
+    private static final String QUEUE = "broadcast,command,broadcast,command,broadcast,command,broadcast";
 
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Parses a comma-separated list of steps. All except add and drain may repeat.
+     * Parses a comma-separated list of steps. All except add, drain and delete may repeat.
      *
      * @throws IllegalArgumentException if a step is unknown, or impossible after those before it
      */
     static List<Step> parse(String list) {
-        List<Step> steps = Arrays.stream(list.split(",", -1)).map(Step::named).toList();
+        List<Step> steps = Arrays.stream(list.replaceAll("\\bqueue\\b", QUEUE).split(",", -1))
+                .map(Step::named)
+                .toList();
         Options.require(steps.indexOf(ADD) == steps.lastIndexOf(ADD), "--steps: add can run only once");
+        Options.require(
+                !steps.contains(DELETE) || steps.indexOf(DELETE) == steps.size() - 1, "--steps: delete must be last");
         boolean killed = false;
         boolean added = false;
         for (Step step : steps) {
@@ -49,6 +59,6 @@ enum Step {
                 .filter(step -> step.label().equals(label))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("--steps: '" + label + "' is not one of "
-                        + Arrays.stream(values()).map(Step::label).collect(Collectors.joining(", "))));
+                        + Arrays.stream(values()).map(Step::label).collect(Collectors.joining(", ")) + ", queue"));
     }
 }

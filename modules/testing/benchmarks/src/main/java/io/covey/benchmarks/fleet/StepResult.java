@@ -41,8 +41,8 @@ record StepResult(
     static String table(List<StepResult> results) {
         StringBuilder table = new StringBuilder(
                 """
-                         duration   ready recovered no PUBACK   PUBACK wait, ms  stayed connected leases  closed timeouts
-                step            s       s         s        ms      p99      max      p99      max   lost
+                          duration   ready recovered no PUBACK   PUBACK wait, ms  stayed connected leases  closed timeouts
+                step             s       s         s        ms      p99      max      p99      max   lost
                 """);
         results.forEach(result -> table.append(result.row()));
         return table.toString();
@@ -52,7 +52,7 @@ record StepResult(
         boolean acknowledged = observed.acknowledged > 0;
         return String.format(
                 Locale.ROOT,
-                "%-8s %8s %7s %9s %9s %8s %8s %8s %8s %6s %7s %8s%s%n",
+                "%-9s %8s %7s %9s %9s %8s %8s %8s %8s %6s %7s %8s%s%n",
                 name,
                 seconds(seconds),
                 seconds(readySeconds),

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
         name = "million",
         mixinStandardHelpOptions = true,
         description = "Starts three nodes of scripts/cluster that hold a registered fleet. While other devices publish,"
-                + " it kills, restarts, adds, drains and backs up nodes. Then it checks all messages and sessions.")
+                + " it queues messages for the fleet, and kills, restarts, adds, drains and backs up nodes. Then it"
+                + " checks the messages and sessions, and deletes the fleet.")
 public final class MillionCommand extends LoadCommand {
     @Mixin
     MillionOptions million = new MillionOptions();

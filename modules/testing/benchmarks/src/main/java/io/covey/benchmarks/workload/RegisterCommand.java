@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "register",
         mixinStandardHelpOptions = true,
-        description = "Each device opens a persistent session, subscribes to two filters, publishes a retained status"
+        description = "Each device opens a persistent session, subscribes to three filters, publishes a retained status"
                 + " of 100 bytes and disconnects. Fails if there is no progress for --connect-timeout.")
 public final class RegisterCommand extends LoadCommand {
     static final int CONCURRENT_DEVICES = 256;

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Passes packets to the clients by hand. Their connections are never opened. */
 class FleetChecksTest {
@@ -25,6 +27,7 @@ class FleetChecksTest {
 
     private final EventLoop loop = stoppedLoop();
     private final Population population = new Population(loop, new TargetOptions(), 1);
+    private final FleetBacklog backlog = new FleetBacklog(2_000);
     private final List<Outcome> outcomes = new ArrayList<>();
 
     private static EventLoop stoppedLoop() {
@@ -66,7 +69,7 @@ class FleetChecksTest {
 
     @Test
     void aProbeThatWasAcknowledgedJustBeforeTheTimeoutIsRetried() {
-        DeviceVisit visit = new DeviceVisit.Check(DEVICE, outcomes::add);
+        DeviceVisit visit = new DeviceVisit.Check(DEVICE, backlog, outcomes::add);
         Connection connection = accept(visit, true);
         long now = System.nanoTime();
         connection.onAck(WireFormat.PUBACK, 1, 0);
@@ -78,9 +81,44 @@ class FleetChecksTest {
         assertThat(outcomes).containsExactly(Outcome.INTERRUPTED);
     }
 
+    @ParameterizedTest
+    @CsvSource({"012, COMPLETE", "01, BACKLOG_WRONG", "02, BACKLOG_WRONG", "021, BACKLOG_WRONG", "0122, BACKLOG_WRONG"})
+    void aReturningDeviceNeedsEveryMessageOnceAndInOrder(String positions, Outcome expected) {
+        backlog.addQueued(3);
+
+        assertThat(receive(QOS_1, FleetBacklog.EVERYONE, positions)).isEqualTo(expected);
+    }
+
+    @Test
+    void onlyAMessageOfAnEarlierVisitMayBeRedelivered() {
+        int withDup = QOS_1 | 8;
+        assertThat(receive(withDup, DEVICE.id(), "00")).isEqualTo(Outcome.BACKLOG_WRONG);
+        assertThat(receive(QOS_1, DEVICE.id(), "0")).isEqualTo(Outcome.BACKLOG_WRONG);
+        assertThat(receive(withDup, DEVICE.id(), "01")).isEqualTo(Outcome.COMPLETE);
+    }
+
+    @Test
+    void aCommandForAnotherDeviceIsAFault() {
+        assertThat(receive(QOS_1, DEVICE.id() + 1, "0")).isEqualTo(Outcome.BACKLOG_WRONG);
+    }
+
+    /** Delivers the queued messages at these one-digit positions, and then both probes. */
+    private Outcome receive(int flags, int addressee, String positions) {
+        DeviceVisit visit = new DeviceVisit.Check(DEVICE, backlog, outcomes::add);
+        Connection connection = accept(visit, true);
+        positions
+                .chars()
+                .mapToObj(digit -> ByteBuffer.wrap(FleetBacklog.payload(digit - '0', addressee)))
+                .forEach(payload -> connection.onPublish(flags, 1, payload, 0, payload.capacity()));
+        return probe(visit, connection, 2, 0, 1);
+    }
+
     private Outcome check(boolean sessionPresent, int acknowledged, int... deliveredProbes) {
-        DeviceVisit visit = new DeviceVisit.Check(DEVICE, outcomes::add);
-        Connection connection = accept(visit, sessionPresent);
+        DeviceVisit visit = new DeviceVisit.Check(DEVICE, backlog, outcomes::add);
+        return probe(visit, accept(visit, sessionPresent), acknowledged, deliveredProbes);
+    }
+
+    private Outcome probe(DeviceVisit visit, Connection connection, int acknowledged, int... deliveredProbes) {
         for (int packetId = 1; packetId <= acknowledged; packetId++) {
             connection.onAck(WireFormat.PUBACK, packetId, 0);
         }

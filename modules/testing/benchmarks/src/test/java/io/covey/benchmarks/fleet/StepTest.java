@@ -7,6 +7,7 @@ import io.covey.benchmarks.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,14 +15,42 @@ import org.junit.jupiter.api.io.TempDir;
 class StepTest {
     @Test
     void theDefaultIsEveryStepAndStepsMayRepeat() {
-        assertThat(Step.parse(new MillionOptions().steps)).containsExactly(Step.values());
+        assertThat(Step.parse(new MillionOptions().steps).stream().distinct()).containsExactly(Step.values());
         assertThat(Step.parse("kill,backup,rejoin,kill,rejoin,add,restart,drain,rolling"))
                 .hasSize(9);
     }
 
     @Test
+    void theDefaultQueuesAHundredBroadcastsAndThreeCommands() {
+        MillionOptions options = new MillionOptions();
+        List<Step> steps = Step.parse(options.steps);
+
+        assertThat(Collections.frequency(steps, Step.BROADCAST) * options.broadcasts)
+                .isEqualTo(100);
+        assertThat(Collections.frequency(steps, Step.COMMAND)).isEqualTo(3);
+    }
+
+    @Test
+    void aStepReportsTheMemoryOfEachNodeAndOnlyItsOwnRejections() {
+        String metrics =
+                """
+                covey_buckets_bytes 5.0E8
+                covey_buckets_limit_bytes 2.0E9
+                mqtt_publishes_refused_total{reason="a"} 3.0
+                mqtt_publishes_refused_total{reason="b"} 4.0
+                """;
+        BacklogResult result = new BacklogResult("kill");
+
+        assertThat(result.addNode(metrics, 5)).isEqualTo(7);
+        result.addNode(metrics, 0);
+
+        assertThat(BacklogResult.table(List.of(result))).containsPattern("kill +0 +9 +0 +- +- +25 % +.500, 500.");
+    }
+
+    @Test
     void impossibleStepsAreRejected() {
-        assertThatThrownBy(() -> Step.parse("kill,")).hasMessageContaining("'' is not one of steady, kill");
+        assertThatThrownBy(() -> Step.parse("delete,steady")).hasMessageContaining("delete must be last");
+        assertThatThrownBy(() -> Step.parse("kill,")).hasMessageContaining("'' is not one of steady, broadcast");
         assertThatThrownBy(() -> Step.parse("rejoin")).hasMessageContaining("rejoin needs kill");
         assertThatThrownBy(() -> Step.parse("kill,rolling")).hasMessageContaining("rolling needs rejoin");
         assertThatThrownBy(() -> Step.parse("add,drain,drain")).hasMessageContaining("drain needs add");
