@@ -1,6 +1,5 @@
 package io.covey.bucket.spill;
 
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
@@ -8,6 +7,7 @@ import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.SessionKind;
