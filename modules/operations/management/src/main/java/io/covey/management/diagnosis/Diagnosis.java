@@ -196,6 +196,12 @@ final class Diagnosis {
         } else if (live != null) {
             HistoryEvent connected = newest("connected");
             add(Finding.CONNECTED, "node", connected == null ? "?" : connected.node(), "address", live.remoteAddress());
+            if (live.view().publishesPending() > 0) {
+                add(
+                        Finding.PUBLISHES_PENDING,
+                        "pending",
+                        Integer.toString(live.view().publishesPending()));
+            }
         } else if (session.session().owner() != null) {
             add(session.state() == SendState.CONNECTION_UNKNOWN ? Finding.NODE_SILENT : Finding.CONNECTING);
         } else {

@@ -324,6 +324,9 @@ public enum Finding {
             Result.INFO,
             "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "
                     + "{dropRemedy}."),
+    PUBLISHES_PENDING(
+            Result.INFO,
+            "{pending} publishes of {client} wait for their replicas, or for the receivers of its earlier broadcasts."),
     DECLARED_GROUPS(Result.INFO, "Declared groups keep QoS 1 and 2 messages on {topic} for members of: {groups}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(

@@ -705,6 +705,7 @@ const messages = {
   'explain.validation_passed': '此载荷通过了校验 {validation}。',
   'explain.validation_without_user': '客户端未连接，因此测试条件时没有 username。',
   'explain.no_validation': '没有适用于 {topic} 的校验。',
+  'explain.publishes_pending': '{client} 有 {pending} 条发布在等待副本确认，或等待其先前广播的接收方。',
   'explain.sinks': '以下 Sink 会选取主题 {topic} 的消息：{sinks}。',
   'explain.advice_shared': '要收到所有消息，请不要使用 $share 订阅。',
   'explain.no_local': '{client} 以 No Local 订阅了 {filter}：它收不到自己发布的消息。',

@@ -706,6 +706,7 @@ const messages = {
   'explain.validation_passed': 'This payload passes the validation {validation}.',
   'explain.validation_without_user': 'The client is not connected, so conditions were tested without a username.',
   'explain.no_validation': 'No validation applies to {topic}.',
+  'explain.publishes_pending': '{pending} publishes of {client} wait for their replicas, or for the receivers of its earlier broadcasts.',
   'explain.sinks': 'These sinks select messages on {topic}: {sinks}.',
   'explain.advice_shared': 'Subscribe without $share to receive all messages.',
   'explain.no_local': '{client} is subscribed to {filter} with No Local, so it does not receive its own messages.',
