@@ -163,6 +163,10 @@ public final class BroadcastLog {
 
     /** Keeps the messages of a load in memory. */
     void cache(LogStorage.Run run, QueuePart part) {
+        if (part.kept().stream()
+                .anyMatch(entry -> Message.isLarge(entry.message().payload()))) {
+            storage.releaseWritten(); // large messages would fill the memory faster than all buckets spill them
+        }
         long position = part.from() + run.offset();
         for (SpilledEntry entry : part.kept()) {
             if (position >= run.first() && position < run.end()) {

@@ -102,6 +102,17 @@ class BroadcastLogTest {
     }
 
     @Test
+    void largeBroadcastsDoNotAccumulateInMemoryAsTheyAreRead() {
+        fleet(FLEET);
+        IntStream.range(0, 5).forEach(i -> bucket.publishQuietly("t", "x".repeat(300_000)));
+        bucket.spillAll(100);
+
+        assertThat(queues.drain("d0")).hasSize(5);
+
+        assertThat(bytes()).isLessThan(400_000);
+    }
+
+    @Test
     void aStalledSessionKeepsOnlyItsOwnMessages() {
         fleet(FLEET);
         queues.publish(200);
