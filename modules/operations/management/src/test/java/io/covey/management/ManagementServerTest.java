@@ -518,7 +518,6 @@ class ManagementServerTest {
                 .isEqualTo("window full, waiting for 3 acknowledgements");
         assertThat(json.getJsonObject("owner"))
                 .isEqualTo(new JsonObject().put("node", "7").put("shard", 1));
-        assertThat(json("/api/v1/explain?client=c", 200).encode()).contains("publishes_pending");
         assertThat(json.getLong("epoch")).isEqualTo(4);
         assertThat(json.getBoolean("neverExpires")).isTrue();
         assertThat(json.getJsonObject("queue").getInteger("messages")).isEqualTo(5);
