@@ -46,7 +46,7 @@ export function Plot({label, times, series, show, samples = false, fromZero = !s
         scales: {y: !fromZero ? {} : {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
         axes: [
           {...axis, incrs: samples ? [1, 2, 5, 10, 30, ...TICK_SECONDS] : TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
-          {...axis, ...!samples && {incrs: TICK_VALUES}, size: 56, values: (self, at) => at.map((value) => show(value))},
+          {...axis, ...!samples && {incrs: TICK_VALUES}, size: (self, labels) => Math.max(56, ...(labels ?? []).map((label) => 14 + 7 * String(label).length)), values: (self, at) => at.map((value) => show(value))},
         ],
         series: [
           {label: '', value: (self, second) => second === null ? '' : moment.format(second * 1000)},
