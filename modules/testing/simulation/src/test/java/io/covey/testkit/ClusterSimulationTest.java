@@ -65,7 +65,7 @@ class ClusterSimulationTest {
 
     @Test
     void nothingIsLostWhenAWholeZoneFails() {
-        List<String> faults = faultsOf(ClusterShape.ZONES, 6);
+        List<String> faults = faultsOf(ClusterShape.ZONES, 12);
 
         assertThat(faults).anyMatch(line -> line.matches(".*zone [01] is killed.*"));
         assertThat(faults).anyMatch(line -> line.matches(".*zone [01] is isolated.*"));
