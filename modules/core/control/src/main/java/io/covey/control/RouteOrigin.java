@@ -53,6 +53,9 @@ final class RouteOrigin {
     /** Whether the copy needs a listing, or one is being applied. */
     private boolean full;
 
+    /** The version of the copy at the last request, after which the changes of the response begin. */
+    private long requestedVersion;
+
     private boolean hasMoreChanges;
     private long listing;
     private int offset;
@@ -157,6 +160,7 @@ final class RouteOrigin {
         }
         RouteRequest next = new RouteRequest(id, source.version(), full, listing, offset, routesMax);
         request = next;
+        requestedVersion = next.version();
         announcedSinceRequest = 0;
         requestedMillis = nowMillis;
         return next;
@@ -192,6 +196,10 @@ final class RouteOrigin {
             return; // requested before a listing became necessary
         }
         if (page.version() > source.version()) {
+            if (shard == null && requestedVersion != source.version()) {
+                hasMoreChanges = true; // some were announced meanwhile, and must not be applied twice
+                return;
+            }
             writer.applyChanges(source, page.version(), page.routes());
         }
         hasMoreChanges = page.version() < page.latest();

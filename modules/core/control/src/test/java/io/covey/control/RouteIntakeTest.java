@@ -7,6 +7,7 @@ import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
 import io.covey.control.ControlMessage.RouteDigest;
 import io.covey.control.ControlMessage.RouteSet;
+import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
@@ -24,7 +25,7 @@ class RouteIntakeTest {
     private static final ShardAddress SHARD = new ShardAddress(2, 0);
 
     private final List<String> out = new ArrayList<>();
-    private final RouteTableWriter writer = new RouteTableWriter();
+    private final RouteTableWriter writer = new RouteTableWriter(new RouteHashing(1, 1, 48));
     private final Unpaged output = new Unpaged();
     private final RouteLoader loader = new RouteLoader(PARTITIONS, writer, 1_000, output);
     private final RouteUpdateReceiver intake = new RouteUpdateReceiver(writer, loader, output);

@@ -6,6 +6,7 @@ import io.covey.control.ControlMessage.RouteBatch;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteBatch.ShardDelta;
 import io.covey.routing.RouteFeed;
+import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.RouteTableWriter;
 import io.covey.routing.ShardAddress;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SalvagedRoutesTest {
     private final List<Long> confirmed = new ArrayList<>();
     private final ArrayDeque<RouteRequest> requests = new ArrayDeque<>();
-    private final RouteTableWriter writer = new RouteTableWriter();
+    private final RouteTableWriter writer = new RouteTableWriter(new RouteHashing(1, 1, 48));
     private final Paged output = new Paged();
     private final RouteLoader loader = new RouteLoader(1, writer, 2, output);
     private final RouteUpdateReceiver receiver = new RouteUpdateReceiver(writer, loader, output);

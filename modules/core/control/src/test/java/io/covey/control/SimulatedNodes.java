@@ -8,6 +8,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.routing.MatchScratch;
 import io.covey.routing.RouteFeed;
+import io.covey.routing.RouteHashing;
 import io.covey.routing.RoutePage;
 import io.covey.routing.RouteSink;
 import io.covey.routing.RouteTableWriter;
@@ -180,7 +181,7 @@ final class SimulatedNodes {
         final int index;
         boolean cut;
         long frozenUntilMicros;
-        RouteTableWriter keptRoutes = new RouteTableWriter();
+        RouteTableWriter keptRoutes = new RouteTableWriter(new RouteHashing(1, 1, 48));
         Process process;
 
         Machine(int index) {
@@ -383,7 +384,7 @@ final class SimulatedNodes {
         @Override
         public RouteTableWriter takeRoutes() {
             RouteTableWriter kept = process.machine.keptRoutes;
-            process.machine.keptRoutes = new RouteTableWriter();
+            process.machine.keptRoutes = new RouteTableWriter(new RouteHashing(1, 1, 48));
             return kept;
         }
 

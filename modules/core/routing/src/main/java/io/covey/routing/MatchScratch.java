@@ -26,6 +26,10 @@ public final class MatchScratch {
         found[foundCount++] = destinations;
     }
 
+    void addPartition(int partition) {
+        partitionBits = set(partitionBits, partition);
+    }
+
     /** Passes all destinations to the sink, each once. Returns false if there are none. */
     boolean report(boolean qosAbove0, @Nullable ShardAddress[] shards, RouteSink sink) {
         int flag = qosAbove0 ? ShardRoute.WANTS_QOS_ABOVE_0 : ShardRoute.WANTS_QOS_0;

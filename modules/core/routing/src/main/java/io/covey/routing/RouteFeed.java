@@ -24,6 +24,9 @@ public final class RouteFeed {
     /** The history grows with the origin, because so does the cost of a listing. */
     static final int ROUTES_PER_CHANGE = 16;
 
+    /** Limits that growth, because a change takes ten times the memory of a hashed route. */
+    private static final int CHANGES_MAX = 4_096;
+
     /** While a listing is read, its readers need all changes since its version. */
     private static final int ROUTES_PER_CHANGE_WHILE_LISTING = 2;
 
@@ -70,8 +73,10 @@ public final class RouteFeed {
         }
         history.add(new Change(version, routes, weight));
         historyWeight += weight;
-        int perChange = listing == null ? ROUTES_PER_CHANGE : ROUTES_PER_CHANGE_WHILE_LISTING;
-        long weightMax = 2L * Math.max(CHANGES_MIN, origin.size() / perChange);
+        int changes = listing == null
+                ? Math.min(CHANGES_MAX, origin.size() / ROUTES_PER_CHANGE)
+                : origin.size() / ROUTES_PER_CHANGE_WHILE_LISTING;
+        long weightMax = 2L * Math.max(CHANGES_MIN, changes);
         while (historyWeight > weightMax) {
             historyWeight -= history.removeFirst().weight;
         }

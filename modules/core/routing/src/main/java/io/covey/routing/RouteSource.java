@@ -16,18 +16,25 @@ public final class RouteSource {
     final boolean isPartition;
     final int index;
 
-    /** The filters that are not stale. */
+    /** The filters in the trie that are not stale. */
     FilterTable filters = new FilterTable();
 
     long version;
 
-    /** The digest of {@link #filters}. */
+    /** The digest of the routes that are not stale. */
     long digest;
 
     boolean reloading;
 
     /** Whether the source is a shard of a departed node. */
     boolean departed;
+
+    /** Counts the reloads. */
+    int generation;
+    /** The number of hashed routes that are not stale. */
+    int hashedRoutes;
+    /** The number of hashed routes, including stale ones. */
+    int hashedEntries;
 
     /** One table for each reload that began since the last sweep. */
     private final ArrayDeque<FilterTable> stale = new ArrayDeque<>(1);
@@ -57,7 +64,13 @@ public final class RouteSource {
 
     /** Returns the number of filters that are not stale. */
     public int size() {
-        return filters.size();
+        return filters.size() + hashedRoutes;
+    }
+
+    /** Returns whether the trie has this route, which may be stale. */
+    boolean hasInTrie(String filter) {
+        return filters.get(filter) != null
+                || (!stale.isEmpty() && stale.stream().anyMatch(table -> table.get(filter) != null));
     }
 
     List<String> listFilters() {
@@ -72,6 +85,8 @@ public final class RouteSource {
             filters = new FilterTable();
         }
         digest = 0;
+        hashedRoutes = 0;
+        generation++;
     }
 
     /** Removes a filter from the stale ones, and returns the stored string, or null if the filter was not stale. */

@@ -15,11 +15,15 @@ public final class RouteTable {
     public static final String RETAINED_SHAPES_PREFIX = "$\u0000shapes/";
 
     /** A table without routes. */
-    public static final RouteTable EMPTY =
-            new RouteTable(HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0, Map.of());
+    public static final RouteTable EMPTY = new RouteTable(
+            HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0, Map.of(), HashedRoutes.NONE);
+
+    private static final int TRIE_FILTER_BYTES = 150;
+    private static final int HASHED_ROUTE_BYTES = 11;
 
     private final HashTrie<String, Destinations> exact;
     private final RouteNode wildcards;
+    private final HashedRoutes hashed;
     /** The shards by index, as referenced by {@link Destinations}. */
     private final @Nullable ShardAddress[] shards;
 
@@ -31,7 +35,9 @@ public final class RouteTable {
             RouteNode wildcards,
             @Nullable ShardAddress[] shards,
             int eventInterest,
-            Map<String, BitSet> retainedShapes) {
+            Map<String, BitSet> retainedShapes,
+            HashedRoutes hashed) {
+        this.hashed = hashed;
         this.retainedShapes = retainedShapes;
         this.eventInterest = eventInterest;
         this.exact = exact;
@@ -56,6 +62,9 @@ public final class RouteTable {
         if (wildcards.filters() > 0) {
             boolean dollar = topic.startsWith("$");
             match(wildcards, topic, 0, dollar, scratch); // [MQTT-4.7.2-1]
+        }
+        if (qosAbove0) {
+            hashed.match(topic, scratch);
         }
         return scratch.report(qosAbove0, shards, sink);
     }
@@ -111,6 +120,11 @@ public final class RouteTable {
 
     /** Returns how many filters the table has. */
     public int filters() {
-        return exact.size() + wildcards.filters();
+        return exact.size() + wildcards.filters() + hashed.filters();
+    }
+
+    /** Estimates the heap that the table and its writer take, for filters of a usual length. */
+    public long bytes() {
+        return (long) TRIE_FILTER_BYTES * (exact.size() + wildcards.filters()) + HASHED_ROUTE_BYTES * hashed.routes();
     }
 }

@@ -51,6 +51,17 @@ public final class RouteTableWriter {
     /** The indexes of the shards, including departed ones that still have routes. */
     private final BitSet usedIndexes = new BitSet();
 
+    private final HashedRouteWriter hashed;
+
+    /** Creates a writer whose hashes are predictable, for tests. */
+    public RouteTableWriter() {
+        this(RouteHashing.withKey(0));
+    }
+
+    public RouteTableWriter(RouteHashing hashing) {
+        hashed = new HashedRouteWriter(hashing, this::source, filter -> findInTrie(filter) != null);
+    }
+
     /**
      * Applies the next change of a partition's routes.
      *
@@ -95,7 +106,10 @@ public final class RouteTableWriter {
         return RouteChangeOutcome.APPLIED;
     }
 
-    /** Applies the changes of several consecutive versions, which begin at or before the source's version. */
+    /**
+     * Applies the changes of several consecutive versions. Those of a shard may begin before its version. Those of a
+     * partition must not, because hashed routes are counted.
+     */
     public void applyChanges(RouteSource source, long version, List<ShardRoute> changes) {
         put(source, changes);
         source.version = version;
@@ -127,6 +141,7 @@ public final class RouteTableWriter {
     public void endReload(RouteSource source, long version) {
         source.version = version;
         source.reloading = false;
+        hashed.reloaded(source);
         unswept.add(source);
     }
 
@@ -145,7 +160,7 @@ public final class RouteTableWriter {
         }
     }
 
-    /** Removes up to this many routes that a reload or a departure has left, and returns how many it has removed. */
+    /** Removes routes that a reload or a departure has left. Takes about this many steps, and returns their number. */
     public int sweep(int routesMax) {
         int removed = 0;
         while (removed < routesMax && !unswept.isEmpty()) {
@@ -161,12 +176,12 @@ public final class RouteTableWriter {
                 }
             }
         }
-        return removed;
+        return removed + hashed.sweep(routesMax - removed);
     }
 
     /** Returns whether {@link #sweep} has nothing to do. */
     public boolean isSwept() {
-        return unswept.isEmpty();
+        return unswept.isEmpty() && hashed.isSwept();
     }
 
     /** Returns the routes of a partition. */
@@ -231,8 +246,20 @@ public final class RouteTableWriter {
     private void route(RouteSource source, String filter, int flags) {
         if (filter.startsWith(RouteTable.RETAINED_SHAPES_PREFIX)) {
             routeShapes(source, filter, flags);
-            return;
+        } else if (source.isPartition
+                && !source.hasInTrie(filter)
+                && (flags == 0 ? hashed.remove(source, filter) : hashed.add(source, filter))) {
+            source.digest += (flags == 0 ? -1 : 1) * ShardRoute.digest(filter, PARTITION_FLAGS);
+        } else {
+            routeInTrie(source, filter, flags);
         }
+    }
+
+    private @Nullable Destinations findInTrie(String topicFilter) {
+        return TopicFilters.hasWildcard(topicFilter) ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
+    }
+
+    private void routeInTrie(RouteSource source, String filter, int flags) {
         String topicFilter = TopicFilters.plainFilter(filter);
         boolean wildcard = TopicFilters.hasWildcard(topicFilter);
         Destinations present = wildcard ? RouteNode.find(wildcards, topicFilter) : exact.get(topicFilter);
@@ -257,9 +284,17 @@ public final class RouteTableWriter {
         source.digest += ShardRoute.digest(filter, flags) - ShardRoute.digest(filter, flagsBefore);
         changed = true;
         Destinations next = changed(present == null ? Destinations.NONE : present, filter, source, flags);
-        if (next.isCommon()) {
-            next = commonDestinations.intern(next);
+        if (source.isPartition) {
+            hashed.countTrieRoute(filter, flags == 0 ? -1 : 1);
         }
+        if (present == null || next.isEmpty()) {
+            hashed.trieChanged(topicFilter, !next.isEmpty());
+        }
+        putInTrie(topicFilter, wildcard, next.isCommon() ? commonDestinations.intern(next) : next);
+    }
+
+    private void putInTrie(String topicFilter, boolean wildcard, Destinations next) {
+
         if (wildcard) {
             wildcards = wildcards.with(topicFilter, 0, next.isEmpty() ? null : next, commonNodes);
         } else if (next.isEmpty()) {
@@ -295,8 +330,9 @@ public final class RouteTableWriter {
 
     /** Returns the table with all current routes. The instance is reused until something changes. */
     public RouteTable current() {
-        if (changed) {
-            current = new RouteTable(exact.build(), wildcards, shardsByIndex, eventRoutes.interest(), retainedShapes);
+        if (changed || hashed.hasChanged()) {
+            current = new RouteTable(
+                    exact.build(), wildcards, shardsByIndex, eventRoutes.interest(), retainedShapes, hashed.build());
             shardsShared = true;
             changed = false;
         }

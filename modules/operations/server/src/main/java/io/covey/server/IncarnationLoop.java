@@ -7,10 +7,12 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
 import io.covey.management.cluster.Drain;
+import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
 import io.covey.wire.MqttListeners;
 import io.covey.wire.loop.VertxEventLoops;
 import io.vertx.core.Future;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +47,7 @@ final class IncarnationLoop implements Drain {
 
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
 
-    private final AtomicReference<RouteTableWriter> keptRoutes = new AtomicReference<>(new RouteTableWriter());
+    private final AtomicReference<RouteTableWriter> keptRoutes = new AtomicReference<>(emptyRoutes());
     private final NodeParts node;
 
     IncarnationLoop(NodeParts node) {
@@ -177,7 +179,7 @@ final class IncarnationLoop implements Drain {
 
                     @Override
                     public RouteTableWriter takeRoutes() {
-                        return keptRoutes.getAndSet(new RouteTableWriter());
+                        return keptRoutes.getAndSet(emptyRoutes());
                     }
 
                     @Override
@@ -265,5 +267,9 @@ final class IncarnationLoop implements Drain {
             events.add(Event.DRAIN);
         }
         return drainProgress();
+    }
+
+    private static RouteTableWriter emptyRoutes() {
+        return new RouteTableWriter(RouteHashing.withKey(new SecureRandom().nextLong()));
     }
 }

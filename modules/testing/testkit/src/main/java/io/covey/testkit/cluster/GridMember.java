@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.bucket.Bucket;
 import io.covey.control.MembershipView;
 import io.covey.control.RejoinRule;
+import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
 import io.covey.testkit.time.SimulatedProcess;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class GridMember {
     final BackgroundCopies copies = new BackgroundCopies();
 
     /** The routes that the last incarnation has left for the next. */
-    RouteTableWriter keptRoutes = new RouteTableWriter();
+    RouteTableWriter keptRoutes = emptyRoutes();
 
     boolean merging;
 
@@ -284,5 +285,10 @@ final class GridMember {
             }
         }
         return owned.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    /** Returns a table that uses both its trie and hashes for the few routes of a simulation. */
+    static RouteTableWriter emptyRoutes() {
+        return new RouteTableWriter(new RouteHashing(1, 2, 48));
     }
 }

@@ -254,7 +254,7 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
             @Override
             public RouteTableWriter takeRoutes() {
                 RouteTableWriter kept = member.keptRoutes;
-                member.keptRoutes = new RouteTableWriter();
+                member.keptRoutes = GridMember.emptyRoutes();
                 return kept;
             }
 
