@@ -3,6 +3,7 @@ package io.covey.broker;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
+import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ConnectionShedding;
 import io.covey.broker.operator.ManagedClient;
@@ -183,6 +184,11 @@ public final class Node {
     /** Sets the node's name in client events. Call it before {@link #start}. */
     public void setName(String name) {
         shards.forEach(shard -> shard.eventInterest.setNodeName(name));
+    }
+
+    /** Charges the memory of connections to the process's account. Call it before {@link #start}. */
+    public void accountTo(NodeAccount account) {
+        account.attach(shards.stream().map(shard -> shard.memory).toList());
     }
 
     /** Sets the ACL for wills that are due. Call it before {@link #start}. */

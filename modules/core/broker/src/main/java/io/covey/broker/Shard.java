@@ -13,13 +13,14 @@ import io.covey.broker.delivery.QueueLoads;
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.delivery.Reconciler;
 import io.covey.broker.delivery.SystemTopics;
-import io.covey.broker.delivery.UnreadMemoryBudget;
 import io.covey.broker.event.EventInterest;
 import io.covey.broker.event.EventPublisher;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.legacy.Format8Groups;
 import io.covey.broker.link.Channels;
+import io.covey.broker.memory.ClientMemory;
+import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientSearch;
 import io.covey.broker.operator.LocalClients;
@@ -111,6 +112,7 @@ final class Shard implements ShardLifecycle {
     final ShardClock clock;
     final ShardStatus status;
     final ShardLimits limits;
+    final ShardMemory memory;
     final EventInterest eventInterest;
     final SystemTopics systemTopics;
     final QueueLoads loads;
@@ -177,6 +179,7 @@ final class Shard implements ShardLifecycle {
             ports.endIncarnation.accept(reason);
         });
         this.limits = new ShardLimits(settings.session(), settings.queue());
+        this.memory = new ShardMemory(loop, clock, status, settings.waiting().unreadBytesMax());
         this.eventInterest = new EventInterest(state);
         this.wheel = new TimerWheel(loop);
         this.lanes = new Lanes(
@@ -407,7 +410,7 @@ final class Shard implements ShardLifecycle {
         private final Authenticator authenticator;
         private final int leaseMillis;
         private final DeliveryMonitor monitor;
-        private final UnreadMemoryBudget unread;
+
         private final GroupCommands groups;
         private final ShardSubscriptions table;
         private final SubscribeFlows flows;
@@ -417,7 +420,7 @@ final class Shard implements ShardLifecycle {
             this.authenticator = ports.authenticator;
             this.leaseMillis = settings.membership().leaseMillis();
             this.monitor = new DeliveryMonitor(loop, clock, events, settings.maintenance());
-            this.unread = new UnreadMemoryBudget(settings.waiting().unreadBytesMax());
+
             this.groups = new GroupCommands(self, lanes, settings.shared(), limits, legacy);
             this.table = new ShardSubscriptions(
                     self,
@@ -432,6 +435,11 @@ final class Shard implements ShardLifecycle {
                     shared::isDeclared,
                     settings.subscriptionBytesMax());
             this.flows = new SubscribeFlows(clock, wheel, table, lanes, limits, retainedReads, systemTopics);
+        }
+
+        @Override
+        public ClientMemory memory(ShardConnection client) {
+            return new ClientMemory(memory, client);
         }
 
         @Override
@@ -475,7 +483,7 @@ final class Shard implements ShardLifecycle {
 
         @Override
         public ClientEffects effects(ShardConnection client, WireOutput output, ClientReceiver receiver) {
-            return new ClientEffects(client, clock, unread, eventReports, output, receiver);
+            return new ClientEffects(client, clock, eventReports, output, receiver);
         }
 
         @Override

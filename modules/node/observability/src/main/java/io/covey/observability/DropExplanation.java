@@ -57,6 +57,10 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                         "groups.NAME.dead-letter-bytes",
                         value,
                         "Replay or purge the group's dead letters with `covey groups`");
+            case RETAINED_FULL ->
+                withoutLimit(
+                        reason,
+                        "They were delivered, but not retained; delete retained messages, or raise mqtt.retained.* or mqtt.memory-limit");
             case UNREADABLE ->
                 withoutLimit(reason, "No replica had them, and storage.recovery=salvage is set; check the disks");
             case BUCKET_FULL -> new DropExplanation(reason, BUCKET, value, RAISE);

@@ -9,6 +9,7 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.Command;
@@ -16,6 +17,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.WillRejection;
@@ -428,6 +430,14 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         Tracer tracer = session.tracer();
         if (tracer != null) {
             tracer.retained(session.clientId(), publication.message, publication.refused);
+        }
+        boolean full = publication.refused == QuotaReason.RETAINED_BYTES
+                || publication.refused == QuotaReason.RETAINED_MESSAGES;
+        if (full && connection.continuesWithoutRetaining()) {
+            publication.clearRejection();
+            session.events().dropped(DropReason.RETAINED_FULL, 1);
+            session.events()
+                    .lost(DropReport.of(session.clientId(), DropReport.Cause.RETAINED_FULL, 0, publication.message));
         }
         clock.nowMillis();
         run();

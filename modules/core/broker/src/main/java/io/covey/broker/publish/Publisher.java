@@ -26,4 +26,7 @@ public interface Publisher {
 
     /** Stops reading from the client, because a lane or channel is overloaded. */
     void pause(BackPressureSource congestion);
+
+    /** Returns whether a message that cannot be retained is still delivered, since a rejection would disconnect the client. */
+    boolean continuesWithoutRetaining();
 }

@@ -1,6 +1,5 @@
 package io.covey.broker.session;
 
-import io.covey.broker.delivery.UnreadMemoryBudget;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientEffects implements ConnectionEffects, ClientName {
     private final ShardConnection client;
     private final ShardClock clock;
-    private final UnreadMemoryBudget unread;
+
     private final EventReports eventReports;
     private final WireOutput output;
     private final ClientReceiver receiver;
@@ -53,13 +52,12 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     public ClientEffects(
             ShardConnection client,
             ShardClock clock,
-            UnreadMemoryBudget unread,
             EventReports eventReports,
             WireOutput output,
             ClientReceiver receiver) {
         this.client = client;
         this.clock = clock;
-        this.unread = unread;
+
         this.eventReports = eventReports;
         this.output = output;
         this.receiver = receiver;
@@ -153,12 +151,17 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public boolean hold(Message message) {
-        return unread.hold(message);
+        return client.memory().tryHold(message);
     }
 
     @Override
     public void releaseMemory(Message message) {
-        unread.releaseMemory(message);
+        client.memory().release(message);
+    }
+
+    @Override
+    public void aliased(int addedBytes) {
+        client.memory().addAliases(addedBytes);
     }
 
     // Metrics and logging.

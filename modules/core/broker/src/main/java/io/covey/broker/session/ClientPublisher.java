@@ -37,10 +37,18 @@ public final class ClientPublisher implements Publisher, BackPressureSource.Paus
 
     @Override
     public void countInFlight(Message message, boolean inFlight) {
+        session.memory().countIncoming(message, inFlight);
         byte[] payload = message.payload();
         if (Message.isLarge(payload)) {
             output.addPublishBytes(inFlight ? payload.length : -payload.length);
         }
+    }
+
+    @Override
+    public boolean continuesWithoutRetaining() {
+        return session.name().version() != ProtocolVersion.V5
+                && !output.isInProcess()
+                && session.memory().prefersDropping();
     }
 
     @Override

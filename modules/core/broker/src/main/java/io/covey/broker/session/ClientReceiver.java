@@ -3,6 +3,7 @@ package io.covey.broker.session;
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.QueueConsumer;
 import io.covey.broker.event.EventSource;
+import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.shared.GroupMember;
@@ -64,6 +65,11 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     @Override
     public EventSource session() {
         return session;
+    }
+
+    @Override
+    public ClientMemory memory() {
+        return session.memory();
     }
 
     @Override

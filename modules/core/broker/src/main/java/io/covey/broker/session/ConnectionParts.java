@@ -1,6 +1,7 @@
 package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
+import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.shared.GroupMember;
 import io.covey.broker.shared.SharedMemberships;
@@ -14,6 +15,8 @@ public interface ConnectionParts {
     NetworkInput input(ShardConnection client, WireOutput output, ClientReceiver receiver);
 
     DeliveryProgress progress();
+
+    ClientMemory memory(ShardConnection client);
 
     PublishPipeline pipeline(ShardConnection client, WireOutput output, ClientConnection wire);
 

@@ -10,6 +10,8 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.Publish;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,11 @@ public final class NetworkInput implements ClientInput {
             if (packet instanceof Publish) {
                 publishesReceived++;
             }
-            session.protocol().packet(packet, clock.nowMillis());
+            long now = clock.nowMillis();
+            if (packet instanceof PubAck || packet instanceof PubRec) {
+                session.memory().acknowledged(now);
+            }
+            session.protocol().packet(packet, now);
             receiver.subscriptions.canSendNow(); // the packet may have been an acknowledgement
             receiver.memberships.pump();
             session.settle();

@@ -211,6 +211,11 @@ public final class SessionOpener {
             loop.atEndOfTurn(() -> refuse(reason));
             return;
         }
+        long willBytes = request.will() == null ? 0 : request.will().message().sizeBytes();
+        if (!output.isInProcess() && !client.memory().admitsConnect(!request.cleanStart(), willBytes)) {
+            loop.atEndOfTurn(() -> refuse(ReasonCode.QUOTA_EXCEEDED));
+            return;
+        }
         LocalTenant tenant = tenants.of(request.clientId());
         if (tenant == null) {
             open(request);

@@ -7,6 +7,7 @@ import io.covey.broker.event.EventReports;
 import io.covey.broker.event.EventSource;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.runtime.ActiveTracer;
@@ -21,6 +22,7 @@ import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.connection.Connection;
+import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.connection.spi.OpenRequest;
 import io.covey.protocol.ReasonCode;
@@ -41,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>REPORTING</td><td>the close is being reported to the bucket</td></tr>
  * <tr><td>OVER</td><td>nothing is left to do</td></tr></table>
  */
-public final class ShardConnection implements Contender, EventSource, QueueConsumer.Session, ManagedClient.Session {
+public final class ShardConnection
+        implements Contender, EventSource, QueueConsumer.Session, ManagedClient.Session, ClientMemory.Client {
     private final ShardClock clock;
     private final ActiveTracer tracing;
     private final Lanes lanes;
@@ -49,6 +52,7 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
     private final EventReports eventReports;
     private final ConnectionParts parts;
     private final BrokerEvents events;
+    private final ClientMemory memory;
     private final WireOutput output;
     private final ClientEffects effects;
     private final Connection connection;
@@ -95,7 +99,8 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         this.parts = parts;
         this.events = wire.isOwn() ? new NoOpEvents() : shardEvents;
         DeliveryProgress progress = parts.progress();
-        this.output = new WireOutput(this, wire, events, progress);
+        this.memory = parts.memory(this);
+        this.output = new WireOutput(this, wire, events, progress, memory);
         this.pipeline = parts.pipeline(this, output, wire);
         this.receiver = new ClientReceiver(this, clock, output, progress, pipeline, parts);
         this.input = parts.input(this, output, receiver);
@@ -124,6 +129,10 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
     @Override
     public ManagedClient managed() {
         return new ManagedConnection(this, input, output, effects, receiver);
+    }
+
+    ClientMemory memory() {
+        return memory;
     }
 
     Connection protocol() {
@@ -211,6 +220,30 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         drain();
     }
 
+    // Memory.
+
+    @Override
+    public boolean owesAcknowledgement() {
+        OutboundDeliveries deliveries = receiver.deliveries();
+        return deliveries != null && deliveries.inFlight() > 0 && !output.isInProcess();
+    }
+
+    @Override
+    public boolean pinsMessages() {
+        return persistent && !output.isInProcess();
+    }
+
+    @Override
+    public void pauseForMemory(boolean paused) {
+        output.pauseForMemory(paused);
+    }
+
+    @Override
+    public void closeForMemory() {
+        opening.explainRefusal("the node's memory is full, and this client held the most");
+        shutDown(ReasonCode.QUOTA_EXCEEDED);
+    }
+
     // Opening.
 
     /** Requests the session for a CONNECT that has passed all checks. */
@@ -259,6 +292,7 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
             return;
         }
         phase = Phase.OPEN;
+        memory.opened();
         eventReports.identify(this);
         receiver.opened(opened);
         pipeline.holdBackForWills();
@@ -344,6 +378,7 @@ public final class ShardConnection implements Contender, EventSource, QueueConsu
         phase = Phase.DRAINING;
         receiver.progress.moved();
         opening.closed();
+        memory.closed();
         leaving.begin();
         return leaving;
     }

@@ -2,6 +2,7 @@ package io.covey.broker.session;
 
 import io.covey.broker.delivery.DeliveryProgress;
 import io.covey.broker.delivery.SystemTopics;
+import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.registry.ObservedClient;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientConnection;
@@ -25,15 +26,23 @@ public final class WireOutput implements PacketOutput {
     private final ClientConnection wire;
     private final BrokerEvents events;
     private final DeliveryProgress progress;
+    private final ClientMemory memory;
     private final ObservedClient client;
     private boolean wanted = true;
     private boolean paused;
+    private boolean pausedForMemory;
     private boolean reads = true;
     private boolean closed;
     private boolean hasTenant;
     private long publishesSent;
 
-    WireOutput(ObservedClient client, ClientConnection wire, BrokerEvents events, DeliveryProgress progress) {
+    WireOutput(
+            ObservedClient client,
+            ClientConnection wire,
+            BrokerEvents events,
+            DeliveryProgress progress,
+            ClientMemory memory) {
+        this.memory = memory;
         this.client = client;
         this.wire = wire;
         this.events = events;
@@ -62,6 +71,7 @@ public final class WireOutput implements PacketOutput {
                 tracer.sent(client.name(), delivery, packetId, dup);
             }
             publishesSent++;
+            memory.sent(delivery);
             wire.sendPublish(hasTenant ? local(delivery) : delivery, packetId, dup, topicAlias);
         }
         progress.sent(delivery, dup);
@@ -114,8 +124,13 @@ public final class WireOutput implements PacketOutput {
         apply();
     }
 
+    void pauseForMemory(boolean now) {
+        pausedForMemory = now;
+        apply();
+    }
+
     private void apply() {
-        boolean now = wanted && !paused;
+        boolean now = wanted && !paused && !pausedForMemory;
         if (now != reads && !closed) {
             reads = now;
             wire.reading(now);

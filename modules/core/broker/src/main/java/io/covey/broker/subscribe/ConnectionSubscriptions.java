@@ -82,6 +82,7 @@ public final class ConnectionSubscriptions {
 
     /** Removes a SUBSCRIBE that is complete, including its retained messages. */
     void done(SubscribeFlow flow) {
+        flow.releaseMemory();
         flow.barrier.release(loop);
         if (held != null && held.awaited.remove(flow) && held.awaited.isEmpty()) {
             releaseHeld();
@@ -176,6 +177,7 @@ public final class ConnectionSubscriptions {
         if (held == null) {
             return false;
         }
+        connection.memory().hold(delivery.message());
         if (!held.add(delivery)) {
             releaseHeld();
         }
@@ -187,7 +189,10 @@ public final class ConnectionSubscriptions {
         held = null;
         if (released != null) {
             released.awaited.forEach(SubscribeFlow::letOvertake);
-            released.release(connection::deliverHeld);
+            released.release(delivery -> {
+                connection.memory().release(delivery.message());
+                connection.deliverHeld(delivery);
+            });
         }
     }
 
@@ -251,6 +256,7 @@ public final class ConnectionSubscriptions {
     /** Removes the subscriptions and releases all state after the connection has closed. */
     public void close() {
         releaseHeld();
+        flows.forEach(SubscribeFlow::releaseMemory);
         table.removeAll(connection);
         table.announceRoutes(null);
         flows.forEach(flow -> flow.barrier.release(loop));

@@ -66,6 +66,9 @@ final class RetainedSearch {
 
     private long foundBytes;
 
+    /** Whether the found messages count in the memory account. */
+    private boolean charged = true;
+
     /** A read of the retained messages in one partition that match one subscription. */
     private final class RetainedRead implements RetainedReads.Reader {
         private final Subscription subscription;
@@ -234,12 +237,27 @@ final class RetainedSearch {
     FoundMessage take() {
         FoundMessage first = found.remove();
         foundBytes -= first.message.sizeBytes();
+        if (charged) {
+            connection.memory().release(first.message);
+        }
         return first;
     }
 
     void add(FoundMessage message) {
         found.add(message);
         foundBytes += message.message.sizeBytes();
+        charged &= found.size() > 1 || connection.session().isOpen();
+        if (charged) {
+            connection.memory().hold(message.message);
+        }
+    }
+
+    /** Releases the memory of the messages that will not be sent. */
+    void releaseMemory() {
+        if (charged) {
+            charged = false;
+            found.forEach(each -> connection.memory().release(each.message));
+        }
     }
 
     /** Returns whether a live message with this topic may belong to a subscription that is searched. */

@@ -7,6 +7,7 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
@@ -26,11 +27,6 @@ import org.jspecify.annotations.Nullable;
  * shard's event loop.
  */
 public final class ShardSubscriptions {
-    /** Every session may have this much, so that a full shard still serves ordinary devices. */
-    private static final long GUARANTEED_BYTES = 4 << 10;
-
-    /** A session with more than this cannot use the last quarter of the shard's limit. */
-    private static final long LARGE_SESSION_BYTES = 256 << 10;
 
     private final ShardAddress self;
     private final EventLoop loop;
@@ -86,29 +82,35 @@ public final class ShardSubscriptions {
         for (Subscription each : wanted) {
             long added =
                     subscription(connection, each.filter()) == null ? LocalSubscriptions.bytesOf(each.filter()) : 0;
-            boolean hasMemory = connection.persistent() || fits(own + added, others);
+            boolean hasMemory = connection.persistent() || fits(connection, own + added, others);
             if (added == 0 || (hasMemory && (tenant == null || tenant.trySubscribe()))) {
                 own += added;
                 fitting.add(each);
             } else {
-                events.rejected(
-                        connection.session().name(),
-                        ConnectionEvent.SUBSCRIPTION_REFUSED,
-                        ReasonCode.QUOTA_EXCEEDED,
-                        each.filter());
+                reportRejected(connection, each);
             }
         }
         return fitting;
     }
 
-    private boolean fits(long sessionBytes, long otherBytes) {
-        long bytesMax = sessionBytes > LARGE_SESSION_BYTES ? transientBytesMax / 4 * 3 : transientBytesMax;
-        return sessionBytes <= GUARANTEED_BYTES || sessionBytes + otherBytes <= bytesMax;
+    void reportRejected(SubscribingClient connection, Subscription subscription) {
+        events.rejected(
+                connection.session().name(),
+                ConnectionEvent.SUBSCRIPTION_REFUSED,
+                ReasonCode.QUOTA_EXCEEDED,
+                subscription.filter());
+    }
+
+    private boolean fits(SubscribingClient connection, long sessionBytes, long otherBytes) {
+        return (sessionBytes <= MemoryShare.SESSION_SUBSCRIPTION_BYTES
+                        || sessionBytes + otherBytes <= transientBytesMax)
+                && connection.memory().admitsSubscriptions(sessionBytes);
     }
 
     /** Adds or replaces a subscription, and returns whether it existed. */
     boolean add(SubscribingClient connection, Subscription subscription) {
         boolean existed = subscriptions.add(connection, subscription);
+        connection.memory().addSubscriptions(existed ? 0 : LocalSubscriptions.bytesOf(subscription.filter()));
         if (subscription.qos() == QoS.AT_MOST_ONCE && isDeclaredGroup.test(subscription.filter())) {
             events.joinedAtQos0(connection.clientId(), subscription.filter());
         }
@@ -128,6 +130,7 @@ public final class ShardSubscriptions {
             eventReports.unsubscribing(connection.session(), subscription(connection, filter));
         }
         boolean existed = subscriptions.remove(connection, filter);
+        connection.memory().addSubscriptions(existed ? -LocalSubscriptions.bytesOf(filter) : 0);
         LocalTenant tenant = existed ? tenants.of(connection.clientId()) : null;
         if (tenant != null) {
             tenant.unsubscribed(1, connection.persistent());

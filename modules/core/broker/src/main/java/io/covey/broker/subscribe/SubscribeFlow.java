@@ -200,6 +200,7 @@ final class SubscribeFlow {
             table.announceRoutes(this::routesLive);
         } else if (result instanceof Result.QuotaExceeded) {
             subscriptions.forEach(subscription -> memberships.leave(subscription.filter()));
+            subscriptions.stream().limit(1).forEach(first -> table.reportRejected(connection, first));
             connection.subscribed(packetId, Collections.nCopies(requested.size(), ReasonCode.QUOTA_EXCEEDED));
             owner.done(this);
         } else {
@@ -231,6 +232,10 @@ final class SubscribeFlow {
     /** Returns whether a live message with this topic must wait for the retained messages. */
     boolean precedes(String topic) {
         return !overtaken && search.covers(topic);
+    }
+
+    void releaseMemory() {
+        search.releaseMemory();
     }
 
     void letOvertake() {

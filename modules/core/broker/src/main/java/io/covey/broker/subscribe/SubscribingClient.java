@@ -2,6 +2,7 @@ package io.covey.broker.subscribe;
 
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.event.EventSource;
+import io.covey.broker.memory.ClientMemory;
 import io.covey.bucket.command.Result;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.QoS;
@@ -12,6 +13,8 @@ import java.util.List;
 public interface SubscribingClient extends Receiver {
     @Override
     EventSource session();
+
+    ClientMemory memory();
 
     void subscribed(int packetId, List<ReasonCode> reasons);
 

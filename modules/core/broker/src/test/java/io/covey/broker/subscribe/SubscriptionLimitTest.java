@@ -48,11 +48,9 @@ class SubscriptionLimitTest {
     }
 
     @Test
-    void oneClientLeavesAQuarterToTheOthersAndEveryClientGetsAFewSubscriptions() {
-        assertThat(leak(node.client(), "a")).isBetween(BYTES_MAX * 74 / 100, BYTES_MAX * 75 / 100);
-        assertThat(leak(node.client(), "b")).isBetween(250_000L, 256L << 10);
-        assertThat(leak(node.client(), "c")).isBetween(250_000L, 256L << 10);
-        assertThat(leak(node.client(), "d")).isBetween(1L, 8L << 10);
+    void everyClientGetsAFewSubscriptionsAboveTheCeiling() {
+        assertThat(leak(node.client(), "a")).isBetween(BYTES_MAX * 99 / 100, BYTES_MAX);
+        assertThat(leak(node.client(), "b")).isBetween(1L, 8L << 10);
 
         TestClient device = node.client().connect("device", true, 0);
         assertThat(subscribe(

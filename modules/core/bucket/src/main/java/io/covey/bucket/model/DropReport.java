@@ -76,7 +76,9 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** The message was evicted because its tenant was above its quota of queued bytes. */
         TENANT_QUOTA,
         /** The dead letters of a declared group were at their limit of bytes, and MQTT forbids another delivery. */
-        DEAD_LETTERS_FULL;
+        DEAD_LETTERS_FULL,
+        /** The message of an MQTT 3 client was delivered, but not retained. The receiver is its publisher. */
+        RETAINED_FULL;
 
         /** Returns the {@code reason} in log lines and in client events. */
         public String reason() {

@@ -27,14 +27,20 @@ public final class WaitingMessages {
     /** The placeholder sequence of a transient session's message, which is numbered only when it is sent. */
     static final long NOT_NUMBERED = -1;
 
+    /** A queue that was longer releases its array when it is empty. */
+    private static final int KEPT_ENTRIES_MAX = 256;
+
     private final ConnectionEffects effects;
     private final SessionSettings settings;
     private final String clientId;
-    private final ArrayDeque<QueueEntry> entries = new ArrayDeque<>();
+    private ArrayDeque<QueueEntry> entries = new ArrayDeque<>();
     private long transientBytes;
 
-    /** The entries whose large messages count towards the shard's limit. Null before the first. */
-    private @Nullable Set<QueueEntry> counted;
+    /** The entries that a group's bucket accounts for. Null before the first. */
+    private @Nullable Set<QueueEntry> uncharged;
+
+    private boolean grown;
+    private boolean ended;
 
     LegacyMessages legacy = LegacyMessages.NONE;
 
@@ -77,17 +83,16 @@ public final class WaitingMessages {
     /**
      * Appends a message of a transient session, whatever the queue limits.
      *
-     * @param charged whether a large message needs memory of the shard: the limits of queues do not bound their sum
+     * @param charged whether the message needs memory of the shard: the limits of queues do not bound their sum
      * @return null if the shard has no memory for it
      */
     public @Nullable QueueEntry add(Delivery delivery, boolean charged) {
         QueueEntry entry = new QueueEntry(NOT_NUMBERED, delivery, QueueEntry.State.HANDED, false);
-        if (charged && Message.isLarge(delivery.message().payload())) {
-            if (!effects.hold(delivery.message())) {
-                return null;
-            }
-            counted = counted == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : counted;
-            counted.add(entry);
+        if (!charged) {
+            uncharged = uncharged == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : uncharged;
+            uncharged.add(entry);
+        } else if (!effects.hold(delivery.message())) {
+            return null;
         }
         entries.add(entry);
         transientBytes += delivery.message().sizeBytes();
@@ -95,7 +100,12 @@ public final class WaitingMessages {
     }
 
     QueueEntry removeFirst() {
+        grown |= entries.size() > KEPT_ENTRIES_MAX;
         QueueEntry entry = entries.remove();
+        if (grown && entries.isEmpty()) {
+            entries = new ArrayDeque<>();
+            grown = false;
+        }
         if (entry.sequence() == NOT_NUMBERED) {
             release(entry);
         }
@@ -115,17 +125,15 @@ public final class WaitingMessages {
 
     private void release(QueueEntry entry) {
         transientBytes -= entry.message().sizeBytes();
-        if (counted != null && counted.remove(entry)) {
+        if (!ended && (uncharged == null || !uncharged.remove(entry))) {
             effects.releaseMemory(entry.message());
         }
     }
 
     /** Releases the memory on disconnect, and adds the receipts of the messages that other members may receive. */
     void end(List<SharedDeliveryCallback> returned) {
-        if (counted != null) {
-            counted.forEach(entry -> effects.releaseMemory(entry.message()));
-            counted = null;
-        }
+        entries.stream().filter(entry -> entry.sequence() == NOT_NUMBERED).forEach(this::release);
+        ended = true;
         entries.stream().map(legacy::take).filter(Objects::nonNull).forEach(returned::add);
     }
 

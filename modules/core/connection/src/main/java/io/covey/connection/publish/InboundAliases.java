@@ -30,6 +30,11 @@ final class InboundAliases {
         return aliasMaximum == 0 ? OFF : new InboundAliases(aliasMaximum, charactersMax);
     }
 
+    /** Estimates the heap of the aliased topics. */
+    int bytes() {
+        return characters;
+    }
+
     private InboundAliases(int aliasMaximum, int charactersMax) {
         this.aliasMaximum = aliasMaximum;
         this.charactersMax = charactersMax;

@@ -127,7 +127,11 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     /** Handles an incoming PUBLISH. */
     public void publish(Publish packet, long nowMillis) {
+        int aliasBytes = aliases.bytes();
         String topic = aliases.topic(packet);
+        if (aliases.bytes() != aliasBytes) {
+            effects.aliased(aliases.bytes() - aliasBytes);
+        }
         int delaySeconds = NOT_DELAYED;
         if (DelayedTopic.isDelayed(topic, settings)) {
             DelayedTopic delayed = DelayedTopic.parse(topic);

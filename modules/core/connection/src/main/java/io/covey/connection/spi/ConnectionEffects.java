@@ -76,6 +76,9 @@ public interface ConnectionEffects {
     /** Releases the memory that {@link #hold} reserved for a message. */
     void releaseMemory(Message message);
 
+    /** Reports that the topics of the client's Topic Aliases have grown or shrunk. */
+    default void aliased(int addedBytes) {}
+
     /** Requests a {@code Connection.tick} at or soon after this time, in addition to earlier requests. */
     void wakeAt(long millis);
 

@@ -11,7 +11,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import org.junit.jupiter.api.Test;
 
-/** Large messages in the queues of transient sessions count towards the shard's limit. */
+/** Messages in the queues of transient sessions count towards the shard's limit. */
 class LargeTransientMessagesTest {
 
     private final TestClient client = new TestClient().connected().writable(false);
@@ -26,14 +26,14 @@ class LargeTransientMessagesTest {
     }
 
     @Test
-    void beyondTheShardsLimitOnlyLargeMessagesAreDroppedAndReported() {
+    void beyondTheShardsLimitMessagesOfAnySizeAreDroppedAndReported() {
         client.effects.heldMax = 1;
         deliverLarge(2);
         client.deliver(1, "small");
 
         assertThat(client.effects.losses)
                 .extracting(DropReport::cause)
-                .containsExactly(DropReport.Cause.NODE_UNREAD_BYTES);
+                .containsExactly(DropReport.Cause.NODE_UNREAD_BYTES, DropReport.Cause.NODE_UNREAD_BYTES);
         assertThat(client.effects.held).hasSize(1);
         client.writable(true);
         assertThat(client.effects.held).isEmpty();

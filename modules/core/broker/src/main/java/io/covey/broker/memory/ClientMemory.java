@@ -1,0 +1,216 @@
+package io.covey.broker.memory;
+
+import io.covey.bucket.model.MemoryShare;
+import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+
+/** What one connection holds of the {@link NodeAccount}, and when it last made progress. Confined to the shard's event loop. */
+public final class ClientMemory {
+    /** A client that holds less is neither listed nor paused. */
+    static final int NOTABLE_BYTES = 16 << 10;
+
+    /** A Will or Topic Aliases of this size are part of an ordinary connection. */
+    private static final int ORDINARY_BYTES = 1 << 10;
+
+    /** The bookkeeping of a pending publish. */
+    private static final int PUBLICATION_BYTES = 192;
+
+    /** After this time without progress, a client is disconnected before much larger ones that consume. */
+    private static final int HESITANT_MILLIS = 500;
+
+    private static final int HESITANT_WEIGHT = 1_024;
+    private static final int STALLED_MILLIS = 4_000;
+    private static final int SILENT_MILLIS = 120_000;
+
+    private final ShardMemory shard;
+    private final Client client;
+    private long bufferBytes;
+    private long incomingBytes;
+    private long subscriptionBytes;
+    private int aliasBytes;
+
+    /** The QoS 1 and 2 messages that were sent since the last acknowledgement. */
+    private long unacknowledgedBytes;
+
+    private long progressMillis;
+    private boolean open;
+    private boolean watched;
+    private boolean paused;
+
+    /** The connection, as the account sees it. */
+    public interface Client {
+        String clientId();
+
+        /** Returns whether a sent message is unacknowledged. */
+        boolean owesAcknowledgement();
+
+        /** Returns whether the unacknowledged messages are in a bucket, and could spill after a disconnect. */
+        boolean pinsMessages();
+
+        /** Pauses or resumes reading, independently of other back-pressure. */
+        void pauseForMemory(boolean paused);
+
+        void closeForMemory();
+    }
+
+    public ClientMemory(ShardMemory shard, Client client) {
+        this.shard = shard;
+        this.client = client;
+    }
+
+    /** Returns whether the node has memory for a CONNECT. One that may resume a session needs it only for a large Will. */
+    public boolean admitsConnect(boolean mayResume, long willBytes) {
+        NodeAccount account = shard.account();
+        return (mayResume || account.admits(MemoryKind.CONNECTIONS, false))
+                && (willBytes <= ORDINARY_BYTES || account.admits(MemoryKind.SESSIONS, mayResume));
+    }
+
+    /** Returns whether a transient session may have subscriptions of this total size. */
+    public boolean admitsSubscriptions(long bytes) {
+        return shard.account().admits(MemoryKind.SUBSCRIPTIONS, bytes <= MemoryShare.SESSION_SUBSCRIPTION_BYTES);
+    }
+
+    /** Returns whether the operator prefers dropping data to rejecting publishers. */
+    public boolean prefersDropping() {
+        return shard.account().stored().evicts();
+    }
+
+    public void opened() {
+        open = true;
+        shard.addConnections(1);
+    }
+
+    /** Releases the connection's state. Its buffers and publishes release their messages themselves. */
+    public void closed() {
+        if (open) {
+            addSubscriptions(-subscriptionBytes);
+            addAliases(-aliasBytes);
+            shard.addConnections(-1);
+            open = false;
+        }
+    }
+
+    /** Adjusts the size of the subscriptions that the shard has for this connection. */
+    public void addSubscriptions(long added) {
+        if (open) {
+            subscriptionBytes += added;
+            shard.addSubscriptions(added);
+            watchIf(subscriptionBytes >= NOTABLE_BYTES);
+        }
+    }
+
+    /** Adjusts the size of the topics that have an alias. */
+    public void addAliases(int added) {
+        if (open) {
+            long charged = Math.max(ORDINARY_BYTES, aliasBytes + added) - Math.max(ORDINARY_BYTES, aliasBytes);
+            aliasBytes += added;
+            bufferBytes += charged;
+            shard.addBuffered(charged);
+            watchIf(charged > 0);
+        }
+    }
+
+    /** Like {@link #hold}, but returns false if the message must be dropped instead. */
+    public boolean tryHold(Message message) {
+        boolean admitted = shard.admits(message, bufferBytes == 0);
+        if (admitted) {
+            hold(message);
+        }
+        return admitted;
+    }
+
+    /** Charges a message that waits for the client, until {@link #release}. */
+    public void hold(Message message) {
+        if (bufferBytes == 0 && unacknowledgedBytes == 0) {
+            progressMillis = shard.nowMillis();
+        }
+        bufferBytes += message.sizeBytes();
+        shard.hold(message);
+        watchIf(true);
+    }
+
+    public void release(Message message) {
+        bufferBytes -= message.sizeBytes();
+        shard.release(message);
+    }
+
+    /** Charges or releases a pending publish. While the shard has too many, a client with several must finish them first. */
+    public void countIncoming(Message message, boolean pending) {
+        long bytes = (long) message.sizeBytes() + PUBLICATION_BYTES;
+        incomingBytes += pending ? bytes : -bytes;
+        shard.addIncoming(pending ? bytes : -bytes);
+        boolean notable = incomingBytes >= NOTABLE_BYTES;
+        watchIf(notable);
+        if (paused != (notable && (paused || shard.isIncomingFull()))) {
+            paused = !paused;
+            client.pauseForMemory(paused);
+        }
+    }
+
+    /** Records that a PUBLISH was sent. */
+    public void sent(Delivery delivery) {
+        if (unacknowledgedBytes == 0) {
+            progressMillis = shard.nowMillis();
+        }
+        if (delivery.qos() != QoS.AT_MOST_ONCE) {
+            unacknowledgedBytes += 1L + delivery.message().payload().length;
+            watchIf(true);
+        }
+    }
+
+    /** Records a PUBACK or PUBREC. */
+    public void acknowledged(long nowMillis) {
+        unacknowledgedBytes = 0;
+        progressMillis = nowMillis;
+    }
+
+    private void watchIf(boolean condition) {
+        if (condition && !watched) {
+            watched = true;
+            shard.watch(this);
+        }
+    }
+
+    boolean unwatchIfIdle() {
+        watched = open
+                && (bufferBytes > 0
+                        || Math.max(subscriptionBytes, incomingBytes) >= NOTABLE_BYTES
+                        || client.owesAcknowledgement());
+        return !watched;
+    }
+
+    /** Returns the priority with which the client is disconnected for its buffers. */
+    long weight(long nowMillis) {
+        return nowMillis - progressMillis >= HESITANT_MILLIS ? bufferBytes * HESITANT_WEIGHT : bufferBytes;
+    }
+
+    /** Returns a lower bound for the queued messages that a stalled client keeps from spilling. */
+    long pinnedBytes(long nowMillis) {
+        return open && nowMillis - progressMillis >= STALLED_MILLIS && client.pinsMessages() ? unacknowledgedBytes : 0;
+    }
+
+    boolean isSilent(long nowMillis) {
+        return nowMillis - progressMillis >= SILENT_MILLIS && client.owesAcknowledgement();
+    }
+
+    long bytes(MemoryKind kind, long nowMillis) {
+        return switch (kind) {
+            case BUFFERS -> bufferBytes;
+            case SUBSCRIPTIONS -> subscriptionBytes;
+            case INCOMING -> incomingBytes;
+            case QUEUES -> pinnedBytes(nowMillis);
+            case SESSIONS, RETAINED, DELAYED, CONNECTIONS -> 0;
+        };
+    }
+
+    String clientId() {
+        return client.clientId();
+    }
+
+    void disconnect() {
+        if (open) {
+            client.closeForMemory();
+        }
+    }
+}

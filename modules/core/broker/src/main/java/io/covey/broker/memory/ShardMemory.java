@@ -1,0 +1,227 @@
+package io.covey.broker.memory;
+
+import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * One shard's part of the {@link NodeAccount}. When the account is full, it disconnects the clients that hold most,
+ * beginning with the stalled ones. Confined to the shard's event loop, except for what the account reads.
+ */
+public final class ShardMemory {
+    /** The heap of an idle connection. */
+    private static final int CONNECTION_BYTES = 4 << 10;
+
+    /** Other threads see traffic in steps of this size, which keeps volatile writes off the hot path. */
+    private static final long STEP_BYTES = 16 << 10;
+
+    private static final int SWEEP_MICROS = 1_000_000;
+
+    private final EventLoop loop;
+    private final ShardClock clock;
+    private final ShardStatus status;
+    private final BufferedMessages messages;
+
+    /** The clients that hold memory or owe an acknowledgement. A sweep removes the others. */
+    private final List<ClientMemory> watched = new ArrayList<>();
+
+    private NodeAccount account = NodeAccount.unlimited();
+    private boolean sweeping;
+    private long bufferBytes;
+    private long incomingBytes;
+
+    /** The size at which buffers drop messages, because the pending {@link #relieve} has not run yet. */
+    private long dropAtBytes = Long.MAX_VALUE;
+
+    private volatile long sharedBufferBytes;
+    private volatile long sharedIncomingBytes;
+    private volatile long subscriptionBytes;
+    private volatile int connections;
+    private volatile Survey survey = new Survey(List.of(), 0, List.of());
+
+    /** The result of a sweep. */
+    record Survey(List<MemoryHolder> largest, int silent, List<String> silentIds) {}
+
+    /** @param unreadBytesMax the operator's ceiling for buffered QoS 0 messages and large messages */
+    public ShardMemory(EventLoop loop, ShardClock clock, ShardStatus status, long unreadBytesMax) {
+        this.loop = loop;
+        this.clock = clock;
+        this.status = status;
+        this.messages =
+                new BufferedMessages(unreadBytesMax, payload -> account.stored().heapBytes(payload));
+    }
+
+    void accountTo(NodeAccount ofNode) {
+        account = ofNode;
+    }
+
+    NodeAccount account() {
+        return account;
+    }
+
+    long nowMillis() {
+        return clock.lastMillis();
+    }
+
+    Survey survey() {
+        return survey;
+    }
+
+    long bytes(MemoryKind kind) {
+        return switch (kind) {
+            case BUFFERS -> sharedBufferBytes;
+            case INCOMING -> sharedIncomingBytes;
+            case SUBSCRIPTIONS -> subscriptionBytes;
+            case CONNECTIONS -> (long) connections * CONNECTION_BYTES;
+            case SESSIONS, RETAINED, DELAYED, QUEUES -> 0;
+        };
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
+    void addConnections(int added) {
+        connections = connections + added;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
+    void addSubscriptions(long added) {
+        subscriptionBytes = subscriptionBytes + added;
+    }
+
+    void addIncoming(long added) {
+        incomingBytes += added;
+        if ((incomingBytes & -STEP_BYTES) != sharedIncomingBytes) {
+            sharedIncomingBytes = incomingBytes & -STEP_BYTES;
+        }
+    }
+
+    boolean isIncomingFull() {
+        return incomingBytes * account.shards().size() > account.workingBytes();
+    }
+
+    boolean admits(Message message, boolean first) {
+        return (first || bufferBytes < dropAtBytes) && messages.admits(message);
+    }
+
+    void hold(Message message) {
+        addBuffered(messages.add(message));
+    }
+
+    void release(Message message) {
+        addBuffered(-messages.remove(message));
+    }
+
+    void addBuffered(long added) {
+        bufferBytes += added;
+        if ((bufferBytes & -STEP_BYTES) == sharedBufferBytes) {
+            return;
+        }
+        sharedBufferBytes = bufferBytes & -STEP_BYTES;
+        if (added > 0 && dropAtBytes == Long.MAX_VALUE && excessBytes() > 0) {
+            // No connection may close during a delivery.
+            dropAtBytes = bufferBytes + account.workingBytes();
+            loop.atEndOfTurn(() -> {
+                dropAtBytes = Long.MAX_VALUE;
+                relieve();
+                if (excessBytes() > 0) {
+                    account.shards().forEach(shard -> shard.loop.submit(shard::relieve));
+                }
+            });
+        }
+    }
+
+    private long excessBytes() {
+        return account.bytes(MemoryKind.BUFFERS) - account.bufferBytesMax();
+    }
+
+    /** Disconnects clients until the buffers fit again. A shard within its equal part leaves that to the others. */
+    private void relieve() {
+        if (excessBytes() <= 0 || !status.mayServe()) {
+            return;
+        }
+        // The margin keeps the next messages from sorting the clients again.
+        long margin = account.workingBytes() / NodeAccount.RESERVE_DIVISOR;
+        long equalPart = (account.bufferBytesMax() - margin) / account.shards().size();
+        if (bufferBytes <= equalPart) {
+            return;
+        }
+        long now = clock.nowMillis();
+        for (ClientMemory client : largestFirst(each -> each.weight(now))) {
+            if (bufferBytes <= equalPart || excessBytes() <= -margin) {
+                return;
+            }
+            client.disconnect();
+        }
+    }
+
+    /** Disconnects stalled persistent sessions, whose messages can then spill. They lose nothing. */
+    private void releaseDeliveries(long now) {
+        long wanted =
+                account.limit() / NodeAccount.RESERVE_DIVISOR / account.shards().size();
+        for (ClientMemory client : largestFirst(each -> each.pinnedBytes(now))) {
+            if (wanted <= 0) {
+                return;
+            }
+            wanted -= client.pinnedBytes(now);
+            client.disconnect();
+        }
+    }
+
+    private List<ClientMemory> largestFirst(ToLongFunction<ClientMemory> size) {
+        return watched.stream()
+                .filter(each -> size.applyAsLong(each) > 0)
+                .sorted(Comparator.comparingLong(size).reversed())
+                .toList();
+    }
+
+    /** Includes a client in the sweeps. A shard without an account has none. */
+    void watch(ClientMemory client) {
+        if (!account.shards().isEmpty()) {
+            watched.add(client);
+            scheduleSweep();
+        }
+    }
+
+    private void scheduleSweep() {
+        if (!sweeping && !watched.isEmpty()) {
+            sweeping = true;
+            loop.schedule(SWEEP_MICROS, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        sweeping = false;
+        if (status.isOver()) {
+            watched.clear();
+            return;
+        }
+        relieve(); // other kinds may have grown
+        long now = clock.nowMillis();
+        if (account.stored().isHeldByDeliveries() && status.mayServe()) {
+            releaseDeliveries(now);
+        }
+        watched.removeIf(ClientMemory::unwatchIfIdle);
+        List<String> silent = watched.stream()
+                .filter(each -> each.isSilent(now))
+                .map(ClientMemory::clientId)
+                .toList();
+        survey = new Survey(
+                Stream.of(MemoryKind.BUFFERS, MemoryKind.SUBSCRIPTIONS, MemoryKind.QUEUES, MemoryKind.INCOMING)
+                        .flatMap(kind -> largest(kind, now).stream())
+                        .toList(),
+                silent.size(),
+                silent.stream().limit(MemoryHolder.LISTED_MAX).toList());
+        scheduleSweep();
+    }
+
+    private List<MemoryHolder> largest(MemoryKind kind, long now) {
+        return MemoryHolder.largest(watched.stream()
+                .filter(each -> each.bytes(kind, now) >= ClientMemory.NOTABLE_BYTES)
+                .map(each -> new MemoryHolder(kind, each.clientId(), each.bytes(kind, now))));
+    }
+}

@@ -1,0 +1,170 @@
+package io.covey.broker.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ConnAck;
+import io.covey.protocol.packet.PingReq;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The order of refusal [bounded resources]. */
+class NodeAccountTest {
+    private static final long LIMIT = 4 << 20;
+    private static final QoS QOS = QoS.AT_LEAST_ONCE;
+
+    private final Map<MemoryKind, Long> stored = new EnumMap<>(MemoryKind.class);
+    private boolean heldByDeliveries;
+    private final NodeAccount account = new NodeAccount(LIMIT, Long.MAX_VALUE, new StoredMemory() {
+        @Override
+        public long bytes(MemoryKind kind) {
+            return stored.getOrDefault(kind, 0L);
+        }
+
+        @Override
+        public boolean isHeldByDeliveries() {
+            return heldByDeliveries;
+        }
+    });
+    private final TestCluster cluster = new TestCluster();
+    private final TestCluster.TestNode node = cluster.start(1, 2);
+
+    NodeAccountTest() {
+        node.node.accountTo(account);
+    }
+
+    private TestClient stalled(int shard, String clientId, long expirySeconds, String filter) {
+        TestClient client = node.client(shard);
+        client.receiveMaximum = 1;
+        client.acknowledges = false;
+        client.connect(clientId, true, expirySeconds).subscribe(filter, QOS);
+        cluster.time.pass(100);
+        return client;
+    }
+
+    private void publish(String topic, int count, int bytes, QoS qos, boolean retain) {
+        TestClient publisher = node.client().connect("publisher", true, 0);
+        for (int i = 0; i < count; i++) {
+            publisher.publish(topic + "/" + i, "x".repeat(bytes), qos, retain);
+        }
+        cluster.time.pass(100);
+        publisher.disconnect();
+    }
+
+    private List<MemoryKind> rejected() {
+        return Stream.of(MemoryKind.values()).filter(account::rejects).toList();
+    }
+
+    @Test
+    void anyKindMayFillTheLimitAndTheLargestIsRejectedFirst() {
+        stored.put(MemoryKind.SUBSCRIPTIONS, LIMIT - 1);
+        stored.put(MemoryKind.QUEUES, LIMIT);
+        assertThat(rejected()).isEmpty();
+        stored.put(MemoryKind.SESSIONS, 1L);
+        assertThat(rejected()).containsExactly(MemoryKind.SUBSCRIPTIONS);
+        stored.put(MemoryKind.SESSIONS, LIMIT / 20);
+        assertThat(rejected()).containsExactly(MemoryKind.SESSIONS, MemoryKind.SUBSCRIPTIONS);
+        stored.put(MemoryKind.RETAINED, LIMIT / 8);
+        assertThat(rejected()).isEqualTo(MemoryKind.STATE);
+    }
+
+    @Test
+    void aFullNodeRefusesNewConnectionsButResumesSessions() {
+        node.client().connect("known", false, 60).disconnect();
+        stored.put(MemoryKind.SESSIONS, 2 * LIMIT);
+
+        assertThat(node.client().connect("new", true, 0).all(ConnAck.class))
+                .extracting(ConnAck::reason)
+                .containsExactly(ReasonCode.QUOTA_EXCEEDED);
+        assertThat(node.client().connect("known", false, 60).closed).isFalse();
+    }
+
+    @Test
+    void aMessageCountsOnceHoweverManyClientsItWaitsFor() {
+        List<TestClient> all = IntStream.range(0, 50)
+                .mapToObj(i -> stalled(0, "c" + i, 0, "t/#"))
+                .toList();
+        publish("t", 11, 50_000, QOS, false);
+
+        assertThat(account.bytes(MemoryKind.BUFFERS)).isBetween(500_000L, 550_000L);
+        assertThat(all).noneMatch(client -> client.closed);
+    }
+
+    @Test
+    void stalledConsumersAreDisconnectedBeforeALargerOneThatConsumes() {
+        for (int i = 0; i < 50; i++) {
+            stalled(0, "c" + i, 0, i + "/#");
+            publish("" + i, 3, 50_000, QOS, false);
+        }
+        cluster.time.pass(1_000);
+        TestClient busy = stalled(0, "busy", 0, "busy/#");
+        for (int i = 0; i < 20; i++) {
+            busy.acknowledgeAll();
+            busy.acknowledges = false;
+            publish("busy", 3, 50_000, QOS, false);
+        }
+        cluster.time.pass(1_000);
+
+        assertThat(busy.closed).isFalse();
+        assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax());
+        assertThat(account.largestClients(MemoryKind.BUFFERS).get(0).name()).isEqualTo("busy");
+    }
+
+    @Test
+    void aSilentConsumerIsReportedAndDisconnectedOnlyWhenItsMessagesFillTheNode() {
+        TestClient silent = stalled(1, "silent", 600, "t/#");
+        publish("t", 1, 10, QOS, false);
+        for (int i = 0; i < 11; i++) {
+            cluster.time.pass(10_000);
+            silent.packet(new PingReq());
+        }
+        assertThat(account.silentConsumers()).isZero();
+        cluster.time.pass(15_000);
+        assertThat(account.silentClientIds()).containsExactly("silent");
+        assertThat(silent.closed).isFalse();
+
+        heldByDeliveries = true;
+        cluster.time.pass(2_000);
+        assertThat(silent.closed).isTrue();
+        assertThat(account.silentConsumers()).isZero();
+        assertThat(node.client().connect("silent", false, 600).payloads()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void randomConsumersStayWithinTheAccountAndReturnEverything(long seed) {
+        Random random = new Random(seed);
+        List<TestClient> clients = new ArrayList<>();
+        for (int step = 0; step < 200; step++) {
+            String topic = "t" + random.nextInt(10);
+            clients.add(stalled(random.nextInt(2), "c" + random.nextInt(40), random.nextInt(5) / 4, topic + "/#"));
+            TestClient other = clients.get(random.nextInt(clients.size()));
+            switch (other.closed ? -1 : random.nextInt(6)) {
+                case 0 -> other.writable(false);
+                case 1 -> other.acknowledgeAll();
+                case 2 -> other.unsubscribe(topic + "/#");
+                case 3 -> other.subscribe("+/+", QoS.of(random.nextInt(3)));
+                default -> {}
+            }
+            publish(topic, 3, 1 << random.nextInt(10, 19), QoS.of(random.nextInt(2)), random.nextInt(4) == 0);
+            assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax() + account.workingBytes());
+        }
+        clients.stream().filter(client -> !client.closed).forEach(TestClient::breakConnection);
+        cluster.time.pass(10_000);
+
+        assertThat(MemoryKind.values())
+                .allSatisfy(
+                        kind -> assertThat(account.bytes(kind)).as("%s", kind).isZero());
+    }
+}
