@@ -15,6 +15,7 @@ import io.covey.control.MembershipView;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.chunk.ChunkSupplier;
+import io.covey.storage.format.PayloadPool;
 import io.covey.storage.log.BucketJournal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -308,6 +309,8 @@ public final class LocalBuckets implements AutoCloseable {
         if (!journal.isWritable(work.partition, bucket) || spill.mustPostpone(work.partition, bucket, work.batch)) {
             return null;
         }
+        // A load from disk must find the payload that other buckets still hold, or the node would count it twice.
+        work.batch.largePayloads().forEach(PayloadPool::register);
         long self = incarnation;
         ApplyContext context = new ApplyContext(
                 self,
