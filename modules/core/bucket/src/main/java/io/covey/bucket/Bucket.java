@@ -178,6 +178,7 @@ public final class Bucket {
      * message that references it, such as a retained message queued for many subscribers, although memory and snapshots
      * hold it once. The limit is raised by that difference and replicated in the {@link ReplicationStep}, so all
      * replicas make the same decision however they share payloads.
+     * The same applies to {@link #savedBytes}.
      */
     private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active, int formatAfter) {
         BucketLimits base = active == null ? limits : active;
@@ -189,12 +190,11 @@ public final class Bucket {
         AdminRecordIndex admin = state.retained().admin();
         BucketLimits raised = admin.size() == 0 ? base : base.raisedBy(admin.size(), admin.bytes());
         PayloadCounts held = state.memoryAccount().payloads();
-        if (held.totalBytes() == 0) {
-            return raised;
-        }
-        long extra = duplicateBytes();
-        for (byte[] payload : batch.largePayloads()) {
-            extra += held.contains(payload) ? payload.length : 0;
+        long extra = duplicateBytes() + Math.max(0, savedBytes());
+        if (held.totalBytes() > 0) {
+            for (byte[] payload : batch.largePayloads()) {
+                extra += held.contains(payload) ? payload.length : 0;
+            }
         }
         return extra == 0
                 ? raised
@@ -377,13 +377,24 @@ public final class Bucket {
         long items = 2L * counts.sessions().all()
                 + counts.subscriptions().plain()
                 + counts.retained().messages();
-        long estimate = Math.min(counts.bytes() - largePayloadBytes() - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
+        long estimate = Math.min(
+                state.memoryAccount().bytes() - largePayloadBytes() - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
         return (int) Math.max(WRITTEN_BYTES_MIN, estimate);
     }
 
     /** Returns the estimated size, in which each large payload counts once. The call does not allocate. */
     public long distinctBytes() {
-        return state.memoryAccount().bytes() - duplicateBytes();
+        return state.memoryAccount().bytes() - savedBytes() - duplicateBytes();
+    }
+
+    /** Returns the memory that encoded sessions and retained messages save. The statistics already exclude it. */
+    public long savedBytes() {
+        return state.savedBytes();
+    }
+
+    /** Sets how many items this replica keeps decoded from now on. Tests vary it to prove that it changes no state. */
+    public void keepDecoded(int items) {
+        state.memoryAccount().setDecodedMax(items);
     }
 
     /** Returns how many of {@link BucketStatistics#bytes} are large payloads. */
@@ -463,7 +474,10 @@ public final class Bucket {
     /** Returns how much this bucket uses of a share. */
     public long bytesOf(MemoryShare share) {
         return switch (share) {
-            case RETAINED -> state.retained().bytes() - state.retained().admin().bytes();
+            case RETAINED ->
+                state.retained().bytes()
+                        - state.retained().savedBytes()
+                        - state.retained().admin().bytes();
             case DELAYED -> state.delayed().bytes();
             case SUBSCRIPTIONS ->
                 state.index().excessBytes() + state.groups().current().excessBytes();

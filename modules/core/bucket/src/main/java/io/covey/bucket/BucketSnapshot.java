@@ -43,10 +43,11 @@ final class BucketSnapshot {
     }
 
     static void read(BucketState state, BatchRetryCache senders, ByteReader in, int format) {
+        state.memoryAccount().setFormat(format);
         state.setTime(in.i64());
         QueueDecoder queues = new QueueDecoder(in, format, RefCountedMessage::new);
         state.index().routes().beginRestore();
-        SessionSnapshot.read(state.sessions(), state.index(), queues);
+        SessionSnapshot.read(state.sessions(), queues, state.timeMillis());
         state.groups().readSnapshot(queues);
         SessionSnapshot.readSuperseded(state.sessions(), in, format);
         state.index().routes().restoreVersion(in.varLong());
@@ -64,7 +65,7 @@ final class BucketSnapshot {
         if (format >= FormatVersion.SLICED_SPILLS) {
             state.spiller().readSnapshot(in);
         }
-        state.memoryAccount().setFormat(format);
+
         state.memoryAccount().read(in);
     }
 }

@@ -316,6 +316,7 @@ public final class BucketState {
     /** Builds the batch's result from the command results, the route changes and the new outbox entries. */
     BatchResult finishBatch(List<Result> results, List<LoanGrant> loans) {
         events.finishBatch(timeMillis);
+        sessions.store().encodeIdle(timeMillis);
         delayed.finishBatch(timeMillis);
         index.routes().feed().expire(timeMillis);
         RouteDelta delta = index.routes().takeDelta();
@@ -342,7 +343,7 @@ public final class BucketState {
     BucketStatistics statistics() {
         return new BucketStatistics(
                 new BucketStatistics.SessionCounts(
-                        sessions.sessions().size()
+                        sessions.size()
                                 - sessions.selfTests()
                                 - sessions.reserved().size(),
                         sessions.connections().clients() - sessions.selfTests(),
@@ -359,9 +360,14 @@ public final class BucketState {
                         memoryAccount.refused(),
                         appendOrigins.evicted() + retainOrigins.evicted()),
                 outbox.entries().size(),
-                memoryAccount.bytes(),
+                memoryAccount.bytes() - savedBytes(),
                 delayed.messages().size(),
                 groups.totals());
+    }
+
+    /** Returns how much less this replica takes than its memory account, which all replicas must agree on. */
+    long savedBytes() {
+        return sessions.store().dormant().savedBytes() + retained.savedBytes();
     }
 
     /** Starts a snapshot or a fragment. Only the latest encoder may be used. */

@@ -75,6 +75,7 @@ public final class Redistribution {
                 partition,
                 state.outbox(),
                 GroupSections.transferQueues(state.groups().current()));
+        SessionRedistribution.wakeAll(state.sessions());
         return new ChunkRouter(
                 partition,
                 state.spillIndex(),
@@ -104,6 +105,7 @@ public final class Redistribution {
     public void split(int partition, Bucket bucket, BiConsumer<Integer, SplicedBytes> fragments) {
         BucketState state = bucket.state();
         takeRecords(partition, state);
+        SessionRedistribution.wakeAll(state.sessions());
         ChunkRouter.renameRuns(partition, state.spillIndex(), state.sessions().audiences());
         long queued = state.memoryAccount().queuedMessages();
         GroupSections.disconnect(state.groups().current(), state.timeMillis());
@@ -144,7 +146,7 @@ public final class Redistribution {
         for (ByteReader in : fragments) {
             QueueDecoder decoder = new QueueDecoder(in, FormatVersion.NEWEST, messages::intern);
             state.sessions().audiences().merge(decoder);
-            sessions.addAll(SessionRedistribution.read(state.sessions(), state.index(), decoder));
+            sessions.addAll(SessionRedistribution.read(state.sessions(), decoder));
             state.groups().legacy().merge(decoder);
             GroupSections.read(state.groups().current(), decoder);
             state.retained().readValues(in);
@@ -161,8 +163,8 @@ public final class Redistribution {
         bucket.continueFrom(version, format);
         BucketState state = bucket.state();
         state.setTime(timeMillis);
-        read(fragments, state);
         state.memoryAccount().setFormat(format);
+        read(fragments, state);
         if (format >= FormatVersion.BROADCAST_LOGS) {
             state.sessions().audiences().finishMerge(lastBroadcast);
         }

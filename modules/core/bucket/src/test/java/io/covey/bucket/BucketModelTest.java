@@ -53,6 +53,7 @@ class BucketModelTest {
         RandomCommands commands = new RandomCommands(seed);
         ModelBucket model = new ModelBucket(limits);
         Bucket bucket = new Bucket(limits);
+        bucket.keepDecoded((int) (seed % 8));
         ShardAddress sender = new ShardAddress(1, 0);
         Set<String> routes = new TreeSet<>();
         long now = 1_000_000;

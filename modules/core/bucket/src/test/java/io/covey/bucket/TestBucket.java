@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,7 @@ public final class TestBucket {
     public int format = FormatVersion.NEWEST;
 
     long nextFeed = 1;
+    private @Nullable Random dormancy;
 
     public TestBucket() {
         this(BucketLimits.DEFAULT);
@@ -91,6 +93,7 @@ public final class TestBucket {
         this.limits = limits;
         owner = new Bucket(limits);
         backup = new Bucket(limits);
+        backup.keepDecoded(0); // every comparison of the replicas then also checks dormant sessions
     }
 
     /** Keeps a new bucket at format version 8, whose groups offer and transfer messages instead of lending them. */
@@ -99,7 +102,16 @@ public final class TestBucket {
         return this;
     }
 
+    /** Has the owner keep other sessions decoded at each batch, which changes its statistics but not its state. */
+    public TestBucket varyingDormancy(long seed) {
+        dormancy = new Random(seed);
+        return this;
+    }
+
     public ApplyContext applyContext() {
+        if (dormancy != null) {
+            owner.keepDecoded(Math.max(0, dormancy.nextInt(-4, 12)));
+        }
         return new ApplyContext(
                 self,
                 ApplyContext.STANDALONE_TERM,
@@ -191,6 +203,7 @@ public final class TestBucket {
     public void restart() {
         owner = copy(owner, limits);
         backup = copy(backup, limits);
+        backup.keepDecoded(0);
     }
 
     public void advanceSeconds(long seconds) {

@@ -90,6 +90,13 @@ public final class ByteReader {
         return result;
     }
 
+    public void skip(int length) {
+        if (length < 0 || length > remaining()) {
+            throw new IndexOutOfBoundsException("unexpected end of input");
+        }
+        index += length;
+    }
+
     /** Reads bytes written by {@link ByteWriter#blob}. */
     public byte[] blob() {
         return raw(varInt());

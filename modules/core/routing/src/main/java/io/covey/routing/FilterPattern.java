@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param plusLevels a bit for each level that is {@code +}
  * @param hasRest whether the filter ends with {@code #}
  */
-record FilterPattern(int levels, int plusLevels, boolean hasRest) {
+public record FilterPattern(int levels, int plusLevels, boolean hasRest) {
     /** The hash of a topic that no filter with this pattern can match. */
     static final long NO_MATCH = 1;
 
-    private static final FilterPattern EXACT = new FilterPattern(-1, 0, false);
+    public static final FilterPattern EXACT = new FilterPattern(-1, 0, false);
     private static final long LENGTH_FACTOR = 0x9E3779B97F4A7C15L;
 
     /** Returns the pattern of a filter, or null if the filter has too many levels. */
-    static @Nullable FilterPattern of(String filter) {
+    public static @Nullable FilterPattern of(String filter) {
         if (!TopicFilters.hasWildcard(filter)) {
             return EXACT;
         }
@@ -38,7 +38,7 @@ record FilterPattern(int levels, int plusLevels, boolean hasRest) {
     }
 
     /** Hashes the literal levels of a topic, or of a filter with this pattern, as a {@link LongBag} needs it. */
-    long hash(String topic, RouteHashing hashing) {
+    public long hash(String topic, RouteHashing hashing) {
         long hash = hashing.key();
         if (levels < 0) {
             return hashing.truncate(absorb(hash, topic, 0, topic.length()));

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -39,6 +40,9 @@ final class DiskBudget {
     /** The time constant of the moving average of the growth rate. */
     private static final double GROWTH_SECONDS = 60;
 
+    private static final Comparator<Queue> LONGEST_OFFLINE = Comparator.comparingLong(
+                    (Queue queue) -> queue.summary.offlineSinceMillis())
+            .thenComparingLong(queue -> -queue.summary.queueBytes());
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
 
     private final DiskLimit limit;
@@ -51,8 +55,20 @@ final class DiskBudget {
     private volatile long secondsUntilFull = -1;
     private volatile List<Summary> largest = List.of();
 
-    /** A queue with messages on this node's disk. */
-    record Queue(int partition, Summary summary) {
+    /**
+     * A queue with messages on this node's disk.
+     *
+     * @param omittedBytes the size of other queues of its tenant and partition, which {@link #shortlist} has left out
+     */
+    record Queue(int partition, Summary summary, long omittedBytes) {
+        Queue(int partition, Summary summary) {
+            this(partition, summary, 0);
+        }
+
+        String tenant() {
+            return Namespace.tenantOf(summary.queue().name());
+        }
+
         QueueName owner() {
             return new QueueName(summary.queue().name(), summary.queue().group());
         }
@@ -125,6 +141,32 @@ final class DiskBudget {
         }
     }
 
+    /** Leaves out the queues of one partition that are neither the largest nor the next victims of their tenant. */
+    static List<Queue> shortlist(List<Queue> queues) {
+        List<Queue> kept = new ArrayList<>();
+        Map<String, List<Queue>> tenants = new TreeMap<>();
+        for (Queue queue : queues) {
+            if (queue.isEvictable() && !queue.summary.queue().group()) {
+                tenants.computeIfAbsent(queue.tenant(), first -> new ArrayList<>())
+                        .add(queue);
+            } else {
+                kept.add(queue);
+            }
+        }
+        for (List<Queue> own : tenants.values()) {
+            if (own.size() > VICTIMS_MAX + LARGEST_LISTED) {
+                own.sort(LONGEST_OFFLINE);
+                own.subList(VICTIMS_MAX, own.size())
+                        .sort(Comparator.comparingLong(queue -> -queue.summary.queueBytes()));
+                List<Queue> omitted = own.subList(VICTIMS_MAX + LARGEST_LISTED, own.size());
+                own.set(0, new Queue(own.get(0).partition, own.get(0).summary, storedBytes(omitted)));
+                omitted.clear();
+            }
+            kept.addAll(own);
+        }
+        return kept;
+    }
+
     /** Returns whether eviction must continue. */
     boolean isAboveTarget(long bytes) {
         return bytes > bytesMax() / 100 * EVICT_TO_PERCENT;
@@ -143,8 +185,7 @@ final class DiskBudget {
         long excess = Math.min(allowedBytes, bytes - bytesMax() / 100 * EVICT_TO_PERCENT);
         // The queues without a tenant together count as one tenant.
         Collection<List<Queue>> tenants = queues.stream()
-                .collect(Collectors.groupingBy(
-                        queue -> Namespace.tenantOf(queue.summary.queue().name()), TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(Queue::tenant, TreeMap::new, Collectors.toList()))
                 .values();
         if (tenants.size() < 2) {
             return victimsAmong(queues, excess);
@@ -158,7 +199,9 @@ final class DiskBudget {
     }
 
     private static long storedBytes(List<Queue> queues) {
-        return queues.stream().mapToLong(Queue::storedBytes).sum();
+        return queues.stream()
+                .mapToLong(queue -> queue.storedBytes() + queue.omittedBytes)
+                .sum();
     }
 
     private List<Victim> victimsAmong(List<Queue> queues, long excess) {
@@ -204,8 +247,7 @@ final class DiskBudget {
     private static List<Victim> longestOffline(long excessBytes, List<Queue> queues) {
         long excess = excessBytes;
         List<Queue> ordered = new ArrayList<>(queues);
-        ordered.sort(Comparator.comparingLong((Queue queue) -> queue.summary.offlineSinceMillis())
-                .thenComparingLong(queue -> -queue.summary.queueBytes()));
+        ordered.sort(LONGEST_OFFLINE);
         List<Victim> victims = new ArrayList<>();
         for (int i = 0; i < Math.min(ordered.size(), VICTIMS_MAX) && excess > 0; i++) {
             Queue queue = ordered.get(i);

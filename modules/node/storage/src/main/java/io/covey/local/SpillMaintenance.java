@@ -26,6 +26,9 @@ final class SpillMaintenance {
     /** How long eviction may delay the other work. */
     private static final long EVICTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
+    /** A large fleet is searched for its largest queues about once a minute, and a small one in every round. */
+    private static final long LISTING_NANOS_PER_QUEUE = 1_000_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(SpillMaintenance.class);
 
     private final SpillHost host;
@@ -40,6 +43,7 @@ final class SpillMaintenance {
     /** The size of each replica's waiting messages, on disk and in memory, at its last review. */
     private final long[] backlogs;
 
+    private long nextListingNanos = System.nanoTime();
     private long knownBytesMax;
     private long knownArrivalNanos;
     private boolean degraded;
@@ -114,10 +118,12 @@ final class SpillMaintenance {
         updateAllowance(bytesMax, current && share.admit(partitions, begun));
         budget.sample(liveBytes(), System.nanoTime());
         boolean nearlyFull = budget.isNearlyFull(liveBytes());
-        List<DiskBudget.Queue> queues = nearlyFull || budget.isAboveTarget(countedBytes()) ? queues() : List.of();
-        if (nearlyFull) {
-            budget.warn(liveBytes(), queues);
+        if (nearlyFull && System.nanoTime() - nextListingNanos >= 0) {
+            List<DiskBudget.Queue> largest = queues(true);
+            budget.warn(liveBytes(), largest);
+            nextListingNanos = System.nanoTime() + LISTING_NANOS_PER_QUEUE * largest.size();
         }
+        List<DiskBudget.Queue> queues = nearlyFull || budget.isAboveTarget(countedBytes()) ? queues(false) : List.of();
         filledBySinks = budget.isAboveTarget(counted(queues).stream()
                 .filter(queue -> !queue.isEvictable())
                 .mapToLong(queue -> queue.summary().diskBytes())
@@ -222,25 +228,40 @@ final class SpillMaintenance {
         return sizes != null;
     }
 
-    private List<DiskBudget.Queue> queues() throws InterruptedException {
+    /** @param all false to read only the first slice of each bucket, which has all queues that cannot be evicted */
+    private List<DiskBudget.Queue> queues(boolean all) throws InterruptedException {
         List<DiskBudget.Queue> queues = new ArrayList<>();
-        for (int i = 0; i < partitions.size(); i++) {
-            int partition = i;
-            List<DiskBudget.Queue> found = on(
-                    partition,
-                    replica -> replica == null
-                            ? List.of()
-                            : replica.bucket().spilled().summaries().stream()
-                                    .map(summary -> new DiskBudget.Queue(partition, summary))
-                                    .toList());
-            queues.addAll(found == null ? List.of() : found);
+        for (int partition = 0; partition < partitions.size(); partition++) {
+            Integer slices = all
+                    ? on(
+                            partition,
+                            replica -> replica == null
+                                    ? 0
+                                    : replica.bucket().spilled().summarySlices())
+                    : Integer.valueOf(1);
+            List<DiskBudget.Queue> found = new ArrayList<>();
+            for (int slice = 0; slices != null && slice < slices; slice++) {
+                found.addAll(queues(partition, slice));
+            }
+            queues.addAll(DiskBudget.shortlist(found));
         }
         return queues;
     }
 
+    private List<DiskBudget.Queue> queues(int partition, int slice) throws InterruptedException {
+        List<DiskBudget.Queue> found = on(
+                partition,
+                replica -> replica == null
+                        ? List.of()
+                        : replica.bucket().spilled().summaries(slice).stream()
+                                .map(summary -> new DiskBudget.Queue(partition, summary))
+                                .toList());
+        return found == null ? List.of() : found;
+    }
+
     /** Returns whether a bucket has confirmed an eviction. */
     private boolean evict(long allowedBytes) throws InterruptedException {
-        List<DiskBudget.Victim> selected = budget.victims(chargedBytes(), allowedBytes, counted(queues()));
+        List<DiskBudget.Victim> selected = budget.victims(chargedBytes(), allowedBytes, counted(queues(true)));
         if (budget.bytesMax() != knownBytesMax) {
             return false; // the allowance is for another limit
         }

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,5 +180,19 @@ class DiskBudgetTest {
         assertThat(logBytes).isEqualTo(3_000);
         assertThat(new DiskLimit(0, new QueueVolume.Space(10_000, 2_000, 0, logBytes), 4_000).bytesMax())
                 .isEqualTo(5_000);
+    }
+
+    @Test
+    void aShortlistOfAFleetHasTheSameVictims() {
+        Random random = new Random(1);
+        List<DiskBudget.Queue> all = IntStream.range(0, 9_000)
+                .mapToObj(i -> queue((i % 3 == 0 ? "$tenants/acme/d" : "d") + i, random.nextLong(1L << 40), 1 + i % 2))
+                .toList();
+        List<DiskBudget.Queue> shortlist = DiskBudget.shortlist(all);
+
+        assertThat(shortlist.size()).isLessThan(all.size() / 2);
+        assertThat(budget.victims(13_500, Long.MAX_VALUE, shortlist))
+                .isNotEmpty()
+                .isEqualTo(budget.victims(13_500, Long.MAX_VALUE, all));
     }
 }

@@ -6,6 +6,7 @@ import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.slot.SlotSet;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -14,7 +15,6 @@ import io.covey.routing.FilterEntry;
 import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -30,8 +30,10 @@ public final class Audience {
     private final List<Route> routes;
     private final List<BroadcastLog> logs = new ArrayList<>(1);
 
-    /** The open spans, in an order that differs between replicas. */
+    /** The open spans of decoded sessions, in an order that differs between replicas. */
     private final List<Span> members = new ArrayList<>();
+
+    private final SlotSet dormantMembers = new SlotSet();
 
     long id;
 
@@ -92,12 +94,18 @@ public final class Audience {
 
     /** Returns the number of sessions that get the next message. */
     public int size() {
-        return members.size();
+        return members.size() + dormantMembers.size();
     }
 
-    /** Returns the members' queues, in an order that differs between replicas. */
+    /** Returns the members' queues for reading only, in an order that differs between replicas. */
     public Stream<DeliveryQueue> members() {
-        return members.stream().map(span -> span.reader().queue());
+        return Stream.concat(
+                members.stream().map(span -> span.reader().queue()),
+                dormantMembers.stream().mapToObj(audiences.dormantQueues()));
+    }
+
+    SlotSet dormantMembers() {
+        return dormantMembers;
     }
 
     void add(Span span) {
@@ -119,19 +127,23 @@ public final class Audience {
         bytesBound = Math.max(bytesBound, member.bytes() - audiences.appendedBytes());
     }
 
-    /** Returns the members whose limits do not allow these entries, by client id. Scans only if there may be any. */
-    public List<DeliveryQueue> fullMembers(int entries, long bytes, BucketLimits limits) {
+    /** Returns the sorted client ids of the members whose limits do not allow these entries. Scans only if needed. */
+    public List<String> fullMembers(int entries, long bytes, BucketLimits limits) {
         if (messagesBound + audiences.lastOrder() + entries <= limits.queueMessagesMax()
                 && bytesBound + audiences.appendedBytes() + bytes <= limits.queueBytesMax()) {
             return List.of();
         }
         messagesBound = Long.MIN_VALUE;
         bytesBound = Long.MIN_VALUE;
-        members().forEach(this::measure);
-        return members()
-                .filter(queue -> !queue.admitsAll(entries, bytes, limits))
-                .sorted(Comparator.comparing(DeliveryQueue::clientId))
-                .toList();
+        List<String> full = new ArrayList<>();
+        members().forEach(queue -> {
+            measure(queue);
+            if (!queue.admitsAll(entries, bytes, limits)) {
+                full.add(queue.clientId());
+            }
+        });
+        full.sort(null);
+        return full;
     }
 
     /** Returns an upper bound on the memory that appending an entry takes, without its message. */

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
 /** The {@link Audience}s of a bucket. It numbers their messages, by which each session merges its logs in order. */
 public final class Audiences {
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
+    private final IntFunction<DeliveryQueue> dormantQueues;
     private final Map<Long, Audience> all = new LinkedHashMap<>();
 
     /** The audiences that accept members. Those from before a {@code Redistribution} only keep their messages. */
@@ -39,13 +41,19 @@ public final class Audiences {
     private long appendedBytes;
     private long tickDueMillis = Message.NEVER;
 
-    public Audiences(MemoryAccount memoryAccount, SpillIndex spillIndex) {
+    /** @param dormantQueues returns a copy of the queue of the dormant session in a slot */
+    public Audiences(MemoryAccount memoryAccount, SpillIndex spillIndex, IntFunction<DeliveryQueue> dormantQueues) {
+        this.dormantQueues = dormantQueues;
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
     }
 
     MemoryAccount memoryAccount() {
         return memoryAccount;
+    }
+
+    IntFunction<DeliveryQueue> dormantQueues() {
+        return dormantQueues;
     }
 
     SpillIndex spillIndex() {
@@ -80,7 +88,7 @@ public final class Audiences {
             all.put(lastId, audience);
             current.put(key, audience);
         }
-        BroadcastReader.attach(this, queue).join(audience);
+        BroadcastReader.getOrCreate(this, queue).join(audience);
         return audience;
     }
 
@@ -104,7 +112,8 @@ public final class Audiences {
         return lastOrder;
     }
 
-    long appendedBytes() {
+    /** Returns the size of the broadcasts since this replica was created. */
+    public long appendedBytes() {
         return appendedBytes;
     }
 

@@ -8,9 +8,9 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.PendingBroadcasts;
+import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpilledRun;
-import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     /** Returns the reader of a queue, and creates it if necessary. The caller must add a span. */
-    static BroadcastReader attach(Audiences audiences, DeliveryQueue queue) {
+    static BroadcastReader getOrCreate(Audiences audiences, DeliveryQueue queue) {
         BroadcastReader reader = of(queue);
         if (reader == null) {
             reader = new BroadcastReader(audiences, queue);
@@ -149,6 +149,41 @@ public final class BroadcastReader implements PendingBroadcasts {
     public void reportDrops() {
         forEachRange(range -> range.span.advance(range.index, range.from()));
         releaseFinished();
+    }
+
+    /** Returns whether {@link #reportDrops} would change anything. */
+    public boolean hasUnreportedDrops() {
+        for (Span span = spans; span != null; span = span.next) {
+            if (span.hasUnreportedDrops() || (!span.isOpen() && span.size() == 0)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Replaces this reader in its audiences by the slot of its dormant session. Returns whether it needs a read. */
+    public boolean detach(int slot) {
+        for (Span span = spans; span != null; span = span.next) {
+            if (span.isOpen()) {
+                span.audience().remove(span);
+                span.audience().dormantMembers().add(slot);
+            }
+        }
+        return audiences.requests().detach(this, slot);
+    }
+
+    /** Reverts {@link #detach} for the decoded reader. */
+    public void attach(int slot, boolean requested) {
+        for (Span span = spans; span != null; span = span.next) {
+            if (span.isOpen()) {
+                span.audience().dormantMembers().remove(slot);
+                span.audience().add(span);
+            }
+        }
+        audiences.requests().attach(this, slot);
+        if (requested) {
+            requestRead();
+        }
     }
 
     private void forEachRange(Consumer<Range> action) {
@@ -312,6 +347,9 @@ public final class BroadcastReader implements PendingBroadcasts {
 
     @Override
     public long unreportedDrops(boolean expired) {
+        if (!hasUnreportedDrops()) {
+            return 0;
+        }
         long[] count = {0};
         forEachRange(range -> range.span.forEachUnreportedDrop(
                 range.index, drop -> count[0] += drop.isExpiry() == expired ? drop.count() : 0));
@@ -372,11 +410,15 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     /** Reads what {@link #write} wrote, after the rest of the queue. */
-    public static void read(Audiences audiences, DeliveryQueue queue, ByteReader in) {
-        while (in.bool()) {
-            BroadcastReader reader = attach(audiences, queue);
-            reader.add(Span.read(reader, in));
-            reader.measure();
+    public static void read(Audiences audiences, DeliveryQueue queue, QueueDecoder snapshot) {
+        while (snapshot.in().bool()) {
+            BroadcastReader reader = getOrCreate(audiences, queue);
+            Span span = Span.read(reader, snapshot.in());
+            reader.add(span);
+            if (!snapshot.isDormant()) {
+                span.restore();
+                reader.measure();
+            }
         }
     }
 }

@@ -74,6 +74,10 @@ public final class LogStorage {
         return slot == null ? null : slot.entry;
     }
 
+    public boolean hasMessagesInMemory() {
+        return !slots.isEmpty();
+    }
+
     void forEachInMemory(long from, long to, Consumer<QueuedMessage> action) {
         slots.subMap(from, to).values().forEach(slot -> action.accept(slot.entry));
     }

@@ -1,5 +1,6 @@
 package io.covey.bucket.broadcast;
 
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -14,6 +15,9 @@ public final class ReadRequests {
 
     /** The readers for which a read was planned, which may fail or get lost. */
     private final Set<BroadcastReader> planned = new LinkedHashSet<>();
+
+    /** The slots of the dormant sessions whose readers were {@link #forced}. */
+    private final BitSet forcedSlots = new BitSet();
 
     ReadRequests() {}
 
@@ -30,6 +34,24 @@ public final class ReadRequests {
         urgent.remove(reader);
         forced.remove(reader);
         planned.remove(reader);
+    }
+
+    /** Removes the reader of a session that becomes dormant, and returns whether it was to be checked. */
+    boolean detach(BroadcastReader reader, int slot) {
+        if (urgent.isEmpty() && planned.isEmpty()) {
+            return false;
+        }
+        boolean requested = urgent.contains(reader) || planned.contains(reader);
+        forcedSlots.set(slot, forced.contains(reader));
+        remove(reader);
+        return requested;
+    }
+
+    void attach(BroadcastReader reader, int slot) {
+        if (forcedSlots.get(slot)) {
+            forcedSlots.clear(slot);
+            force(reader);
+        }
     }
 
     public boolean isEmpty() {

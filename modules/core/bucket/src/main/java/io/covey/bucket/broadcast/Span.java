@@ -40,12 +40,12 @@ final class Span {
     private Span(BroadcastReader reader, Audience audience) {
         this.reader = reader;
         this.audience = audience;
-        audience.spans++;
     }
 
     /** Returns an open span that starts with the audience's next message. */
     static Span open(BroadcastReader reader, Audience audience) {
         Span span = new Span(reader, audience);
+        audience.spans++;
         span.starts = span.bookmarks(span.logs(), log -> log.use(log.end(), 1, 0));
         audience.add(span);
         return span;
@@ -113,6 +113,15 @@ final class Span {
             bytes += to(i).bytes - from(i).bytes;
         }
         return bytes;
+    }
+
+    boolean hasUnreportedDrops() {
+        for (int i = 0; i < logs(); i++) {
+            if (start(i).position != from(i).position) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void forEachUnreportedDrop(int index, Consumer<DropReport> action) {
@@ -196,8 +205,12 @@ final class Span {
     }
 
     void write(ByteWriter out) {
-        out.varLong(audience.id()).varInt(logs());
-        for (int i = 0; i < logs(); i++) {
+        int written = logs();
+        while (isOpen() && written > 0 && start(written - 1).position == 0) {
+            written--; // a new log must not change the bytes of a dormant session
+        }
+        out.varLong(audience.id()).varInt(written);
+        for (int i = 0; i < written; i++) {
             out.varLong(start(i).position);
         }
         out.bool(isOpen());
@@ -206,18 +219,29 @@ final class Span {
         }
     }
 
+    /** Reads a span without changing its audience or its logs. */
     static Span read(BroadcastReader reader, ByteReader in) {
         Span span = new Span(reader, reader.audiences().withId(in.varLong()));
         int logs = ListCodec.count(in);
-        span.starts = span.bookmarks(logs, log -> log.use(log.bookmarkAt(in.varLong()), 1, 0));
-        if (in.bool()) {
-            span.audience.add(span);
-        } else {
-            span.endAt(span.bookmarks(logs, log -> log.use(log.bookmarkAt(in.varLong()), 0, 1)));
-        }
-        for (int i = 0; i < logs; i++) {
-            span.log(i).countQueued(span.from(i), span.to(i), 1);
-        }
+        span.starts = span.bookmarks(logs, log -> log.bookmarkAt(in.varLong()));
+        span.ends = in.bool() ? null : span.bookmarks(logs, log -> log.bookmarkAt(in.varLong()));
         return span;
+    }
+
+    /** Adds a span from a snapshot to its audience, its bookmarks and the bucket's totals. */
+    void restore() {
+        audience.spans++;
+        if (ends == null) {
+            audience.add(this);
+        } else {
+            endAt(ends);
+        }
+        for (int i = 0; i < logs(); i++) {
+            log(i).use(start(i), 1, 0);
+            if (!isOpen()) {
+                log(i).use(to(i), 0, 1);
+            }
+            log(i).countQueued(from(i), to(i), 1);
+        }
     }
 }

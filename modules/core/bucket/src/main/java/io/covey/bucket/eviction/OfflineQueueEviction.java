@@ -12,11 +12,12 @@ import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.PendingBroadcasts;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillableQueue;
+import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.FairShare;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -102,8 +103,14 @@ public final class OfflineQueueEviction {
             long limit) {
         int all = 0;
         List<DurableState> catchingUp = connectedReaders();
-        for (SessionState session : offline) {
-            DurableState durable = Objects.requireNonNull(session.durable());
+        for (int i = 0; i < offline.size() && mayDrop(until, all); i++) {
+            DeliveryQueue peeked =
+                    Objects.requireNonNull(offline.get(i).durable()).queue();
+            if (!isEligible.test(peeked) || peeked.backlog().first() == null) {
+                continue;
+            }
+            DurableState durable =
+                    Objects.requireNonNull(sessions.store().wake(offline.get(i)).durable());
             long lost = 0;
             while (mayDrop(until, all) && isEligible.test(durable.queue())) {
                 long evicted = evictOldest(durable.queue(), catchingUp, cause, limit);
@@ -162,16 +169,18 @@ public final class OfflineQueueEviction {
     }
 
     private List<DurableState> connectedReaders() {
-        List<DurableState> readers = new ArrayList<>();
-        for (SessionState session : sessions.sessions()) {
-            DurableState durable = session.durable();
-            if (session.owner() != null
-                    && durable != null
-                    && durable.queue().backlog().hasBroadcasts()) {
-                readers.add(durable);
-            }
+        if (!hasBroadcastsInMemory()) {
+            return List.of();
         }
-        return readers;
+        return sessions.store().connected(session -> session.durable() != null).stream()
+                .map(session -> Objects.requireNonNull(session.durable()))
+                .filter(durable -> durable.queue().backlog().hasBroadcasts())
+                .toList();
+    }
+
+    private boolean hasBroadcastsInMemory() {
+        return sessions.audiences().logs().stream()
+                .anyMatch(log -> log.storage().hasMessagesInMemory());
     }
 
     private boolean mayDrop(long until, int dropped) {
@@ -179,18 +188,21 @@ public final class OfflineQueueEviction {
     }
 
     private List<SessionState> offlineSessions() {
-        List<SessionState> offlineSessions = new ArrayList<>();
-        for (SessionState session : sessions.sessions()) {
-            DurableState durable = session.durable();
-            if (session.owner() == null
-                    && !session.isSinkQueue()
-                    && !memoryAccount.protectsDeadLetters(session.kind())
-                    && durable != null
-                    && durable.queue().backlog().first() != null) {
-                offlineSessions.add(session);
-            }
-        }
-        offlineSessions.sort(LONGEST_OFFLINE);
-        return offlineSessions;
+        SessionStore store = sessions.store();
+        boolean logged = hasBroadcastsInMemory();
+        return store.scan(slot -> store.mayHave(DormantIndex.Trait.IN_MEMORY, slot)
+                        || (logged && store.mayHave(DormantIndex.Trait.BROADCASTS, slot)))
+                .filter(this::isEvictable)
+                .sorted(LONGEST_OFFLINE)
+                .toList();
+    }
+
+    private boolean isEvictable(SessionState session) {
+        DurableState durable = session.durable();
+        return session.owner() == null
+                && !session.isSinkQueue()
+                && !memoryAccount.protectsDeadLetters(session.kind())
+                && durable != null
+                && durable.queue().backlog().first() != null;
     }
 }

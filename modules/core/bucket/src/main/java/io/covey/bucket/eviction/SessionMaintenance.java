@@ -10,8 +10,10 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -39,14 +41,13 @@ public final class SessionMaintenance {
         return new Result.MessagesDropped(eviction.free(evict.bytes()));
     }
 
-    /** Returns the sessions that an operator has selected. Scans every session if the selection is a pattern. */
-    public List<SessionState> selected(SessionSelection selection, long nowMillis) {
+    /** Peeks at the sessions that an operator has selected. Scans every session if the selection is a pattern. */
+    public Stream<SessionState> selected(SessionSelection selection, long nowMillis) {
+        SessionStore store = sessions.store();
         Stream<SessionState> candidates = selection.pattern()
-                ? sessions.sessions().stream()
-                : Stream.ofNullable(sessions.find(selection.clientIds()));
-        return candidates
-                .filter(session -> isSelected(selection, session, nowMillis))
-                .toList();
+                ? store.scan(slot -> selection.matchesClientId(store.clientIdAt(slot)))
+                : Stream.ofNullable(store.peek(selection.clientIds()));
+        return candidates.filter(session -> isSelected(selection, session, nowMillis));
     }
 
     /** Returns whether an operator's selection includes a session. */
@@ -59,7 +60,8 @@ public final class SessionMaintenance {
     public Result enforceLimits(MaintenanceCommand.EnforceLimits enforce) {
         long expirySecondsMax = enforce.expirySecondsMax();
         int all = 0;
-        for (SessionState session : List.copyOf(sessions.sessions())) {
+        for (int slot : exceeding(memoryAccount.limits(), expirySecondsMax)) {
+            SessionState session = sessions.store().wake(slot);
             DurableState durable = session.durable();
             if (exceedsExpiry(session, expirySecondsMax)) {
                 session.expireAfter(expirySecondsMax);
@@ -88,24 +90,37 @@ public final class SessionMaintenance {
 
     /** Returns whether {@link MaintenanceCommand.EnforceLimits} would change anything. */
     public boolean exceedsLimits(BucketLimits limits, long expirySecondsMax) {
-        for (SessionState session : sessions.sessions()) {
-            DurableState durable = session.durable();
-            if (exceedsExpiry(session, expirySecondsMax)
-                    || durable != null && durable.queue().exceedsLimits(limits)) {
-                return true;
-            }
+        return exceeding(limits, expirySecondsMax).length > 0;
+    }
+
+    /** Returns the slots of the sessions that exceed the limits, oldest first. Decodes dormant ones only if some may. */
+    private int[] exceeding(BucketLimits limits, long expirySecondsMax) {
+        SessionStore store = sessions.store();
+        boolean all = store.dormant().mayExceed(limits, expirySecondsMax);
+        if (all) {
+            store.dormant().resetBounds();
         }
-        return false;
+        IntStream.Builder found = IntStream.builder();
+        store.byAge().after(0).filter(slot -> all || !store.isDormant(slot)).forEach(slot -> {
+            SessionState session = store.peek(slot);
+            DurableState durable = session.durable();
+            if (durable != null && store.isDormant(slot)) {
+                store.dormant().measure(durable);
+            }
+            if (exceedsExpiry(session, expirySecondsMax)
+                    || (durable != null && durable.queue().exceedsLimits(limits))) {
+                found.add(slot);
+            }
+        });
+        return found.build().toArray();
     }
 
     public Result delete(MaintenanceCommand.DeleteSessions delete, long nowMillis) {
-        int ended = 0;
-        for (SessionState session : selected(delete.selection(), nowMillis)) {
-            if (session.owner() == null && ended < DELETIONS_MAX) {
-                sessions.deleteOffline(session, nowMillis);
-                ended++;
-            }
-        }
-        return new Result.SessionsDeleted(ended, ended == DELETIONS_MAX);
+        List<SessionState> offline = selected(delete.selection(), nowMillis)
+                .filter(session -> session.owner() == null)
+                .limit(DELETIONS_MAX)
+                .toList();
+        offline.forEach(session -> sessions.deleteOffline(sessions.store().wake(session), nowMillis));
+        return new Result.SessionsDeleted(offline.size(), offline.size() == DELETIONS_MAX);
     }
 }

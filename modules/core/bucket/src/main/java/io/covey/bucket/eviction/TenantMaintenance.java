@@ -16,14 +16,18 @@ import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.retained.RetainedStore;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Reports, trims and deletes the data of tenants. A command may scan every session, but changes a bounded amount. */
 public final class TenantMaintenance {
@@ -59,10 +63,17 @@ public final class TenantMaintenance {
     }
 
     public Result trim(MaintenanceCommand.TrimTenant trim, long nowMillis) {
-        List<Trimmable> queues = queuesOf(trim);
-        long keptBytes = FairShare.of(queues.stream().mapToLong(each -> each.bytes.getAsLong()), trim.keptBytes());
+        List<DurableState> own = sessionsOf(trim.tenant());
+        List<Trimmable> shared = groupsOf(trim);
+        long keptBytes = FairShare.of(
+                LongStream.concat(
+                        own.stream().mapToLong(each -> each.queue().bytes()),
+                        shared.stream().mapToLong(each -> each.bytes.getAsLong())),
+                trim.keptBytes());
+        Stream<Trimmable> above =
+                own.stream().filter(each -> each.queue().bytes() > keptBytes).map(each -> wake(each, trim.quota()));
         int all = 0;
-        for (Trimmable each : queues) {
+        for (Trimmable each : Stream.concat(above, shared.stream()).toList()) {
             int dropped = 0;
             while (each.bytes.getAsLong() > keptBytes
                     && all + dropped < SessionMaintenance.ENTRIES_MAX
@@ -88,21 +99,29 @@ public final class TenantMaintenance {
         return new Result.MessagesDropped(all);
     }
 
-    private List<Trimmable> queuesOf(MaintenanceCommand.TrimTenant trim) {
+    /** Peeks at a tenant's sessions that have messages. */
+    private List<DurableState> sessionsOf(String tenant) {
+        SessionStore store = sessions.store();
+        return store.scan(slot -> Namespace.tenantOf(store.clientIdAt(slot)).equals(tenant))
+                .flatMap(session -> Stream.ofNullable(session.durable()))
+                .filter(durable -> durable.queue().bytes() > 0)
+                .toList();
+    }
+
+    private Trimmable wake(DurableState peeked, long quota) {
+        DurableState durable =
+                Objects.requireNonNull(sessions.store().wake(peeked.session()).durable());
+        return new Trimmable(
+                durable.queue(),
+                durable.queue()::bytes,
+                () -> durable.queue().dropOldestWaiting(DropReport.Cause.TENANT_QUOTA, quota),
+                durable::filters);
+    }
+
+    private List<Trimmable> groupsOf(MaintenanceCommand.TrimTenant trim) {
         DropReport.Cause cause = DropReport.Cause.TENANT_QUOTA;
         List<Trimmable> queues = new ArrayList<>();
-        for (SessionState session : sessions.sessions()) {
-            DurableState durable = session.durable();
-            if (durable != null
-                    && durable.queue().bytes() > 0
-                    && durable.queue().tenant().equals(trim.tenant())) {
-                queues.add(new Trimmable(
-                        durable.queue(),
-                        durable.queue()::bytes,
-                        () -> durable.queue().dropOldestWaiting(cause, trim.quota()),
-                        durable::filters));
-            }
-        }
+
         for (GroupBacklog group : groups.backlogs()) {
             if (group.tenant().equals(trim.tenant())) {
                 queues.add(new Trimmable(
@@ -119,11 +138,12 @@ public final class TenantMaintenance {
     public Result delete(MaintenanceCommand.DeleteTenant delete, long nowMillis) {
         Namespace tenant = Namespace.of(delete.tenant());
         int max = SessionMaintenance.DELETIONS_MAX;
-        List<SessionState> offline = sessions.sessions().stream()
+        SessionStore store = sessions.store();
+        List<SessionState> offline = store.scan(slot -> !store.isDormant(slot) || tenant.owns(store.clientIdAt(slot)))
                 .filter(session -> session.owner() == null && owns(tenant, session))
                 .limit(max)
                 .toList();
-        offline.forEach(session -> sessions.deleteWithoutWill(session, nowMillis));
+        offline.forEach(session -> sessions.deleteWithoutWill(store.wake(session), nowMillis));
         int deleted = offline.size() + groups.declarations().undeclareAll(tenant) + delayed.deleteOf(tenant, max);
         for (String prefix : tenant.prefixes()) {
             deleted += retained.deleteBelow(prefix, max);

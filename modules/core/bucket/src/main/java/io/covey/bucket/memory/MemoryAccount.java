@@ -28,6 +28,9 @@ public final class MemoryAccount {
     /** Eviction frees at least 1/32 of the bucket, so that the next messages do not each trigger another scan. */
     private static final int FREED_PIECES = 32;
 
+    /** Spares a small bucket all encoding, and a large one that of its busy offline sessions. */
+    private static final int DECODED_MAX = 128;
+
     private final DropRecorder drops = new DropRecorder();
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
@@ -40,6 +43,7 @@ public final class MemoryAccount {
     private int format = FormatVersion.NEWEST;
     private long bytes;
     private long spillableBytes;
+    private int decodedMax = DECODED_MAX;
     private long spilledQueues;
     private long spilledRuns;
     private long queuedMessages;
@@ -100,6 +104,15 @@ public final class MemoryAccount {
     /** Returns the observer for message tracing, or null. */
     public @Nullable QueueObserver observer() {
         return observer;
+    }
+
+    /** Returns how many retained messages, and how many offline sessions plus subscriptions, stay decoded here. */
+    public int decodedMax() {
+        return decodedMax;
+    }
+
+    public void setDecodedMax(int items) {
+        decodedMax = items;
     }
 
     public DropRecorder drops() {

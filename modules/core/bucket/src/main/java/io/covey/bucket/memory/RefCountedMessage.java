@@ -23,6 +23,14 @@ public final class RefCountedMessage {
         this.sizeBytes = message.sizeBytes();
     }
 
+    /** Returns the message of one waiting entry that the memory account already includes. */
+    public static RefCountedMessage accounted(Message message) {
+        RefCountedMessage held = new RefCountedMessage(message);
+        held.references = 1;
+        held.waiting = 1;
+        return held;
+    }
+
     public Message message() {
         return message;
     }

@@ -90,6 +90,9 @@ public final class FormatVersion {
     /** A Tick publishes due wills before it expires other sessions and messages. */
     public static final int WILLS_FIRST = 13;
 
+    /** An offline session's part of a snapshot is self-contained, so replicas keep it encoded and count less for it. */
+    public static final int DORMANT_SESSIONS = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

@@ -35,9 +35,6 @@ final class Broadcast {
     /** The most sessions that join audiences during one publish. A sweep finds the others. */
     private static final int JOINS_MAX = 1_024;
 
-    private static final Comparator<DurableState> BY_INCARNATION =
-            Comparator.comparingLong(durable -> durable.session().incarnation());
-
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final SessionTable sessions;
@@ -94,7 +91,7 @@ final class Broadcast {
                     .filter(clientId -> former.sessionHas(append.origin(), clientId))
                     .sorted()
                     .toList()
-                    .forEach(this::exclude);
+                    .forEach(clientId -> exclude(member(clientId)));
         }
         targets.values().removeIf(List::isEmpty);
         if (!held.message().isExpired(nowMillis)) {
@@ -128,16 +125,19 @@ final class Broadcast {
     private List<DurableState> offlineSessions(Predicate<DurableState> wanted) {
         return index.offline().isEmpty()
                 ? List.of()
-                : index.offline().stream().filter(wanted).sorted(BY_INCARNATION).toList();
+                : index.offline().stream()
+                        .filter(wanted)
+                        .sorted(SubscriptionIndex.BY_INCARNATION)
+                        .toList();
     }
 
     private boolean isMember(DurableState session) {
         return AudienceMembership.of(session).stream().anyMatch(targets::containsKey);
     }
 
-    private void exclude(String clientId) {
-        exclude(Objects.requireNonNull(
-                Objects.requireNonNull(sessions.find(clientId)).durable()));
+    private DurableState member(String clientId) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(sessions.find(clientId)).durable());
     }
 
     private void exclude(DurableState session) {
@@ -148,11 +148,13 @@ final class Broadcast {
     private void checkLimits(Audience audience, List<QueuedMessage> entries) {
         BucketLimits limits = memoryAccount.limits();
         long bytes = entries.stream().mapToLong(QueuedMessage::queueBytes).sum();
-        for (DeliveryQueue full : audience.fullMembers(entries.size(), bytes, limits)) {
+        for (String clientId : audience.fullMembers(entries.size(), bytes, limits)) {
+            DurableState member = member(clientId);
+            DeliveryQueue full = member.queue();
             if (entries.size() == 1 && full.mayDropOldestFor(bytes, limits)) {
                 overflowing.put(full, bytes);
             } else {
-                exclude(full.clientId());
+                exclude(member);
             }
         }
     }

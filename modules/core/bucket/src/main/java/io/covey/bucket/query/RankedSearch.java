@@ -24,7 +24,6 @@ import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -123,7 +122,7 @@ public final class RankedSearch {
     public Result find(MaintenanceCommand.FindSubscriptions search) {
         Ranking<Result.MatchingSubscription> found = Ranking.unsorted(search.max());
         int skipped = index.sample(search.topic(), search.max(), (clientId, subscription) -> {
-            SessionState session = Objects.requireNonNull(sessions.find(clientId));
+            SessionState session = Objects.requireNonNull(sessions.store().peek(clientId));
             found.add(new Result.MatchingSubscription(
                     session.clientId(),
                     session.owner() != null,
@@ -145,13 +144,13 @@ public final class RankedSearch {
         return new Result.SubscriptionList(found.total() + skipped, found.first());
     }
 
-    private Collection<SessionState> candidates(SessionFilter filter) {
+    private Iterable<SessionState> candidates(SessionFilter filter) {
         if (filter.only().isEmpty()) {
-            return sessions.sessions();
+            return () -> sessions.store().scan().iterator();
         }
         List<SessionState> named = new ArrayList<>();
         for (String clientId : filter.only()) {
-            SessionState session = sessions.find(clientId);
+            SessionState session = sessions.store().peek(clientId);
             if (session != null) {
                 named.add(session);
             }
@@ -184,7 +183,7 @@ public final class RankedSearch {
 
     private Ranking<?> subscriptions(RankedQuery.Subscriptions query, int max) {
         Ranking<Result.MatchingSubscription> found = new Ranking<>(query.order(), max);
-        sessions.sessions().forEach(session -> addSubscriptions(query, session, found));
+        sessions.store().scan().forEach(session -> addSubscriptions(query, session, found));
         return found;
     }
 

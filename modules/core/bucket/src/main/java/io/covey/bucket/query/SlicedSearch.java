@@ -113,7 +113,7 @@ public final class SlicedSearch {
         if (!filter.clientIds().equals("*") || filter.queued() || filter.dropped() || filter.offlineMillisMin() > 0) {
             return OptionalInt.empty();
         }
-        int all = sessions.sessions().size() - sessions.selfTests();
+        int all = sessions.size() - sessions.selfTests();
         int connected = sessions.connections().clients() - sessions.selfTests();
         for (SessionState session : sessions.reserved()) { // a client may have had such an id before it was reserved
             all -= session.isSinkQueue() ? 1 : 0;

@@ -287,7 +287,7 @@ public final class Backlog {
 
     /** Writes the entries to disk, and releases their memory. */
     public void spill(QueueName name, Outgoing outgoing, ChunkWriter writer, int chunkBytes) {
-        SpilledQueue queue = spilled == null ? new SpilledQueue(name, memoryAccount, spillIndex) : spilled;
+        SpilledQueue queue = spilled == null ? new SpilledQueue(name, memoryAccount, spillIndex).open() : spilled;
         spilled = queue;
         if (!outgoing.fromHead.isEmpty()) {
             queue.frontOrder = outgoing.fromHead.get(0).order();
@@ -356,7 +356,7 @@ public final class Backlog {
      * @return the size of the entries on disk, for the queue's limit
      */
     public long read(QueueName name, QueueDecoder snapshot, Consumer<QueuedMessage> charge) {
-        Consumer<QueuedMessage> add = charge.andThen(this::addLast);
+        Consumer<QueuedMessage> add = charge.andThen(snapshot.isDormant() ? this::addAccounted : this::addLast);
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
             add.accept(Objects.requireNonNull(snapshot.entry()));
         }
@@ -371,8 +371,15 @@ public final class Backlog {
         if (name.group()) {
             requestRead();
         }
-        memoryAccount.countQueued(Namespace.tenantOf(name.name()), queue.messages(), queue.queueBytes());
+        if (!snapshot.isDormant()) {
+            memoryAccount.countQueued(Namespace.tenantOf(name.name()), queue.messages(), queue.queueBytes());
+        }
         return queue.queueBytes();
+    }
+
+    private void addAccounted(QueuedMessage entry) {
+        (spilled == null ? head : spilled.growingTail()).addLast(entry);
+        headBytes += spilled == null ? entry.queueBytes() : 0;
     }
 
     private void addTo(EntryRing ring, QueuedMessage entry) {

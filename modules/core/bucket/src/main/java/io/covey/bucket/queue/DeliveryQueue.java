@@ -596,7 +596,10 @@ public final class DeliveryQueue implements SpillableQueue {
         droppedByExpiry = snapshot.in().varLong();
         dispatched.readEntries(snapshot);
         dispatched.forEachMessage((entry, sequence) -> charge(entry));
-        long bytesOnDisk = waiting.read(new QueueName(clientId, false), snapshot, this::charge);
+        long bytesOnDisk = waiting.read(
+                new QueueName(clientId, false),
+                snapshot,
+                snapshot.isDormant() ? entry -> bytes += entry.queueBytes() : this::charge);
         bytes += bytesOnDisk;
     }
 

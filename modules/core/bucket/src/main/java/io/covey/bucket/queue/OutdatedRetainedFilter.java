@@ -55,6 +55,10 @@ public final class OutdatedRetainedFilter {
         }
     }
 
+    boolean isEmpty() {
+        return topics.isEmpty();
+    }
+
     void clear() {
         topics.keySet().forEach(topic -> memoryAccount.add(-bytesOf(topic)));
         topics.clear();

@@ -16,7 +16,8 @@ public final class QueueDecoder {
     private final ByteReader in;
     private final int format;
     private final Function<Message, RefCountedMessage> holder;
-    private final List<RefCountedMessage> messages = new ArrayList<>();
+    private List<RefCountedMessage> messages = new ArrayList<>();
+    private boolean dormant;
 
     /** The Shared Subscriptions of the session being read, which its queue entries reference by index. */
     private List<SharedSubscriptionState> shares = List.of();
@@ -26,6 +27,20 @@ public final class QueueDecoder {
         this.in = in;
         this.format = format;
         this.holder = holder;
+    }
+
+    /** Returns a decoder for the output of {@link QueueEncoder#forDormant}. */
+    public static QueueDecoder forDormant(byte[] bytes, List<RefCountedMessage> referenced) {
+        QueueDecoder decoder =
+                new QueueDecoder(new ByteReader(bytes), FormatVersion.DORMANT_SESSIONS, RefCountedMessage::accounted);
+        decoder.messages = referenced;
+        decoder.dormant = true;
+        return decoder;
+    }
+
+    /** Returns whether the bucket already counts what is read. Readers must then change no index and no total. */
+    public boolean isDormant() {
+        return dormant;
     }
 
     public void setShares(List<SharedSubscriptionState> ofSession) {
@@ -55,12 +70,8 @@ public final class QueueDecoder {
         long order = format >= FormatVersion.BROADCAST_LOGS ? in.varLong() : 0;
         SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
         int[] ids = ListCodec.readInts(in);
-        int index = in.varInt();
-        if (index == messages.size()) {
-            messages.add(holder.apply(Message.read(in)));
-        }
-        QueuedMessage entry =
-                new QueuedMessage(messages.get(index), QoS.of(flags >>> 1 & 3), (flags & 8) != 0, ids, share);
+        RefCountedMessage held = (flags & 1) == 0 ? holder.apply(Message.read(in)) : readIndexed();
+        QueuedMessage entry = new QueuedMessage(held, QoS.of(flags >>> 1 & 3), (flags & 8) != 0, ids, share);
         if ((flags & 16) != 0) {
             entry.markReceived();
         }
@@ -71,5 +82,14 @@ public final class QueueDecoder {
             entry.markPlaceholder();
         }
         return entry;
+    }
+
+    private RefCountedMessage readIndexed() {
+        int index = in.varInt();
+        if (index == messages.size()) {
+            messages.add(holder.apply(Message.read(in)));
+            messages.get(index).indexInSnapshot(QueueEncoder.READ_PASS, index);
+        }
+        return messages.get(index);
     }
 }

@@ -4,6 +4,8 @@ import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.QoS;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +13,19 @@ import org.jspecify.annotations.Nullable;
  * reference it by index.
  */
 public final class QueueEncoder {
+    /** The pass with which a decoder marks the messages that later entries of its snapshot may reference. */
+    static final long READ_PASS = 0;
+
+    /** A larger message stays an object, because a dormant session is copied whenever it changes. */
+    private static final int INLINE_BYTES_MAX = 1 << 10;
+
     private final ByteWriter out;
     private final long pass;
     private final long timeMillis;
     private final int format;
     private int messages;
+    /** Collects the messages that stay outside the bytes of a dormant session. Null for a snapshot. */
+    private @Nullable List<RefCountedMessage> referenced;
 
     /** @param pass a new number, by which a {@link RefCountedMessage} detects that this snapshot already contains it */
     public QueueEncoder(ByteWriter out, long pass, long timeMillis, int format) {
@@ -23,6 +33,13 @@ public final class QueueEncoder {
         this.timeMillis = timeMillis;
         this.out = out;
         this.pass = pass;
+    }
+
+    /** Returns an encoder for one dormant session, which adds shared and large messages to a list. */
+    public static QueueEncoder forDormant(ByteWriter out, long timeMillis, List<RefCountedMessage> referenced) {
+        QueueEncoder encoder = new QueueEncoder(out, READ_PASS, timeMillis, FormatVersion.DORMANT_SESSIONS);
+        encoder.referenced = referenced;
+        return encoder;
     }
 
     public ByteWriter out() {
@@ -47,7 +64,8 @@ public final class QueueEncoder {
         }
         SharedSubscriptionState share = entry.share();
         boolean withPacketId = entry.parkedPacketId() != 0 || entry.isPlaceholder();
-        out.u8(1
+        boolean inline = isInline(entry);
+        out.u8((inline ? 0 : 1)
                 | entry.qos().value() << 1
                 | (entry.retain() ? 8 : 0)
                 | (entry.received() ? 16 : 0)
@@ -64,7 +82,27 @@ public final class QueueEncoder {
             out.varInt(share.snapshotIndex());
         }
         ListCodec.writeInts(entry.subscriptionIds(), out);
+        if (inline) {
+            entry.held().message().write(out);
+        } else if (referenced != null) {
+            out.varInt(referenced.size());
+            referenced.add(entry.held());
+        } else {
+            writeIndexed(entry.held());
+        }
+    }
+
+    /** Returns whether no other entry can reference the message. At QoS 0, the flags could be those of a null entry. */
+    private boolean isInline(QueuedMessage entry) {
         RefCountedMessage held = entry.held();
+        return format >= FormatVersion.DORMANT_SESSIONS
+                && entry.qos() != QoS.AT_MOST_ONCE
+                && held.references() == 1
+                && held.sizeBytes() <= INLINE_BYTES_MAX
+                && (referenced == null || held.snapshotIndex(READ_PASS) < 0);
+    }
+
+    private void writeIndexed(RefCountedMessage held) {
         int index = held.snapshotIndex(pass);
         if (index >= 0) {
             out.varInt(index);

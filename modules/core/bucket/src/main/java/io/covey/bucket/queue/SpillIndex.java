@@ -6,8 +6,10 @@ import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunSize;
 import io.covey.protocol.ByteReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Tracks a bucket's queues with messages on disk. It is derived from the queues, and is not replicated. */
@@ -24,6 +26,9 @@ public final class SpillIndex {
 
     /** Queues that had a consumer when they were last checked. */
     private final Set<SpilledQueue> consumed = new LinkedHashSet<>();
+
+    /** The requested evictions of dormant sessions, by slot. */
+    private final Map<Integer, SpilledQueue.Eviction> evictions = new HashMap<>();
 
     private final RecentLoads recent = new RecentLoads();
     private long messages;
@@ -44,6 +49,26 @@ public final class SpillIndex {
         urgent.remove(queue);
         expiring.remove(queue);
         consumed.remove(queue);
+    }
+
+    /** Removes the queue of a session that becomes dormant. Its runs still count. Returns whether it needs a read. */
+    public boolean detach(SpilledQueue queue, int slot) {
+        boolean requested = urgent.contains(queue) || expiring.contains(queue);
+        if (queue.eviction != null) {
+            evictions.put(slot, queue.eviction);
+        }
+        remove(queue);
+        return requested;
+    }
+
+    /** Reverts {@link #detach} for the decoded queue. */
+    public void attach(SpilledQueue queue, int slot, boolean requested) {
+        add(queue);
+        queue.eviction = evictions.remove(slot);
+        if (requested) {
+            urgent.add(queue);
+            expiring.add(queue);
+        }
     }
 
     /** Writes entries to the end of a run. */
@@ -79,7 +104,7 @@ public final class SpillIndex {
         changes += addedMessages < 0 ? 1 : 0;
     }
 
-    /** Returns the queues in no particular order. */
+    /** Returns the queues in no particular order, without those of dormant sessions. */
     public List<SpilledQueue> all() {
         return all;
     }

@@ -6,6 +6,7 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,16 +37,34 @@ public final class SpilledQueue {
     int indexPosition;
 
     /** A request to the planner. It is not replicated state, because only the resulting load changes the queue. */
-    private @Nullable Eviction eviction;
+    @Nullable
+    Eviction eviction;
 
-    private record Eviction(QueueRead.Excess excess, long untilMillis) {}
+    record Eviction(QueueRead.Excess excess, long untilMillis) {}
 
     SpilledQueue(QueueName name, MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.name = name;
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
+    }
+
+    /** Adds this queue to the bucket's totals and index, and returns it. */
+    SpilledQueue open() {
         memoryAccount.countSpilled(1, 0);
         spillIndex.add(this);
+        return this;
+    }
+
+    /** Returns whether a queued retained message still has to be compared with the messages on disk. */
+    public boolean watchesRetained() {
+        return retained != null && !retained.isEmpty();
+    }
+
+    /** Returns whether the runs may have to be read without a consumer, to expire or to merge them. */
+    public boolean needsReviews() {
+        return runs.size() > 1
+                || runs.get(0).front().expiresAtMillis() != Message.NEVER
+                || runs.get(0).rewriteDueMillis() != Message.NEVER;
     }
 
     public QueueName name() {
@@ -184,7 +203,12 @@ public final class SpilledQueue {
 
     /** Reads what {@link #write} wrote, and returns the entries of the tail for the caller to add. */
     List<QueuedMessage> read(QueueDecoder snapshot) {
-        setRuns(ListCodec.read(snapshot.in(), spillIndex::readRun));
+        if (snapshot.isDormant()) {
+            runs = List.copyOf(ListCodec.read(snapshot.in(), SpilledRun::read));
+        } else {
+            open();
+            setRuns(ListCodec.read(snapshot.in(), spillIndex::readRun));
+        }
         runs.forEach(run -> messages += run.messages());
         frontOrder = snapshot.format() >= FormatVersion.BROADCAST_LOGS
                 ? snapshot.in().varLong()

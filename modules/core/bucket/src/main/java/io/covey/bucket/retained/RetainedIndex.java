@@ -1,203 +1,208 @@
 package io.covey.bucket.retained;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
+import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.RetainedKind;
+import io.covey.bucket.slot.HashedSlots;
+import io.covey.bucket.slot.KeyHash;
+import io.covey.bucket.slot.SlotTable;
+import io.covey.bucket.slot.SortedSlots;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted index of retained messages in {@link TopicOrder}. It is split into blocks of bounded size, so an insert
- * shifts only part of one block.
+ * Holds retained messages, and finds them by topic, in {@link TopicOrder}, and by expiry time. Most are kept as their
+ * bytes in a snapshot, and decoded for each read (ADR 0034).
  */
 final class RetainedIndex {
-    /**
-     * The size at which a block is split. Larger blocks make inserts slower; smaller ones make the block list longer.
-     */
-    static final int BLOCK_VALUES_MAX = 128;
+    /** A larger message stays decoded, so that its readers share the payload. */
+    private static final int ENCODED_BYTES_MAX = 1 << 10;
+    /** How much less an encoded message takes than {@link RetainedValue#bytes}. */
+    private static final int SAVED_BYTES = 160;
 
-    private final List<Block> blocks = new ArrayList<>();
+    private final MemoryAccount memoryAccount;
+    /** Has a {@link RetainedValue} or its bytes for each topic. */
+    private final SlotTable slots = new SlotTable((left, right) -> topicAt(left).compareTo(topicAt(right)));
 
-    /** A sorted, non-empty run of values. */
-    private static final class Block {
-        private @Nullable RetainedValue[] values = new @Nullable RetainedValue[4];
-        private int size;
-
-        @SuppressWarnings("NullAway") // slots below size are never null
-        RetainedValue get(int index) {
-            return values[index];
-        }
-
-        void insert(int index, RetainedValue value) {
-            if (size == values.length) {
-                values = Arrays.copyOf(values, Math.min(BLOCK_VALUES_MAX, 2 * size));
-            }
-            System.arraycopy(values, index, values, index + 1, size - index);
-            values[index] = value;
-            size++;
-        }
-
-        void remove(int index) {
-            size--;
-            System.arraycopy(values, index + 1, values, index, size - index);
-            values[size] = null;
-        }
-
-        /** Moves the upper half into a new block. */
-        Block split() {
-            Block upper = new Block();
-            int kept = size / 2;
-            upper.size = size - kept;
-            upper.values = Arrays.copyOf(Arrays.copyOfRange(values, kept, size), BLOCK_VALUES_MAX);
-            Arrays.fill(values, kept, size, null);
-            size = kept;
-            return upper;
-        }
-    }
+    private final KeyHash keyHash = KeyHash.current();
+    private final HashedSlots byTopic = new HashedSlots();
+    private final SortedSlots sorted = new SortedSlots();
+    private final ByteWriter buffer = new ByteWriter(0);
+    private int encoded;
 
     /**
      * The state of a binary search for a topic. Every topic between the two bounds shares the prefix that both bounds
      * have in common with the target, so comparisons skip that prefix.
      */
-    private static final class BinarySearch {
+    private final class BinarySearch implements IntPredicate {
         private final String topic;
+        private final boolean inclusive;
         private int sharedWithLower;
         private int sharedWithUpper;
 
-        BinarySearch(String topic) {
+        BinarySearch(String topic, boolean inclusive) {
             this.topic = topic;
+            this.inclusive = inclusive;
         }
 
-        /**
-         * Returns whether the value's topic sorts after the target, and makes it the new upper or lower bound
-         * accordingly.
-         */
-        boolean isAfter(RetainedValue value) {
-            String other = value.topic();
+        /** Returns whether the slot's topic sorts after the target, and makes it the new upper or lower bound. */
+        @Override
+        public boolean test(int slot) {
+            String other = topicAt(slot);
             int shared = TopicOrder.mismatch(other, topic, Math.min(sharedWithLower, sharedWithUpper));
-            boolean behind = TopicOrder.compareFrom(other, topic, shared) > 0;
-            if (behind) {
+            boolean after = TopicOrder.compareFrom(other, topic, shared) >= (inclusive ? 0 : 1);
+            if (after) {
                 sharedWithUpper = shared;
             } else {
                 sharedWithLower = shared;
             }
-            return behind;
+            return after;
         }
     }
 
-    /** A position in the index, valid until the index is modified. */
+    /** A position in the index, valid until the index is modified. It must seek before it is used. */
     final class Cursor {
-        private int block;
-        private int index;
+        private SortedSlots.@Nullable Cursor position;
 
         /** Moves to the first value after the given topic. */
         void seekAfter(String topic) {
-            BinarySearch search = new BinarySearch(topic);
-            int low = 0;
-            int high = blocks.size();
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (search.isAfter(blocks.get(middle).get(0))) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            block = Math.max(0, low - 1);
-            index = low == 0 ? 0 : indexAfter(blocks.get(block), search);
-        }
-
-        private static int indexAfter(Block within, BinarySearch search) {
-            int low = 1;
-            int high = within.size;
-            while (low < high) {
-                int middle = (low + high) >>> 1;
-                if (search.isAfter(within.get(middle))) {
-                    high = middle;
-                } else {
-                    low = middle + 1;
-                }
-            }
-            return low;
+            position = sorted.seek(new BinarySearch(topic, false));
         }
 
         /** Moves to the first value at or after the given topic. */
         void seek(String topic) {
-            seekAfter(topic);
-            if (index > 0 && blocks.get(block).get(index - 1).topic().equals(topic)) {
-                index--;
+            position = sorted.seek(new BinarySearch(topic, true));
+        }
+
+        /** Like {@link #seek}, for a topic after the current one. The next value is often the wanted one. */
+        void advanceTo(String topic) {
+            int slot = position().next();
+            if (slot != SlotTable.NONE && TopicOrder.LEVEL_BY_LEVEL.compare(topicAt(slot), topic) < 0) {
+                seek(topic);
             }
         }
 
         void next() {
-            index++;
+            position().next();
         }
 
         /** Moves forward to the first value at or after the given topic, and returns the number of values skipped. */
         int skipTo(String topic) {
-            int fromBlock = block;
-            int skipped = -index;
+            SortedSlots.Cursor from = position();
             seek(topic);
-            for (int i = fromBlock; i < block; i++) {
-                skipped += blocks.get(i).size;
-            }
-            return skipped + index;
+            return from.distanceTo(position());
         }
 
         /** Returns the value at this position, or null at the end. */
         @Nullable
         RetainedValue value() {
-            if (block < blocks.size() && index == blocks.get(block).size) {
-                block++;
-                index = 0;
-            }
-            return block < blocks.size() ? blocks.get(block).get(index) : null;
+            int slot = position().slot();
+            return slot == SlotTable.NONE ? null : valueAt(slot);
         }
+
+        private SortedSlots.Cursor position() {
+            return Objects.requireNonNull(position);
+        }
+    }
+
+    RetainedIndex(MemoryAccount memoryAccount) {
+        this.memoryAccount = memoryAccount;
+    }
+
+    int size() {
+        return slots.size();
+    }
+
+    /** Returns how much less memory the messages take than if all were decoded. */
+    long savedBytes() {
+        return (long) SAVED_BYTES * encoded;
+    }
+
+    @Nullable
+    RetainedValue get(String topic) {
+        for (int slot : byTopic.find(keyHash.of(topic))) {
+            RetainedValue value = valueAt(slot);
+            if (value.topic().equals(topic)) {
+                return value;
+            }
+        }
+        return null;
     }
 
     /** Adds a value whose topic is not yet in the index. */
     void add(RetainedValue value) {
-        if (blocks.isEmpty()) {
-            addBlock(0, value);
-            return;
-        }
-        Cursor place = new Cursor();
-        place.seekAfter(value.topic());
-        Block block = blocks.get(place.block);
-        if (block.size < BLOCK_VALUES_MAX) {
-            block.insert(place.index, value);
-        } else if (place.index == block.size && place.block == blocks.size() - 1) {
-            addBlock(blocks.size(), value); // keeps blocks full when topics arrive sorted, as from a snapshot
+        int slot = slots.add(value);
+        byTopic.add(keyHash.of(value.topic()), slot);
+        sorted.add(slot, new BinarySearch(value.topic(), false));
+        store(slot, value);
+    }
+
+    /** Replaces a value that this index has returned by another one for the same topic. */
+    void replace(RetainedValue present, RetainedValue value) {
+        encoded -= slots.get(present.slot) instanceof byte[] ? 1 : 0;
+        store(present.slot, value);
+    }
+
+    private void store(int slot, RetainedValue value) {
+        value.slot = slot;
+        if (slot < memoryAccount.decodedMax()
+                || value.bytes() > ENCODED_BYTES_MAX
+                || value.kind() == RetainedKind.ADMIN_RECORD) {
+            slots.set(slot, value);
         } else {
-            Block upper = block.split();
-            blocks.add(place.block + 1, upper);
-            boolean below = place.index <= block.size;
-            (below ? block : upper).insert(below ? place.index : place.index - block.size, value);
+            value.write(buffer.clear());
+            slots.set(slot, buffer.toByteArray());
+            encoded++;
         }
+        slots.schedule(slot, value.message().expiresAtMillis());
     }
 
-    private void addBlock(int index, RetainedValue first) {
-        Block block = new Block();
-        block.insert(0, first);
-        blocks.add(index, block);
-    }
-
-    /** Removes a value, which must be in the index. */
+    /** Removes a value that this index has returned. */
     void remove(RetainedValue value) {
-        Cursor place = new Cursor();
-        place.seekAfter(value.topic());
-        Block block = blocks.get(place.block);
-        block.remove(place.index - 1);
-        if (block.size == 0) {
-            blocks.remove(place.block);
-        }
+        encoded -= slots.get(value.slot) instanceof byte[] ? 1 : 0;
+        sorted.remove(new BinarySearch(value.topic(), false));
+        byTopic.remove(keyHash.of(value.topic()), value.slot);
+        slots.remove(value.slot);
+    }
+
+    /** Returns the earliest expiry time, or {@link io.covey.protocol.Message#NEVER}. */
+    long expiryDueMillis() {
+        return slots.dueMillis();
+    }
+
+    /** Returns the value that expires first. There must be one. */
+    RetainedValue nextToExpire() {
+        return valueAt(slots.earliest());
     }
 
     void forEach(Consumer<RetainedValue> action) {
-        for (Block block : blocks) {
-            for (int i = 0; i < block.size; i++) {
-                action.accept(block.get(i));
+        sorted.seek(slot -> true).stream().mapToObj(this::valueAt).forEach(action);
+    }
+
+    /** Writes all values in order. */
+    void write(ByteWriter out) {
+        sorted.seek(slot -> true).stream().forEach(slot -> {
+            if (slots.get(slot) instanceof byte[] bytes) {
+                out.raw(bytes);
+            } else {
+                valueAt(slot).write(out);
             }
-        }
+        });
+    }
+
+    private RetainedValue valueAt(int slot) {
+        Object stored = slots.get(slot);
+        RetainedValue value =
+                stored instanceof byte[] bytes ? RetainedValue.read(new ByteReader(bytes)) : (RetainedValue) stored;
+        value.slot = slot;
+        return value;
+    }
+
+    private String topicAt(int slot) {
+        Object stored = slots.get(slot);
+        return stored instanceof byte[] bytes ? RetainedValue.topicOf(bytes) : ((RetainedValue) stored).topic();
     }
 }

@@ -11,6 +11,7 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
@@ -22,13 +23,9 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,13 +58,7 @@ public final class RetainedStore {
 
     private final MemoryAccount memoryAccount;
     private final DeduplicationTable origins;
-    private final Map<String, RetainedValue> values = new HashMap<>();
-    private final RetainedIndex index = new RetainedIndex();
-
-    /** Retained messages with an expiry, the next to expire first. */
-    private final TreeSet<RetainedValue> expiring = new TreeSet<>(
-            Comparator.<RetainedValue>comparingLong(value -> value.message().expiresAtMillis())
-                    .thenComparing(RetainedValue::topic));
+    private final RetainedIndex index;
 
     private final AdminRecordIndex admin = new AdminRecordIndex();
 
@@ -77,6 +68,7 @@ public final class RetainedStore {
     private int bridgeStates;
 
     public RetainedStore(MemoryAccount memoryAccount, DeduplicationTable origins, RouteCounts routes) {
+        this.index = new RetainedIndex(memoryAccount);
         this.shapes = new ShapeRoute(index, routes);
         this.memoryAccount = memoryAccount;
         this.origins = origins;
@@ -84,7 +76,7 @@ public final class RetainedStore {
 
     public Result retain(Command.StoreRetained retain, long nowMillis) {
         Message message = retain.message();
-        RetainedValue present = values.get(message.topic());
+        RetainedValue present = index.get(message.topic());
         DeduplicationId origin = retain.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
@@ -111,8 +103,9 @@ public final class RetainedStore {
             add(new RetainedValue(message, version)); // [MQTT-3.3.1-5] [MQTT311-3.1.2-7] [MQTT311-3.3.1-7]
         } else {
             uncount(present);
-            present.replace(message, version); // [MQTT-3.3.1-5]
-            count(present);
+            RetainedValue value = new RetainedValue(message, version);
+            index.replace(present, value); // [MQTT-3.3.1-5]
+            count(value);
         }
         return new Result.RetainedStored(version, null, shapes.version());
     }
@@ -130,7 +123,7 @@ public final class RetainedStore {
             return admin.bytes() + added > AdminRecords.BYTES_MAX ? QuotaReason.RETAINED_BYTES : null;
         }
         BucketLimits limits = memoryAccount.limits();
-        if (newTopic && values.size() >= limits.retainedMessagesMax()) {
+        if (newTopic && index.size() >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
         boolean overShare = limits.isExhausted(MemoryShare.RETAINED) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
@@ -168,7 +161,7 @@ public final class RetainedStore {
     }
 
     private Result.RetainedPage page(Command.ReadRetained read, long nowMillis, PageBudget budget) {
-        if (values.isEmpty()) {
+        if (index.size() == 0) {
             return EMPTY_PAGE;
         }
         RetainedScan scan = new RetainedScan(read.filter());
@@ -214,7 +207,7 @@ public final class RetainedStore {
         if (target == null) {
             cursor.next();
         } else {
-            cursor.seek(target);
+            cursor.advanceTo(target);
         }
         return cursor.value();
     }
@@ -245,12 +238,8 @@ public final class RetainedStore {
      * @param valuesMax the maximum number to drop
      */
     public void dropExpired(long nowMillis, int valuesMax) {
-        for (int i = 0; i < valuesMax && !expiring.isEmpty(); i++) {
-            RetainedValue next = expiring.first();
-            if (!next.message().isExpired(nowMillis)) {
-                return;
-            }
-            remove(next);
+        for (int i = 0; i < valuesMax && index.expiryDueMillis() <= nowMillis; i++) {
+            remove(index.nextToExpire());
         }
     }
 
@@ -271,7 +260,7 @@ public final class RetainedStore {
 
     /** Returns the expiry time of the next retained message to expire, or {@link Message#NEVER}. */
     public long expiryDueMillis() {
-        return expiring.isEmpty() ? Message.NEVER : expiring.first().message().expiresAtMillis();
+        return index.expiryDueMillis();
     }
 
     /** Returns the administrative records, which {@link #size} and {@link #bytes} include. */
@@ -281,11 +270,11 @@ public final class RetainedStore {
 
     /** Returns the number of messages without the broker's own records. */
     public int published() {
-        return values.size() - admin.size() - bridgeStates;
+        return index.size() - admin.size() - bridgeStates;
     }
 
     public int size() {
-        return values.size();
+        return index.size();
     }
 
     /** Passes each retained message to the action, sorted by topic level. */
@@ -309,6 +298,11 @@ public final class RetainedStore {
         return bytes;
     }
 
+    /** Returns how much less than {@link #bytes} this replica takes, because it keeps messages encoded. */
+    public long savedBytes() {
+        return memoryAccount.hasFormat(FormatVersion.DORMANT_SESSIONS) ? index.savedBytes() : 0;
+    }
+
     /** Returns the store's version, which increases with each change. */
     public long version() {
         return version;
@@ -316,7 +310,7 @@ public final class RetainedStore {
 
     /** Adds a retained message for a topic that has none. */
     void add(RetainedValue value) {
-        values.put(value.topic(), value);
+
         index.add(value);
         shapes.added(value);
         count(value);
@@ -327,9 +321,9 @@ public final class RetainedStore {
     }
 
     private void remove(RetainedValue value) {
-        values.remove(value.topic());
+
         index.remove(value);
-        shapes.removed(values.size());
+        shapes.removed(index.size());
         uncount(value);
     }
 
@@ -342,9 +336,6 @@ public final class RetainedStore {
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.add(value);
         }
-        if (value.message().expiresAtMillis() != Message.NEVER) {
-            expiring.add(value);
-        }
     }
 
     private void uncount(RetainedValue value) {
@@ -356,14 +347,11 @@ public final class RetainedStore {
         if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.remove(value);
         }
-        if (value.message().expiresAtMillis() != Message.NEVER) {
-            expiring.remove(value);
-        }
     }
 
     public void writeSnapshot(ByteWriter out) {
         out.varLong(shapes.isUsed() ? version | WITH_SHAPES : version).varInt(size());
-        forEach(value -> value.write(out));
+        index.write(out);
         if (shapes.isUsed()) {
             shapes.write(out);
         }

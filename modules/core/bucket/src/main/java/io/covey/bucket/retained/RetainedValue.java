@@ -5,37 +5,28 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 
-/**
- * The retained message of a topic. A newer message replaces it in place, so the indexes of {@link RetainedStore} change
- * only when topics are added or removed.
- */
+/** The retained message of a topic. */
 public final class RetainedValue {
     private static final int VALUE_BYTES = 128;
 
-    /** The topic string of the first message, reused by later messages to save memory. */
-    private final String topic;
-
-    private Message message;
-    private long version;
+    private final Message message;
+    private final long version;
+    /** Used only by {@link RetainedIndex}. */
+    int slot;
 
     /**
-     * Creates the value for a new topic.
+     * Creates a value.
      *
      * @param version the store's {@link RetainedStore#version()} when the message was stored
      */
     RetainedValue(Message message, long version) {
-        this.topic = message.topic();
+
         this.message = message;
         this.version = version;
     }
 
-    void replace(Message newer, long newVersion) {
-        message = newer.withEqualTopic(topic);
-        version = newVersion;
-    }
-
     String topic() {
-        return topic;
+        return message.topic();
     }
 
     public Message message() {
@@ -65,5 +56,12 @@ public final class RetainedValue {
     static RetainedValue read(ByteReader in) {
         long version = in.varLong();
         return new RetainedValue(Message.read(in), version);
+    }
+
+    /** Returns the topic in what {@link #write} wrote. */
+    static String topicOf(byte[] encoded) {
+        ByteReader in = new ByteReader(encoded);
+        in.varLong();
+        return in.string();
     }
 }

@@ -7,13 +7,13 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
-import io.covey.protocol.ByteReader;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class AudienceMembership {
     private final MemoryAccount memoryAccount;
     private final SubscriptionIndex index;
     private final Audiences audiences;
-    private final SessionsByAge sessions;
+    private final SessionStore sessions;
 
     /** The incarnation after which the current sweep continues. */
     private long sweptUpTo = NO_SWEEP;
@@ -45,7 +45,7 @@ public final class AudienceMembership {
     private long nextSweepMillis;
 
     AudienceMembership(
-            MemoryAccount memoryAccount, SubscriptionIndex index, Audiences audiences, SessionsByAge sessions) {
+            MemoryAccount memoryAccount, SubscriptionIndex index, Audiences audiences, SessionStore sessions) {
         this.memoryAccount = memoryAccount;
         this.index = index;
         this.audiences = audiences;
@@ -136,12 +136,22 @@ public final class AudienceMembership {
             nextSweepMillis = nowMillis + SWEEP_INTERVAL_MILLIS;
         }
         if (sweptUpTo != NO_SWEEP) {
-            List<SessionState> slice = sessions.after(sweptUpTo, SWEPT_SESSIONS_MAX);
-            slice.forEach(session -> sweep(session.durable(), nowMillis));
-            sweptUpTo = slice.size() < SWEPT_SESSIONS_MAX
-                    ? NO_SWEEP
-                    : slice.get(slice.size() - 1).incarnation();
+            int[] slice =
+                    sessions.byAge().after(sweptUpTo).limit(SWEPT_SESSIONS_MAX).toArray();
+            for (int slot : slice) {
+                if (!sessions.isDormant(slot) || needsSweep(slot)) {
+                    sweep(sessions.wake(slot).durable(), nowMillis);
+                }
+            }
+            sweptUpTo = slice.length < SWEPT_SESSIONS_MAX ? NO_SWEEP : sessions.incarnationAt(slice[slice.length - 1]);
         }
+    }
+
+    private boolean needsSweep(int dormantSlot) {
+        DurableState session = Objects.requireNonNull(sessions.peek(dormantSlot).durable());
+        BroadcastReader reader = BroadcastReader.of(session.queue());
+        return (reader != null && reader.hasUnreportedDrops())
+                || (of(session).isEmpty() && !keysOf(session).isEmpty());
     }
 
     private void sweep(@Nullable DurableState session, long nowMillis) {
@@ -166,11 +176,5 @@ public final class AudienceMembership {
         sweptUpTo = snapshot.in().i64();
         nextSweepMillis = snapshot.in().varLong();
         audiences.readSnapshot(snapshot);
-    }
-
-    /** Reads the spans of a session whose subscriptions and queue are restored. */
-    void readSpans(DurableState session, ByteReader in) {
-        BroadcastReader.read(audiences, session.queue(), in);
-        of(session).forEach(audience -> index.joined(session, audience));
     }
 }

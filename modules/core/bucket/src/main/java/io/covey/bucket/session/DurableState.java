@@ -13,6 +13,7 @@ import io.covey.routing.FilterList;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,16 @@ public final class DurableState {
             index.add(subscriber);
         }
         return false;
+    }
+
+    /** Adds a subscription of a dormant session, which the bucket already counts. */
+    void addAccounted(Subscription subscription) {
+        subscribers.add(new Subscriber(this, subscription));
+        subscriptionBytes += Subscriber.bytesOf(subscription.filter());
+    }
+
+    void forEachSubscriber(Consumer<Subscriber> action) {
+        subscribers.forEach(action);
     }
 
     private void addSubscriptionBytes(long added, SubscriptionIndex index) {

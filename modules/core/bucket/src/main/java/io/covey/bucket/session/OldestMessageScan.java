@@ -1,11 +1,7 @@
 package io.covey.bucket.session;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the oldest queued message of a bucket for a metric. Each call examines one slice of the sessions, and the
@@ -16,53 +12,49 @@ final class OldestMessageScan {
     static final int SLICE_SESSIONS = 4_096;
     private static final long NONE = -1;
 
-    /** All sessions, in no particular order. */
-    private final List<SessionState> sessions = new ArrayList<>();
-    /** The session with the oldest message at the last scan, by slice. */
-    private final Map<Integer, SessionState> oldestOfSlices = new HashMap<>();
+    private final SessionStore sessions;
+    /** The slot with the oldest message at the last scan, by slice. */
+    private final Map<Integer, Integer> oldestOfSlices = new HashMap<>();
 
     private int nextSlice;
 
-    void add(SessionState session) {
-        session.scanIndex = sessions.size();
-        sessions.add(session);
-    }
-
-    void remove(SessionState session) {
-        SessionState last = sessions.remove(sessions.size() - 1);
-        if (last != session) {
-            last.scanIndex = session.scanIndex;
-            sessions.set(last.scanIndex, last);
-        }
+    OldestMessageScan(SessionStore sessions) {
+        this.sessions = sessions;
     }
 
     /** Scans the next slice. Returns the publish time of the oldest message known, or -1. */
     long oldestQueuedAtMillis() {
-        int slice = (long) nextSlice * SLICE_SESSIONS < sessions.size() ? nextSlice : 0;
+        int slice = Math.max(0, sessions.slots().next(nextSlice * SLICE_SESSIONS)) / SLICE_SESSIONS;
         nextSlice = slice + 1;
-        int from = slice * SLICE_SESSIONS;
-        SessionState found = oldestOf(sessions.subList(from, Math.min(sessions.size(), from + SLICE_SESSIONS)));
-        oldestOfSlices.compute(slice, (key, before) -> found);
-        oldestOfSlices.values().removeIf(session -> queuedAtMillis(session) == NONE);
-        SessionState oldest = oldestOf(oldestOfSlices.values());
-        return oldest == null ? NONE : queuedAtMillis(oldest);
+        oldestOfSlices.put(slice, oldestFrom(slice * SLICE_SESSIONS));
+        return oldestOfSlices.values().stream()
+                .mapToLong(this::queuedAtMillis)
+                .filter(millis -> millis != NONE)
+                .min()
+                .orElse(NONE);
     }
 
-    private static @Nullable SessionState oldestOf(Collection<SessionState> candidates) {
-        SessionState oldest = null;
+    private int oldestFrom(int first) {
+        int oldest = first;
         long oldestMillis = Long.MAX_VALUE;
-        for (SessionState session : candidates) {
-            long millis = queuedAtMillis(session);
+        for (int slot = first; slot < first + SLICE_SESSIONS; slot++) {
+            long millis = queuedAtMillis(slot);
             if (millis != NONE && millis < oldestMillis) {
-                oldest = session;
+                oldest = slot;
                 oldestMillis = millis;
             }
         }
         return oldest;
     }
 
-    private static long queuedAtMillis(SessionState session) {
-        DurableState durable = session.durable();
+    private long queuedAtMillis(int slot) {
+        boolean mayHaveMessages = sessions.mayHave(DormantIndex.Trait.IN_MEMORY, slot)
+                || sessions.mayHave(DormantIndex.Trait.ON_DISK, slot)
+                || (sessions.mayHave(DormantIndex.Trait.BROADCASTS, slot)
+                        && sessions.audiences().lastOrder() > 0);
+        DurableState durable = mayHaveMessages && sessions.slots().next(slot) == slot
+                ? sessions.peek(slot).durable()
+                : null;
         return durable == null ? NONE : durable.queue().oldestPublishedAtMillis();
     }
 }

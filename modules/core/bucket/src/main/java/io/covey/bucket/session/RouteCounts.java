@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RouteCounts implements RouteFeed.Origin {
     private final TopicTrie<?> subscribers;
+    private final DormantSubscriptions dormant;
     /** The filters of the Shared Subscription groups that are routed to this bucket, and its topic shapes. */
     private final TreeSet<String> shared = new TreeSet<>();
 
@@ -34,7 +35,8 @@ public final class RouteCounts implements RouteFeed.Origin {
     private long version;
     private int qos0Subscriptions;
 
-    RouteCounts(TopicTrie<?> subscribers) {
+    RouteCounts(TopicTrie<?> subscribers, DormantSubscriptions dormant) {
+        this.dormant = dormant;
         this.subscribers = subscribers;
     }
 
@@ -65,7 +67,7 @@ public final class RouteCounts implements RouteFeed.Origin {
         }
         return TopicFilters.isShared(filter) || filter.startsWith(RouteTable.RETAINED_SHAPES_PREFIX)
                 ? shared.contains(filter)
-                : subscribers.wants(filter) != 0;
+                : subscribers.wants(filter) != 0 || dormant.hasRoute(filter);
     }
 
     public void addShared(String filter) {
@@ -111,7 +113,7 @@ public final class RouteCounts implements RouteFeed.Origin {
 
     @Override
     public int size() {
-        return subscribers.size() + shared.size();
+        return subscribers.size() + dormant.size() + shared.size();
     }
 
     @Override
@@ -140,6 +142,11 @@ public final class RouteCounts implements RouteFeed.Origin {
         all.addAll(shared);
         subscribers.forEachFilter((filter, wants) -> {
             if (wants != 0) {
+                all.add(filter);
+            }
+        });
+        dormant.forEachRoute(filter -> {
+            if (subscribers.wants(filter) == 0) {
                 all.add(filter);
             }
         });

@@ -87,7 +87,7 @@ public final class SessionCommands {
     }
 
     private @Nullable QuotaReason checkQuota(Command.PrepareSession prepare) {
-        if (sessions.sessions().size() >= memoryAccount.limits().sessionsMax()) {
+        if (sessions.size() >= memoryAccount.limits().sessionsMax()) {
             return QuotaReason.SESSIONS;
         }
         long added = prepare.subscriptions().stream()
@@ -218,7 +218,7 @@ public final class SessionCommands {
     }
 
     public Result describe(Command.DescribeSession describe) {
-        SessionState session = sessions.find(describe.clientId());
+        SessionState session = sessions.store().peek(describe.clientId());
         if (session == null) {
             return new Result.SessionDescribed(null);
         }

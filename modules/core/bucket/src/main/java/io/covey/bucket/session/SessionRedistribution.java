@@ -22,9 +22,18 @@ import java.util.function.LongSupplier;
 public final class SessionRedistribution {
     private SessionRedistribution() {}
 
+    /** Wakes and returns all sessions, whose runs, audiences and incarnations are about to be renumbered. */
+    public static List<SessionState> wakeAll(SessionTable sessions) {
+        return sessions.store()
+                .byAge()
+                .after(0)
+                .mapToObj(sessions.store()::wake)
+                .toList();
+    }
+
     /** Records the QoS 2 publishes that the sessions' clients may retry. */
     public static void scan(SessionTable sessions, PartitionCountChange change, InFlightPublishes inFlight) {
-        sessions.sessions().forEach(session -> scan(session, change, inFlight));
+        sessions.store().scan().forEach(session -> scan(session, change, inFlight));
     }
 
     private static void scan(SessionState session, PartitionCountChange change, InFlightPublishes inFlight) {
@@ -43,7 +52,7 @@ public final class SessionRedistribution {
     /** Returns the new partitions of the sessions for which each audience has messages. */
     public static Map<Audience, Set<Integer>> audienceTargets(SessionTable sessions, PartitionCountChange change) {
         Map<Audience, Set<Integer>> targets = new HashMap<>();
-        for (SessionState session : sessions.sessions()) {
+        for (SessionState session : wakeAll(sessions)) {
             DurableState durable = session.durable();
             BroadcastReader reader = durable == null ? null : BroadcastReader.of(durable.queue());
             for (Audience audience : reader == null ? List.<Audience>of() : reader.sources()) {
@@ -57,7 +66,7 @@ public final class SessionRedistribution {
     /** Takes all sessions out of their audiences, and groups the logs by the new partitions that need them. */
     public static FragmentSection<?> splitAudiences(
             SessionTable sessions, PartitionCountChange change, LongSupplier newIds) {
-        for (SessionState session : sessions.sessions()) {
+        for (SessionState session : wakeAll(sessions)) {
             DurableState durable = session.durable();
             if (durable != null) {
                 sessions.membership().leave(durable);
@@ -69,7 +78,7 @@ public final class SessionRedistribution {
     /** Renumbers the sessions, and groups them by their new partitions. */
     public static FragmentSection<?> split(SessionTable sessions, PartitionCountChange change) {
         FragmentSection<SessionState> section = new FragmentSection<>(SessionSnapshot::writeSession);
-        for (SessionState session : sessions.sessions()) {
+        for (SessionState session : wakeAll(sessions)) {
             session.renumber(change.incarnation(session.clientId(), session.incarnation()));
             section.add(Partitions.ofClient(session.clientId(), change.after()), session);
         }
@@ -77,8 +86,8 @@ public final class SessionRedistribution {
     }
 
     /** Reads a section from {@link #split}, and returns the sessions for {@link #merge}. */
-    public static List<SessionState> read(SessionTable sessions, SubscriptionIndex index, QueueDecoder section) {
-        return ListCodec.read(section.in(), in -> SessionSnapshot.readSession(sessions, index, section));
+    public static List<SessionState> read(SessionTable sessions, QueueDecoder section) {
+        return ListCodec.read(section.in(), in -> sessions.store().snapshots().readSession(section));
     }
 
     /** Adds the sessions of all fragments to the table, in the order of their incarnations. */

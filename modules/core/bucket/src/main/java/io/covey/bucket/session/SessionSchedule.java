@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Orders the sessions of a bucket by their next deadline: session expiry, will or message expiry. */
 final class SessionSchedule {
-    /** A session's deadline must not change while it is in this set. */
-    private final TreeSet<SessionState> sessions = new TreeSet<>(
+    private final SessionStore sessions;
+
+    /** The sessions with a delayed will, which must not wait for the expiry of a whole fleet. */
+    private final TreeSet<SessionState> withWills = new TreeSet<>(
             Comparator.comparingLong(SessionState::scheduledAtMillis).thenComparingLong(SessionState::incarnation));
 
-    /** The part of {@link #sessions} with a delayed will, which must not wait for the expiry of a whole fleet. */
-    private final TreeSet<SessionState> withWills = new TreeSet<>(sessions.comparator());
+    SessionSchedule(SessionStore sessions) {
+        this.sessions = sessions;
+    }
 
     /** Files a session under its current deadline. */
     void update(SessionState session) {
@@ -21,31 +24,25 @@ final class SessionSchedule {
         if (due == session.scheduledAtMillis() && hasWill == session.isScheduledWithWill) {
             return;
         }
-        remove(session);
+        removeWill(session);
         session.schedule(due);
         session.isScheduledWithWill = hasWill;
-        if (due != Message.NEVER) {
-            sessions.add(session);
-        }
+        sessions.slots().schedule(session.slot, due);
         if (hasWill) {
             withWills.add(session);
         }
     }
 
-    void remove(SessionState session) {
+    void removeWill(SessionState session) {
         if (session.isScheduledWithWill) {
             withWills.remove(session);
             session.isScheduledWithWill = false;
-        }
-        if (session.scheduledAtMillis() != Message.NEVER) {
-            sessions.remove(session);
-            session.schedule(Message.NEVER);
         }
     }
 
     /** Returns the earliest deadline, or {@link Message#NEVER}. */
     long dueMillis() {
-        return sessions.isEmpty() ? Message.NEVER : sessions.first().scheduledAtMillis();
+        return sessions.slots().dueMillis();
     }
 
     /** Returns the next session whose deadline has passed, or null. */
@@ -54,6 +51,6 @@ final class SessionSchedule {
         if (willsFirst && !withWills.isEmpty() && withWills.first().scheduledAtMillis() <= nowMillis) {
             return withWills.first();
         }
-        return dueMillis() <= nowMillis ? sessions.first() : null;
+        return dueMillis() <= nowMillis ? sessions.wake(sessions.slots().earliest()) : null;
     }
 }

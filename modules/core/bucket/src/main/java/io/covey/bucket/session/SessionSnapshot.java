@@ -1,8 +1,10 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.batch.ResultCodec;
+import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
@@ -10,6 +12,7 @@ import io.covey.bucket.model.Will;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.SharedSubscriptionState;
+import io.covey.bucket.queue.SpillIndex;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -27,25 +30,34 @@ public final class SessionSnapshot {
     /** The first format with tickets. */
     private static final int WITH_TICKETS = 3;
 
-    private SessionSnapshot() {}
+    private final MemoryAccount memoryAccount;
+    private final SpillIndex spillIndex;
+    private final SubscriptionIndex index;
+    private final Audiences audiences;
+
+    SessionSnapshot(MemoryAccount memoryAccount, SpillIndex spillIndex, SubscriptionIndex index, Audiences audiences) {
+        this.memoryAccount = memoryAccount;
+        this.spillIndex = spillIndex;
+        this.index = index;
+        this.audiences = audiences;
+    }
 
     public static void write(SessionTable sessions, QueueEncoder snapshot) {
         if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
             sessions.membership().writeSnapshot(snapshot);
         }
-        snapshot.out().varLong(sessions.lastEpoch()).varInt(sessions.sessions().size());
-        for (SessionState session : sessions.sessions()) {
-            writeSession(session, snapshot);
-        }
+        snapshot.out().varLong(sessions.lastEpoch()).varInt(sessions.size());
+        sessions.store().write(snapshot);
     }
 
-    public static void read(SessionTable sessions, SubscriptionIndex index, QueueDecoder snapshot) {
+    public static void read(SessionTable sessions, QueueDecoder snapshot, long timeMillis) {
         if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
             sessions.membership().readSnapshot(snapshot);
         }
         sessions.restoreLastEpoch(snapshot.in().varLong());
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
-            sessions.add(readSession(sessions, index, snapshot));
+            sessions.add(sessions.store().snapshots().readSession(snapshot));
+            sessions.store().encodeIdle(timeMillis);
         }
     }
 
@@ -134,15 +146,39 @@ public final class SessionSnapshot {
         }
     }
 
-    /** Reads a session, which the caller must add to the table. */
-    static SessionState readSession(SessionTable sessions, SubscriptionIndex index, QueueDecoder snapshot) {
+    /** Reads the incarnation of a dormant session. */
+    static long readIncarnation(ByteReader in) {
+        in.skip(in.varInt());
+        return in.varLong();
+    }
+
+    /** Reads the subscriptions of a dormant session, which has no connection, will or queue limits. */
+    static List<Subscription> readSubscriptions(ByteReader in) {
+        readIncarnation(in);
+        in.varLong(); // epoch
+        in.varLong(); // ticket
+        int flags = in.u8();
+        if ((flags & 16) != 0) {
+            in.skip(in.varInt());
+        }
+        if ((flags & 32) != 0) {
+            ClientDetails.read(in);
+        }
+        in.varInt(); // window
+        in.varLong(); // expiry
+        in.skip(2 * Long.BYTES); // the times of the will and of the disconnect
+        return ListCodec.read(in, Subscription::read);
+    }
+
+    /** Reads a session. Unless it is the copy of a dormant one, the caller must add it to the table. */
+    SessionState readSession(QueueDecoder snapshot) {
         ByteReader in = snapshot.in();
         String clientId = in.string();
         long incarnation = in.varLong();
         long epoch = in.varLong();
         long ticket = snapshot.format() < WITH_TICKETS ? epoch : epoch - in.varLong();
         int flags = in.u8();
-        SessionState session = sessions.create(clientId, incarnation, (flags & 1) != 0);
+        SessionState session = new SessionState(clientId, incarnation, (flags & 1) != 0, memoryAccount, spillIndex);
         session.bindTo((flags & 16) != 0 ? in.string() : null);
         session.identify((flags & 32) != 0 ? ClientDetails.read(in) : null);
         session.setPrepared((flags & 64) != 0);
@@ -153,18 +189,32 @@ public final class SessionSnapshot {
         DurableState durable = session.durable();
         if (durable != null) {
             durable.queue().limitTo((flags & 8) != 0 ? QueueLimits.read(in) : QueueLimits.BUCKET_DEFAULTS);
-            ListCodec.read(in, Subscription::read).forEach(subscription -> durable.subscribe(subscription, index));
-            durable.restore(readReceipts(in));
-            snapshot.setShares(readShares(durable, in));
-            durable.queue().read(snapshot);
-            if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
-                sessions.membership().readSpans(durable, in);
-            }
-            if (owner != null || durable.queue().backlog().isPinned(0)) {
-                durable.queue().backlog().requestRead();
-            }
+            readDurable(durable, snapshot);
         }
         return session;
+    }
+
+    private void readDurable(DurableState durable, QueueDecoder snapshot) {
+        ByteReader in = snapshot.in();
+        for (int i = ListCodec.count(in); i > 0; i--) {
+            if (snapshot.isDormant()) {
+                durable.addAccounted(Subscription.read(in));
+            } else {
+                durable.subscribe(Subscription.read(in), index);
+            }
+        }
+        durable.restore(readReceipts(in));
+        snapshot.setShares(readShares(durable, in));
+        durable.queue().read(snapshot);
+        if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
+            BroadcastReader.read(audiences, durable.queue(), snapshot);
+        }
+        if (!snapshot.isDormant()) {
+            AudienceMembership.of(durable).forEach(audience -> index.joined(durable, audience));
+        }
+        if (durable.session().owner() != null || durable.queue().backlog().isPinned(0)) {
+            durable.queue().backlog().requestRead();
+        }
     }
 
     private static List<SharedSubscriptionState> readShares(DurableState durable, ByteReader in) {

@@ -62,11 +62,10 @@ public final class SessionState implements EventSubject {
 
     /** Used only by {@link SessionSchedule}. */
     boolean isScheduledWithWill;
-    /** Used only by {@link OldestMessageScan}. */
-    int scanIndex;
-
-    /** The position among the unsorted sessions of the {@link SessionIndex}. */
-    private int unsortedPosition;
+    /** The place in the {@link SessionStore}. */
+    int slot;
+    /** What the session counts in the list of idle sessions of the {@link SessionStore}, or 0 if it is not listed. */
+    int idleItems;
 
     SessionState(
             String clientId, long incarnation, boolean durable, MemoryAccount memoryAccount, SpillIndex spillIndex) {
@@ -169,14 +168,6 @@ public final class SessionState implements EventSubject {
         return disconnectedAtMillis;
     }
 
-    int unsortedPosition() {
-        return unsortedPosition;
-    }
-
-    void setUnsortedPosition(int position) {
-        unsortedPosition = position;
-    }
-
     long scheduledAtMillis() {
         return scheduledAtMillis;
     }
@@ -259,11 +250,21 @@ public final class SessionState implements EventSubject {
 
     /** Updates the memory account with the current size of this session, excluding its queue. */
     void account(MemoryAccount memoryAccount) {
-        long bytes = baseBytes(clientId, will, user)
-                + (durable == null ? 0 : durable.bytes())
-                + (client == null ? 0 : client.bytes());
+        long bytes = bytes();
         memoryAccount.add(bytes - accountedBytes);
         accountedBytes = bytes;
+    }
+
+    private long bytes() {
+        return baseBytes(clientId, will, user)
+                + (durable == null ? 0 : durable.bytes())
+                + (client == null ? 0 : client.bytes());
+    }
+
+    /** Records that the memory account and the schedule already have this session, which was dormant. */
+    void markAccounted(long filedAtMillis) {
+        accountedBytes = bytes();
+        scheduledAtMillis = filedAtMillis;
     }
 
     /** Releases this session's bytes from the memory account when the session is deleted. */

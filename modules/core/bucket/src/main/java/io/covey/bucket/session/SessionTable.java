@@ -24,10 +24,8 @@ import io.covey.protocol.topic.EventKind;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,19 +41,15 @@ public final class SessionTable {
     private final Outbox outbox;
     private final EventRecorder events;
     private final SupersededConnections predecessors;
-    private final Map<String, SessionState> sessions = new LinkedHashMap<>();
-    private final SessionIndex byClientId = new SessionIndex();
-
-    private final SessionsByAge byAge = new SessionsByAge();
-    private final SessionSchedule schedule = new SessionSchedule();
-    private final Audiences audiences;
+    private final SessionStore sessions;
+    private final SessionSchedule schedule;
     private final AudienceMembership membership;
 
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
 
     private final ConnectedSessions connections;
-    private final OldestMessageScan scan = new OldestMessageScan();
+    private final OldestMessageScan scan;
     private long lastEpoch;
     /** The number of {@code SelfTestClient} sessions, all of which are connected. */
     private int selfTests;
@@ -71,37 +65,40 @@ public final class SessionTable {
         this.index = index;
         this.outbox = outbox;
         this.connections = new ConnectedSessions(memoryAccount.tenants());
-        this.events = new EventRecorder(eventLog, sessions::get);
+        this.sessions = new SessionStore(memoryAccount, spillIndex, index);
+        this.schedule = new SessionSchedule(sessions);
+        this.scan = new OldestMessageScan(sessions);
+        this.events = new EventRecorder(eventLog, sessions::peek);
         this.predecessors = new SupersededConnections(memoryAccount);
-        this.audiences = new Audiences(memoryAccount, spillIndex);
-        this.membership = new AudienceMembership(memoryAccount, index, audiences, byAge);
+
+        this.membership = new AudienceMembership(memoryAccount, index, sessions.audiences(), sessions);
     }
 
     public Audiences audiences() {
-        return audiences;
+        return sessions.audiences();
     }
 
     public AudienceMembership membership() {
         return membership;
     }
 
-    public SessionsByAge byAge() {
-        return byAge;
+    public SessionStore store() {
+        return sessions;
     }
 
     public EventRecorder events() {
         return events;
     }
 
-    /** Returns the session of this client id, or null. */
+    /** Returns the session of this client id, or null. Wakes it if it is dormant. */
     public @Nullable SessionState find(String clientId) {
-        return sessions.get(clientId);
+        return sessions.wake(clientId);
     }
 
     /** Returns the session of this client id, or null if the epoch is stale [single session owner]. */
     @Nullable
     SessionState find(String clientId, long epoch) {
-        SessionState session = sessions.get(clientId);
+        SessionState session = sessions.wake(clientId);
         return session != null && session.epoch() == epoch ? session : null;
     }
 
@@ -121,7 +118,7 @@ public final class SessionTable {
 
     /** Creates, resumes or takes over the session for a CONNECT. */
     public Result open(Command.OpenSession open, long nowMillis) {
-        SessionState present = sessions.get(open.clientId());
+        SessionState present = sessions.wake(open.clientId());
         if (present != null && present.denies(open.user(), nowMillis)) {
             return new Result.BoundToOtherUser(); // before the takeover, which would disconnect the rightful user
         }
@@ -184,7 +181,7 @@ public final class SessionTable {
      * @param random the source of a new queue's token
      */
     public SessionState sinkQueue(String id, long random, long nowMillis) {
-        SessionState present = sessions.get(id);
+        SessionState present = sessions.wake(id);
         if (present != null && present.isSinkQueue()) {
             return present;
         }
@@ -205,7 +202,7 @@ public final class SessionTable {
     /** Returns the session of this client id, or null. Deletes it first if it has expired. */
     @Nullable
     SessionState findUnexpired(String clientId, long nowMillis) {
-        SessionState session = sessions.get(clientId);
+        SessionState session = sessions.wake(clientId);
         if (session != null && session.expiresAtMillis() <= nowMillis) {
             finishIfDue(session, nowMillis);
             return null;
@@ -269,7 +266,7 @@ public final class SessionTable {
         } else {
             finishIfDue(session, nowMillis);
         }
-        if (!sessions.containsKey(session.clientId())) {
+        if (!sessions.contains(session)) {
             return null;
         }
         if (cleanStart) { // [MQTT-3.1.2-4]
@@ -300,19 +297,13 @@ public final class SessionTable {
         }
         endConnection(session, close.publishWill(), close.reason(), nowMillis);
         returnUnsent(session);
-        return new Result.SessionClosed(!sessions.containsKey(close.clientId()));
+        return new Result.SessionClosed(!sessions.contains(session));
     }
 
     /** Disconnects all sessions of a departed node. Every message dispatched to them counts as possibly sent. */
     public void endConnectionsOf(long node, long nowMillis) {
-        List<SessionState> orphans = new ArrayList<>();
-        for (SessionState session : sessions.values()) {
-            ShardAddress owner = session.owner();
-            if (owner != null && owner.node() == node) {
-                orphans.add(session);
-            }
-        }
-        for (SessionState session : orphans) {
+        for (SessionState session :
+                sessions.connected(each -> Objects.requireNonNull(each.owner()).node() == node)) {
             endConnection(session, true, ClientEvent.Disconnected.NODE_LOST, nowMillis);
             returnUnsent(session);
         }
@@ -321,7 +312,7 @@ public final class SessionTable {
 
     private void returnUnsent(SessionState session) {
         DurableState durable = session.durable();
-        if (durable != null && sessions.get(session.clientId()) == session) {
+        if (durable != null && sessions.contains(session)) {
             SharedMessageReturn.returnUnsent(durable, outbox, memoryAccount.lendsGroupMessages());
             if (memoryAccount.hasFormat(FormatVersion.PARKED_MESSAGES) && durable.mayPark()) {
                 durable.queue().park();
@@ -384,11 +375,11 @@ public final class SessionTable {
     public void reschedule(SessionState session) {
         connections.changed(session);
         schedule.update(session);
+        sessions.changed(session);
     }
 
-    /** Returns all sessions, oldest first. */
-    public Collection<SessionState> sessions() {
-        return sessions.values();
+    public int size() {
+        return sessions.size();
     }
 
     public ConnectedSessions connections() {
@@ -397,7 +388,7 @@ public final class SessionTable {
 
     /** Returns the index for operators' queries. */
     public SessionIndex byClientId() {
-        return byClientId;
+        return sessions.byClientId();
     }
 
     /** Returns the number of self-test sessions. */
@@ -414,11 +405,9 @@ public final class SessionTable {
     }
 
     private void put(SessionState session) {
-        sessions.put(session.clientId(), session);
+        sessions.add(session);
         countForTenant(session, 1);
-        scan.add(session);
-        byAge.add(session);
-        byClientId.add(session);
+
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.add(session);
         }
@@ -498,16 +487,14 @@ public final class SessionTable {
     /** Deletes a session, and publishes its will even if the delay has not passed [MQTT-3.1.2-8]. */
     private void end(SessionState session, DropReport.Cause cause, long nowMillis) {
         publishWill(session, nowMillis);
-        sessions.remove(session.clientId());
+        sessions.remove(session);
         countForTenant(session, -1);
-        scan.remove(session);
-        byAge.remove(session);
-        byClientId.remove(session);
+
         if (session.kind() == SessionKind.SINK_QUEUE) {
             reserved.remove(session);
         }
         selfTests -= session.kind() == SessionKind.LOOPBACK ? 1 : 0;
-        schedule.remove(session);
+        schedule.removeWill(session);
         DurableState durable = session.durable();
         if (durable != null) {
             membership.leave(durable);
@@ -527,7 +514,7 @@ public final class SessionTable {
     }
 
     /** Creates a session that is not in the table yet. */
-    SessionState create(String clientId, long incarnation, boolean persistent) {
+    private SessionState create(String clientId, long incarnation, boolean persistent) {
         return new SessionState(clientId, incarnation, persistent, memoryAccount, spillIndex);
     }
 }

@@ -1,16 +1,15 @@
 package io.covey.bucket.session;
 
-import java.util.ArrayList;
+import io.covey.bucket.slot.SlotTable;
 import java.util.Arrays;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /** Lists the sessions of a bucket by incarnation, so that replicated work on all of them can run in slices. */
 public final class SessionsByAge {
     private static final int CAPACITY_MIN = 16;
 
-    /** A slot is null if its session was deleted. */
-    private @Nullable SessionState[] slots = new SessionState[CAPACITY_MIN];
+    /** Has {@link SlotTable#NONE} for a deleted session. */
+    private int[] slots = new int[CAPACITY_MIN];
 
     private long[] incarnations = new long[CAPACITY_MIN];
     private int used;
@@ -23,25 +22,29 @@ public final class SessionsByAge {
         if (used == slots.length) {
             compact();
         }
-        slots[used] = session;
+        slots[used] = session.slot;
         incarnations[used++] = session.incarnation();
         size++;
     }
 
     void remove(SessionState session) {
-        slots[indexAfter(session.incarnation()) - 1] = null;
+        slots[indexAfter(session.incarnation()) - 1] = SlotTable.NONE;
         if (--size < used / 4 && used > CAPACITY_MIN) {
             compact();
         }
     }
 
     private void compact() {
-        List<SessionState> all = after(0, size);
-        slots = new SessionState[CAPACITY_MIN + size + size / 2];
-        incarnations = new long[slots.length];
-        used = 0;
-        size = 0;
-        all.forEach(this::add);
+        int kept = 0;
+        for (int i = 0; i < used; i++) {
+            if (slots[i] != SlotTable.NONE) {
+                slots[kept] = slots[i];
+                incarnations[kept++] = incarnations[i];
+            }
+        }
+        used = kept;
+        slots = Arrays.copyOf(slots, CAPACITY_MIN + size + size / 4);
+        incarnations = Arrays.copyOf(incarnations, slots.length);
     }
 
     private int indexAfter(long incarnation) {
@@ -49,15 +52,8 @@ public final class SessionsByAge {
         return found >= 0 ? found + 1 : -found - 1;
     }
 
-    /** Returns up to {@code max} sessions that follow an incarnation, which is 0 for the oldest ones. */
-    public List<SessionState> after(long incarnation, int max) {
-        List<SessionState> found = new ArrayList<>(Math.min(max, size));
-        for (int i = indexAfter(incarnation); i < used && found.size() < max; i++) {
-            SessionState session = slots[i];
-            if (session != null) {
-                found.add(session);
-            }
-        }
-        return found;
+    /** Returns the slots of the sessions after an incarnation, or of all for 0. Valid until one is added or deleted. */
+    public IntStream after(long incarnation) {
+        return Arrays.stream(slots, indexAfter(incarnation), used).filter(slot -> slot != SlotTable.NONE);
     }
 }

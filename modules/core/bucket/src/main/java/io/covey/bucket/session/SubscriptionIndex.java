@@ -3,11 +3,13 @@ package io.covey.bucket.session;
 import io.covey.bucket.broadcast.Audience;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.MatchSample;
 import io.covey.routing.Subscription;
 import io.covey.routing.TopicTrie;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -20,17 +22,18 @@ import java.util.function.Consumer;
  * {@link Subscription#separateCopy}. Also counts the filters that are the bucket's routes.
  */
 public final class SubscriptionIndex implements Consumer<FilterEntry> {
-    private static final Comparator<DurableState> BY_INCARNATION = Comparator.comparingLong(DurableState::incarnation);
+    public static final Comparator<DurableState> BY_INCARNATION = Comparator.comparingLong(DurableState::incarnation);
     private static final Comparator<Subscriber> BY_SESSION_AND_FILTER =
             Comparator.comparing(Subscriber::session, BY_INCARNATION).thenComparing(Subscriber::filter);
 
-    /** Has a {@link Subscriber} for each subscription, except those for which an {@link Audience.Route} stands. */
+    /** Has a {@link Subscriber} for each decoded subscription, unless an {@link Audience.Route} stands for it. */
     private final TopicTrie<FilterEntry> trie = new TopicTrie<>();
 
     /** The routes of the audiences, which are also in {@link #trie}. */
     private final TopicTrie<Audience.Route> audienceRoutes = new TopicTrie<>();
 
-    private final RouteCounts routes = new RouteCounts(trie);
+    private final DormantSubscriptions dormant = new DormantSubscriptions();
+    private final RouteCounts routes = new RouteCounts(trie, dormant);
 
     private final ArrayList<DurableState> matched = new ArrayList<>();
     private final ArrayList<Subscriber> separate = new ArrayList<>();
@@ -85,6 +88,39 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         return routes;
     }
 
+    DormantSubscriptions dormant() {
+        return dormant;
+    }
+
+    /** Moves the subscriptions of a session that becomes dormant out of the trie. The routes do not change. */
+    void detach(DurableState session) {
+        forEachOutsideAudiences(session, subscriber -> {
+            trie.remove(subscriber);
+            dormant.add(subscriber.subscription(), session.session().slot);
+        });
+        clearMatch(); // it would keep the session's objects alive
+    }
+
+    /** Reverts {@link #detach} for the decoded session. */
+    void attach(DurableState session) {
+        forEachOutsideAudiences(session, subscriber -> {
+            dormant.remove(subscriber.subscription(), session.session().slot);
+            trie.add(subscriber);
+        });
+    }
+
+    private static void forEachOutsideAudiences(DurableState session, Consumer<Subscriber> action) {
+        List<Audience> joined = AudienceMembership.of(session);
+        session.forEachSubscriber(subscriber -> {
+            for (Audience audience : joined) {
+                if (audience.key().subscriptions().contains(subscriber.subscription())) {
+                    return;
+                }
+            }
+            action.accept(subscriber);
+        });
+    }
+
     void add(Subscriber subscriber) {
         routes.touch(subscriber.filter());
         trie.add(subscriber);
@@ -110,13 +146,22 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
             }
         });
         trie.match(topic, sample);
+        Arrays.stream(dormant.candidates(topic))
+                .distinct()
+                .mapToObj(slot ->
+                        Objects.requireNonNull(dormant.store().peek(slot).durable()))
+                .forEach(session -> forEachOutsideAudiences(session, subscriber -> {
+                    if (TopicFilters.matches(subscriber.filter(), topic)) {
+                        sample.accept(subscriber);
+                    }
+                }));
         audienceRoutes.match(topic, route -> skipped[0] += route.audience().size() - 1);
         return sample.skipped() + skipped[0];
     }
 
     /** Returns whether a filter has an audience, or at least this many subscriptions. */
     boolean isPopular(String filter, int subscriptionsMin) {
-        return audienceRoutes.count(filter) > 0 || trie.count(filter) >= subscriptionsMin;
+        return audienceRoutes.count(filter) > 0 || trie.count(filter) + dormant.count(filter) >= subscriptionsMin;
     }
 
     /** Lets an audience stand for the subscriptions of its new member. The bucket's routes do not change. */
@@ -178,10 +223,12 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
      */
     public List<DurableState> match(String topic, QoS qos, String publishingClientId) {
         published = qos;
-        matched.clear();
-        separate.clear();
-        audiences.clear();
-        offline.clear();
+        clearMatch();
+        if (dormant.size() > 0) {
+            for (int slot : dormant.candidates(topic)) {
+                dormant.store().wake(slot);
+            }
+        }
         publisher = publishingClientId;
         matchNumber++;
         trie.match(topic, this);
@@ -193,6 +240,13 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         }
         removeQos0Only();
         return matched;
+    }
+
+    private void clearMatch() {
+        matched.clear();
+        separate.clear();
+        audiences.clear();
+        offline.clear();
     }
 
     /**

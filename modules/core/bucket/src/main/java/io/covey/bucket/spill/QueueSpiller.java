@@ -27,16 +27,18 @@ import io.covey.bucket.queue.SharedChunks;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Moves waiting messages to disk and back. All of it is replicated; {@link SpillPlanner} decides what to read. */
@@ -113,12 +115,10 @@ public final class QueueSpiller {
 
     /** Spills many queues together, so that a message for several of them can be stored once. */
     private void spill(Spill spill, long nowMillis) {
-        Collection<SessionState> slice =
-                memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS) ? nextSlice() : sessions.sessions();
-        long keptInSlice = slice.isEmpty()
-                ? spill.keepBytes()
-                : spill.keepBytes() / (sessions.sessions().size() / slice.size());
-        List<Candidate> candidates = candidates(slice);
+        List<Candidate> candidates = new ArrayList<>();
+        int scanned = addSlice(candidates);
+        addGroups(candidates);
+        long keptInSlice = scanned == 0 ? spill.keepBytes() : spill.keepBytes() / (sessions.size() / scanned);
         long consumers = candidates.stream().filter(Candidate::consumed).count();
         SharedChunks shared = writer().shared();
         List<Backlog.Outgoing> outgoing = new ArrayList<>(candidates.size());
@@ -162,41 +162,44 @@ public final class QueueSpiller {
         return logs;
     }
 
-    /** Returns the sessions after those of the previous spill. The slice keeps up with what its batch has queued. */
-    private List<SessionState> nextSlice() {
-        int all = sessions.sessions().size();
+    /**
+     * Adds the queues of the sessions after those of the previous spill, and returns how many sessions it has checked.
+     * The slice keeps up with what its batch has queued.
+     */
+    private int addSlice(List<Candidate> candidates) {
+        SessionStore store = sessions.store();
         long addedEntries = (memoryAccount.spillableBytes() - spillableBeforeBatch) / QueueEntry.ownBytes(0);
-        long queuesLeft = Math.max(SLICE_QUEUES, addedEntries);
-        int scanned = (int) Math.min(all, SCANNED_PER_QUEUE * queuesLeft);
-        List<SessionState> slice = sessions.byAge().after(spilledUpTo, scanned);
-        slice.addAll(sessions.byAge().after(0, scanned - slice.size()));
-        int size = 0;
-        while (size < scanned && queuesLeft > 0) {
-            DurableState durable = slice.get(size++).durable();
-            queuesLeft -= durable != null && durable.queue().backlog().sizeInMemory() > 0 ? 1 : 0;
-        }
-        spilledUpTo = size == all ? 0 : slice.get(size - 1).incarnation();
-        return slice.subList(0, size);
-    }
-
-    private List<Candidate> candidates(Collection<SessionState> slice) {
-        List<Candidate> candidates = new ArrayList<>();
-        for (SessionState session : slice) {
-            DurableState durable = session.durable();
+        long queuesMax = memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS)
+                ? Math.max(SLICE_QUEUES, addedEntries)
+                : store.size();
+        int[] slice = IntStream.concat(
+                        store.byAge().after(spilledUpTo), store.byAge().after(0))
+                .limit(Math.min(store.size(), SCANNED_PER_QUEUE * queuesMax))
+                .toArray();
+        int scanned = 0;
+        while (scanned < slice.length && candidates.size() < queuesMax) {
+            int slot = slice[scanned++];
+            DurableState durable = store.mayHave(DormantIndex.Trait.IN_MEMORY, slot)
+                    ? store.wake(slot).durable()
+                    : null;
             if (durable != null && durable.queue().backlog().sizeInMemory() > 0) {
                 candidates.add(new Candidate(
-                        new QueueName(session.clientId(), false),
+                        new QueueName(durable.clientId(), false),
                         durable.queue().backlog(),
-                        session.owner() != null));
+                        durable.session().owner() != null));
             }
         }
+        spilledUpTo = scanned == store.size() ? 0 : store.incarnationAt(slice[scanned - 1]);
+        return scanned;
+    }
+
+    private void addGroups(List<Candidate> candidates) {
         for (GroupBacklog group : groups.backlogs()) {
             if (group.backlog().sizeInMemory() > 0) {
                 candidates.add(new Candidate(
                         group.name(), group.backlog(), !group.owner().isOffline()));
             }
         }
-        return candidates;
     }
 
     public Result pin(MaintenanceCommand.PinQueue pin, long nowMillis) {

@@ -7,9 +7,11 @@ import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -18,9 +20,12 @@ import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.queue.SpilledRun;
+import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
+import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
+import io.covey.bucket.slot.SlotTable;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -28,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +58,8 @@ public final class SpillPlanner {
 
     /** The number of queues without a consumer that one review checks. */
     private static final int REVIEWED_MAX = 2_048;
+    /** The number of dormant sessions in one slice of the summaries. */
+    private static final int SUMMARIZED_MAX = 4_096;
 
     /** The size up to which adjacent runs are merged to free the memory of a descriptor. */
     private static final long MERGED_BYTES_MAX = 256 << 10;
@@ -66,6 +74,8 @@ public final class SpillPlanner {
     private final BroadcastPlanner broadcasts;
     private long plannedBytes;
     private int nextReviewed;
+    private int nextReviewedSlot;
+    private int nextRequestedSlot;
 
     /**
      * The limits of a plan.
@@ -147,8 +157,7 @@ public final class SpillPlanner {
 
     /** Returns whether one {@code Spill} may move only a part of the queues. */
     public boolean spillsInSlices() {
-        return sessions.sessions().size() > QueueSpiller.SLICE_QUEUES
-                && memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
+        return sessions.size() > QueueSpiller.SLICE_QUEUES && memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
     }
 
     /** Returns the number of messages on disk. A message counts once for each queue or broadcast log. */
@@ -171,9 +180,28 @@ public final class SpillPlanner {
         return index.referenced();
     }
 
-    public List<Summary> summaries() {
-        return Stream.concat(index.all().stream().map(this::summary), broadcasts.summaries())
-                .toList();
+    /** Describes one slice of the queues with messages on disk. The first has all that are not dormant. */
+    public List<Summary> summaries(int slice) {
+        SessionStore store = sessions.store();
+        Stream<Summary> dormant = IntStream.range(slice * SUMMARIZED_MAX, (slice + 1) * SUMMARIZED_MAX)
+                .filter(slot -> store.dormant().has(DormantIndex.Trait.ON_DISK, slot))
+                .mapToObj(slot -> dormantSummary(store.peek(slot)));
+        return slice > 0
+                ? dormant.toList()
+                : Stream.of(index.all().stream().map(this::summary), dormant, broadcasts.summaries())
+                        .flatMap(each -> each)
+                        .toList();
+    }
+
+    public int summarySlices() {
+        return sessions.store().dormant().end(DormantIndex.Trait.ON_DISK) / SUMMARIZED_MAX + 1;
+    }
+
+    private static Summary dormantSummary(SessionState session) {
+        SpilledQueue queue = Objects.requireNonNull(
+                Objects.requireNonNull(session.durable()).queue().backlog().spilled());
+        return new Summary(
+                queue.name(), session.disconnectedAtMillis(), queue.messages(), queue.queueBytes(), queue.diskBytes());
     }
 
     private Summary summary(SpilledQueue queue) {
@@ -187,7 +215,10 @@ public final class SpillPlanner {
 
     /** Returns whether {@link #plan} may have work. The call is cheap. */
     public boolean mayNeedReads() {
-        return !index.urgent().isEmpty() || !index.expiring().isEmpty() || broadcasts.mayNeedReads();
+        return !index.urgent().isEmpty()
+                || !index.expiring().isEmpty()
+                || broadcasts.mayNeedReads()
+                || sessions.store().dormant().hasReadRequests();
     }
 
     /**
@@ -196,6 +227,7 @@ public final class SpillPlanner {
      */
     public void review(Budget budget) {
         broadcasts.review(budget);
+        reviewDormant(budget);
         index.urgent().addAll(index.consumed());
         int from = nextReviewed < index.all().size() && index.all().size() > REVIEWED_MAX ? nextReviewed : 0;
         nextReviewed = Math.min(index.all().size(), from + REVIEWED_MAX);
@@ -213,11 +245,44 @@ public final class SpillPlanner {
         }
     }
 
+    private void reviewDormant(Budget budget) {
+        DormantIndex dormant = sessions.store().dormant();
+        BucketLimits limits = memoryAccount.limits();
+        DormantIndex.Trait wanted =
+                limits.queueOverflow() == QueueOverflow.DROP_OLDEST && dormant.mayExceed(limits, Long.MAX_VALUE)
+                        ? DormantIndex.Trait.ANY
+                        : DormantIndex.Trait.REVIEWED;
+        int slot = dormant.next(wanted, nextReviewedSlot);
+        for (int i = 0; i < REVIEWED_MAX && slot != SlotTable.NONE; i++) {
+            DeliveryQueue queue = Objects.requireNonNull(
+                            sessions.store().peek(slot).durable())
+                    .queue();
+            SpilledQueue spilled = queue.backlog().spilled();
+            if (!queue.excess(limits).isEmpty() || (spilled != null && expiryRead(spilled, budget) != null)) {
+                dormant.requestRead(slot);
+            }
+            slot = dormant.next(wanted, slot + 1);
+        }
+        nextReviewedSlot = Math.max(0, slot);
+    }
+
+    /** Wakes as many of the dormant sessions with a request as one plan can serve, in turn. */
+    private void wakeRequested() {
+        DormantIndex dormant = sessions.store().dormant();
+        for (int i = index.expiring().size(); i < READS_MAX && dormant.hasReadRequests(); i++) {
+            int slot = dormant.next(DormantIndex.Trait.READ_REQUESTED, nextRequestedSlot);
+            slot = slot == SlotTable.NONE ? dormant.next(DormantIndex.Trait.READ_REQUESTED, 0) : slot;
+            sessions.store().wake(slot);
+            nextRequestedSlot = slot + 1;
+        }
+    }
+
     /**
      * Returns the next reads, at most one per queue. A queue is considered again when its part has been applied, when
      * its consumer makes progress, and after {@link #review}.
      */
     public List<QueueRead> plan(Budget budget) {
+        wakeRequested();
         List<QueueRead> shared = new ArrayList<>();
         List<QueueRead> reads = new ArrayList<>();
         // Broadcasts have a budget of their own, so that neither kind of read starves the other.
@@ -382,13 +447,13 @@ public final class SpillPlanner {
         if (name.group()) {
             return groups.backlog(name);
         }
-        SessionState session = sessions.find(name.name());
+        SessionState session = sessions.store().peek(name.name());
         DurableState durable = session == null ? null : session.durable();
         return durable == null ? null : durable.queue();
     }
 
     private SessionState session(QueueName name) {
-        return Objects.requireNonNull(sessions.find(name.name()));
+        return Objects.requireNonNull(sessions.store().peek(name.name()));
     }
 
     private GroupBacklog group(QueueName name) {

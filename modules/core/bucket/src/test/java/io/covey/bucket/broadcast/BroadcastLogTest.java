@@ -152,7 +152,7 @@ class BroadcastLogTest {
         queues.publishAndSpill(10);
         bucket.self++;
         queues.publishAndSpill(10);
-        SpillPlanner.Summary log = bucket.backup.spilled().summaries().get(0);
+        SpillPlanner.Summary log = bucket.backup.spilled().summaries(0).get(0);
         assertThat(log.queue().name()).isEqualTo("t");
 
         Command eviction = new MaintenanceCommand.LoadSpilled(bucket.disk.execute(
@@ -171,12 +171,12 @@ class BroadcastLogTest {
     void aLogIsEvictedLastOnceAllItsReceiversHaveReturned() {
         fleet(FLEET);
         queues.publishAndSpill(10);
-        assertThat(bucket.owner.spilled().summaries().get(0).offlineSinceMillis())
+        assertThat(bucket.owner.spilled().summaries(0).get(0).offlineSinceMillis())
                 .isEqualTo(bucket.nowMillis);
 
         IntStream.range(0, FLEET).forEach(i -> bucket.connect("d" + i));
 
-        assertThat(bucket.owner.spilled().summaries().get(0).offlineSinceMillis())
+        assertThat(bucket.owner.spilled().summaries(0).get(0).offlineSinceMillis())
                 .isEqualTo(SpillPlanner.Summary.CONNECTED);
     }
 

@@ -126,7 +126,9 @@ class RetainedTest {
 
         assertThat(found.pages()).hasSize(4);
         for (int i = 0; i < 4; i++) {
-            assertThat(found.pages().get(i)).isEqualTo(bucket.<Result.RetainedPage>runQuietly(reads.get(i)));
+            assertThat(found.pages().get(i))
+                    .usingRecursiveComparison()
+                    .isEqualTo(bucket.<Result.RetainedPage>runQuietly(reads.get(i)));
         }
     }
 

@@ -70,7 +70,7 @@ class BroadcastModelTest {
             if (mode.compareTo(Mode.DROP_NEWEST) >= 0) {
                 limits = limits.withQueues(20, seed % 2 == 0 ? 2_900 : 1 << 30, QueueOverflow.valueOf(mode.name()));
             }
-            bucket = new TestBucket(limits);
+            bucket = new TestBucket(limits).varyingDormancy(seed);
             spills = new RandomSpills(random, bucket);
             upgradeStep = seed % 4 == 3 ? 100 : 0;
             disturbEvery = seed % 2 == 0 ? 1 : 8;

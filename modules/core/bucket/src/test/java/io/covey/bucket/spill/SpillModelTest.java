@@ -69,7 +69,7 @@ class SpillModelTest {
         BucketLimits limits = new BucketLimits(seed % 2 == 0 ? 12 : 200, 1 << 30, 1L << 40, 1)
                 .withQueueOverflow(QueueOverflow.of(seed % 3))
                 .withAudienceMin(seed % 4 == 3 ? BucketLimits.AUDIENCE_MIN : 1 + seed / 4 % 2);
-        TestBucket bucket = new TestBucket(limits);
+        TestBucket bucket = new TestBucket(limits).varyingDormancy(seed);
         bucket.format = format;
         ModelBucket model = new ModelBucket(limits);
         RandomSpills spills = new RandomSpills(commands.random, bucket);

@@ -3,6 +3,7 @@ package io.covey.server.backend;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.chunk.ChunkRanges;
+import io.covey.bucket.slot.KeyHash;
 import io.covey.cluster.ClusterStorage;
 import io.covey.config.ClusterKeys;
 import io.covey.config.StorageKeys;
@@ -23,6 +24,7 @@ import io.covey.storage.StorageSettings;
 import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -177,6 +179,8 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
      * @param startStep receives a description of the current startup step, on any thread
      */
     static @Nullable NodeStorage open(ServerSettings settings, BrokerMetrics metrics, Consumer<String> startStep) {
+        KeyHash.setKey(new SecureRandom().nextLong()); // before the first bucket exists
+
         StorageSettings storage = settings.storage();
         return storage == null ? null : new NodeStorage(settings, storage, metrics, startStep);
     }

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -235,6 +236,7 @@ final class SimulatedGateway implements BucketGateway {
 
     private ApplyContext applyContext(GridMember owner, int partition, Bucket bucket) {
         List<Long> holders = owner.table().of(partition);
+        varyDormancy(owner, bucket);
         boolean present = holders.size() > grid.backups() && owner.view.containsAll(holders);
         long now = events.nowMillis();
         NodeState state = owner.node().state();
@@ -246,6 +248,11 @@ final class SimulatedGateway implements BucketGateway {
                 bugInjector.replicasPresent(present),
                 owner::isCurrent,
                 clusterMillis.applyAsLong(owner));
+    }
+
+    /** Has each replica keep other sessions decoded at each batch. It draws nothing, so that seeds keep their faults. */
+    private void varyDormancy(GridMember holder, Bucket replica) {
+        replica.keepDecoded(Math.max(0, new SplittableRandom(holder.id() ^ events.nowMicros()).nextInt(-4, 12)));
     }
 
     private void reply(GridMember from, Runnable action) {
@@ -283,6 +290,9 @@ final class SimulatedGateway implements BucketGateway {
     private boolean replicate(
             GridMember target, int partition, Batch batch, ReplicationStep step, byte @Nullable [] snapshot) {
         Bucket replica = target.replicas.get(partition);
+        if (replica != null) {
+            varyDormancy(target, replica);
+        }
         if (replica != null && target.copies.replicate(partition, replica, batch, step)) {
             spill.applied(target, partition, replica);
             for (AppliedBatch next = replica.pollBuffered(); next != null; next = replica.pollBuffered()) {

@@ -1,0 +1,163 @@
+package io.covey.bucket.session;
+
+import io.covey.bucket.broadcast.Audiences;
+import io.covey.bucket.broadcast.BroadcastReader;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.queue.SpilledQueue;
+import io.covey.bucket.slot.HashedSlots;
+import io.covey.bucket.slot.KeyHash;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Stands for the dormant sessions of a {@link SessionStore} in the bucket's indexes, and records enough about each that
+ * most scans need not decode it. The bucket's totals include a session whether or not it is dormant.
+ */
+public final class DormantIndex {
+    // How much less a dormant session and each of its subscriptions take than the memory account has for them.
+    // What remains includes the first run on disk.
+    private static final int SAVED_SESSION_BYTES = 352;
+    private static final int SAVED_SUBSCRIPTION_BYTES = 168;
+
+    /** What is known about a dormant session. */
+    public enum Trait {
+        ANY,
+        /** It has entries of its own in memory. */
+        IN_MEMORY,
+        /** It has runs of its own. */
+        ON_DISK,
+        /** Its runs {@linkplain SpilledQueue#needsReviews need reviews}. */
+        REVIEWED,
+        /** It is in an audience, or has messages in a broadcast log. */
+        BROADCASTS,
+        /** The spill planner has yet to check it for a read. */
+        READ_REQUESTED
+    }
+
+    private final SpillIndex spillIndex;
+    private final SubscriptionIndex index;
+    private final Audiences audiences;
+    private final KeyHash keyHash = KeyHash.current();
+    private final HashedSlots byClientId = new HashedSlots();
+    private final Map<Trait, BitSet> traits = new EnumMap<>(Trait.class);
+    private long savedBytes;
+
+    // Upper bounds for all dormant sessions. Those of the queues are relative to the totals of all broadcasts.
+    private long messagesBound = Long.MIN_VALUE;
+    private long bytesBound = Long.MIN_VALUE;
+    private long expirySecondsBound;
+
+    DormantIndex(SpillIndex spillIndex, SubscriptionIndex index, Audiences audiences) {
+        this.spillIndex = spillIndex;
+        this.index = index;
+        this.audiences = audiences;
+        for (Trait trait : Trait.values()) {
+            traits.put(trait, new BitSet());
+        }
+    }
+
+    public int size() {
+        return byClientId.size();
+    }
+
+    /** Returns how much less memory the sessions take than if all were decoded. */
+    public long savedBytes() {
+        return savedBytes - index.dormant().trieBytes();
+    }
+
+    /** Returns the slots that may have this client id. */
+    int[] candidates(String clientId) {
+        return byClientId.find(keyHash.of(clientId));
+    }
+
+    public boolean has(Trait trait, int slot) {
+        return slots(trait).get(slot);
+    }
+
+    /** Returns the first slot with a trait from this one on, or {@link SlotTable#NONE}. */
+    public int next(Trait trait, int from) {
+        return slots(trait).nextSetBit(from);
+    }
+
+    /** Returns a number above all slots with a trait. */
+    public int end(Trait trait) {
+        return slots(trait).length();
+    }
+
+    public boolean hasReadRequests() {
+        return !slots(Trait.READ_REQUESTED).isEmpty();
+    }
+
+    public void requestRead(int slot) {
+        slots(Trait.READ_REQUESTED).set(slot);
+    }
+
+    private BitSet slots(Trait trait) {
+        return Objects.requireNonNull(traits.get(trait));
+    }
+
+    /** Replaces the objects of a session in all indexes by its slot. */
+    void add(DurableState durable) {
+        int slot = durable.session().slot;
+        SpilledQueue spilled = durable.queue().backlog().spilled();
+        BroadcastReader reader = BroadcastReader.of(durable.queue());
+        byClientId.add(keyHash.of(durable.clientId()), slot);
+        index.detach(durable);
+        boolean readsRuns = spilled != null && spillIndex.detach(spilled, slot);
+        boolean readsLogs = reader != null && reader.detach(slot);
+        slots(Trait.ANY).set(slot);
+        slots(Trait.IN_MEMORY).set(slot, durable.queue().backlog().sizeInMemory() > 0);
+        slots(Trait.ON_DISK).set(slot, spilled != null);
+        slots(Trait.REVIEWED).set(slot, spilled != null && spilled.needsReviews());
+        slots(Trait.BROADCASTS).set(slot, reader != null);
+        slots(Trait.READ_REQUESTED).set(slot, readsRuns || readsLogs);
+        savedBytes += savedBy(durable);
+        measure(durable);
+    }
+
+    /** Reverts {@link #add} for the decoded session. */
+    void remove(DurableState durable) {
+        int slot = durable.session().slot;
+        SpilledQueue spilled = durable.queue().backlog().spilled();
+        BroadcastReader reader = BroadcastReader.of(durable.queue());
+        byClientId.remove(keyHash.of(durable.clientId()), slot);
+        index.attach(durable);
+        if (spilled != null) {
+            spillIndex.attach(spilled, slot, has(Trait.READ_REQUESTED, slot));
+        }
+        if (reader != null) {
+            reader.attach(slot, has(Trait.READ_REQUESTED, slot));
+        }
+        for (BitSet slots : traits.values()) {
+            slots.clear(slot);
+        }
+        savedBytes -= savedBy(durable);
+    }
+
+    private static long savedBy(DurableState durable) {
+        return SAVED_SESSION_BYTES + (long) SAVED_SUBSCRIPTION_BYTES * durable.subscriptionCount();
+    }
+
+    /** Returns false if no dormant session exceeds the queue limits or the Session Expiry Interval. */
+    public boolean mayExceed(BucketLimits limits, long expirySecondsMax) {
+        return messagesBound + audiences.lastOrder() > limits.queueMessagesMax()
+                || bytesBound + audiences.appendedBytes() > limits.queueBytesMax()
+                || expirySecondsBound > expirySecondsMax;
+    }
+
+    /** Discards the bounds of {@link #mayExceed}. The caller must {@link #measure} every dormant session. */
+    public void resetBounds() {
+        messagesBound = Long.MIN_VALUE;
+        bytesBound = Long.MIN_VALUE;
+        expirySecondsBound = 0;
+    }
+
+    public void measure(DurableState durable) {
+        messagesBound = Math.max(messagesBound, durable.queue().messages() - audiences.lastOrder());
+        bytesBound = Math.max(bytesBound, durable.queue().bytes() - audiences.appendedBytes());
+        expirySecondsBound = Math.max(expirySecondsBound, durable.session().expirySeconds());
+    }
+}
