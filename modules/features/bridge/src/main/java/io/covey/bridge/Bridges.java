@@ -17,7 +17,7 @@ import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.Permissions;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
-import io.covey.deadletter.DeadLetterBudget;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
 import io.covey.routing.Subscription;
@@ -35,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,7 @@ public final class Bridges {
     private final RemoteBrokers network;
     private final List<EventLoop> loops;
     private final Function<String, BridgeEvents> events;
-    private final LongSupplier sharedBytesMax;
+    private final DeadLetterMonitor deadLetterMonitor;
     private final byte[] secret = new byte[SECRET_BYTES];
     private final Map<String, Bridge> running = new HashMap<>();
     private final Placement placement = new Placement(FAILOVER_POLLS);
@@ -66,7 +65,7 @@ public final class Bridges {
     /**
      * @param loops the event loops, one per shard
      * @param events returns the event listener for a bridge name
-     * @param sharedBytesMax the limit from which {@link DeadLetterBudget} derives the shares; must not block
+     * @param deadLetterMonitor applies the limits of dead letters
      */
     public Bridges(
             List<BridgeSettings> all,
@@ -74,9 +73,10 @@ public final class Bridges {
             List<EventLoop> loops,
             int packetBytesMax,
             Function<String, BridgeEvents> events,
-            LongSupplier sharedBytesMax) {
-        this.sharedBytesMax = sharedBytesMax;
+            DeadLetterMonitor deadLetterMonitor) {
+        this.deadLetterMonitor = deadLetterMonitor;
         this.all = List.copyOf(all);
+        configure(deadLetterMonitor, all);
         this.network = network;
         this.loops = List.copyOf(loops);
         this.packetBytesMax = packetBytesMax;
@@ -131,6 +131,7 @@ public final class Bridges {
         boolean samePacketSize = packetBytesMax == newPacketBytesMax;
         packetBytesMax = newPacketBytesMax;
         all = List.copyOf(now);
+        configure(deadLetterMonitor, now);
         if (node != null) {
             node.dropBridgeLoops(LoopDetector.hasLeftThrough(all));
         }
@@ -284,7 +285,7 @@ public final class Bridges {
                 bytesMax,
                 new LoopDetector(bridge, all),
                 events.apply(bridge.name()),
-                () -> DeadLetterBudget.BRIDGES.share(sharedBytesMax.getAsLong(), all.size()));
+                (owner, bytes) -> deadLetterMonitor.measure(DeadLetterMonitor.Owner.BRIDGES, owner, bytes));
         Bridge started = new Bridge(bridge, new Credentials(clientId(bridge), clientId(bridge), secret), environment);
         running.put(bridge.name(), started);
         started.start();
@@ -307,5 +308,11 @@ public final class Bridges {
         public void unavailable(String reason) {
             consumer.accept(List.of());
         }
+    }
+
+    private static void configure(DeadLetterMonitor monitor, List<BridgeSettings> bridges) {
+        monitor.configure(
+                DeadLetterMonitor.Owner.BRIDGES,
+                bridges.stream().collect(Collectors.toMap(BridgeSettings::name, each -> 0L)));
     }
 }

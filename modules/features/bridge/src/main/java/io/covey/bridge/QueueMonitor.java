@@ -34,7 +34,10 @@ final class QueueMonitor {
             }
             queue = now;
         });
-        poll(deadLettersId, now -> deadLetters = now.messages());
+        poll(deadLettersId, now -> {
+            deadLetters = now.messages();
+            context.environment.deadLetters().measure(context.settings.name(), now.bytes());
+        });
     }
 
     private void poll(String session, Consumer<Result.QueueStatistics> next) {

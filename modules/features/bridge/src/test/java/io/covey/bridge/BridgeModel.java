@@ -95,7 +95,7 @@ public final class BridgeModel implements BridgeEvents, AutoCloseable {
                         1 << 20,
                         new LoopDetector(settings, List.of(settings)),
                         this,
-                        () -> deadLetterBytesMax));
+                        (name, bytes) -> bytes >= deadLetterBytesMax));
         bridge.start();
         for (int i = 0; !bridge.isSubscribed(); i++) {
             assertThat(i).as("the bridge subscribes").isLessThan(30_000);

@@ -7,22 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks whether the dead letters of a sink exceed their limit, and which publishers have caused that. Only those get
  * back-pressure, so that one faulty device does not stop the others. Thread-safe.
  */
 final class DeadLetterLimit {
-    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterLimit.class);
 
     /** A publisher with fewer dead letters has only had a glitch. */
     private static final int LETTERS_MIN = 10;
 
     private static final int PUBLISHERS_MAX = 10_000;
-
-    private final String sink;
 
     /** The dead letters of each publisher that this node has added since the last replay or purge. */
     private final Map<String, Integer> added = new ConcurrentHashMap<>();
@@ -32,26 +27,11 @@ final class DeadLetterLimit {
     private volatile boolean exceeded;
     private volatile boolean dropping;
 
-    DeadLetterLimit(String sink) {
-        this.sink = sink;
-    }
-
     void configure(SinkSettings.Overflow overflow) {
         dropping = overflow != SinkSettings.Overflow.REJECT;
     }
 
-    void update(long bytes, long limit) {
-        boolean now = bytes > limit;
-        if (now && !exceeded) {
-            LOG.warn(
-                    "the dead letters of a sink exceed their limit, {}; sink={} bytes={} limit={}; replay or purge them,"
-                            + " or raise sinks.{}.dead-letter-bytes",
-                    dropping ? "dropping new ones" : "rejecting their publishers",
-                    sink,
-                    bytes,
-                    limit,
-                    sink);
-        }
+    void update(long bytes, boolean now) {
         exceeded = now;
         if (bytes < lastBytes) {
             added.clear();

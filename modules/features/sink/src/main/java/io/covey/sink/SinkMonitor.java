@@ -59,7 +59,7 @@ final class SinkMonitor {
 
     SinkMonitor(String name) {
         this.name = name;
-        this.deadLetterLimit = new DeadLetterLimit(name);
+        this.deadLetterLimit = new DeadLetterLimit();
     }
 
     synchronized void ruleFailed(String clientId, Message message, String label, RuntimeException error) {

@@ -4,6 +4,7 @@ import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.targets.SinkExtensions;
 import java.util.Collections;
@@ -51,6 +52,7 @@ public final class Sinks {
             Supplier<String> dataId,
             LongSupplier sharedBytesMax,
             LongSupplier diskBytesMax,
+            DeadLetterMonitor deadLetters,
             LongSupplier random) {}
 
     public Sinks(List<SinkSettings> settings, Environment environment) {
@@ -69,6 +71,13 @@ public final class Sinks {
             monitor.deadLetterLimit.configure(each.selection.overflow());
             merged.put(each.name, new Sink(each, monitor));
         }
+        environment
+                .deadLetters()
+                .configure(
+                        DeadLetterMonitor.Owner.SINKS,
+                        settings.stream()
+                                .collect(Collectors.toMap(
+                                        each -> each.name, each -> each.selection.deadLetterBytesMax())));
         return Collections.unmodifiableMap(merged);
     }
 

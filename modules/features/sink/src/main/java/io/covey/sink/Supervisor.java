@@ -6,6 +6,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.deadletter.ReplayResult;
 import java.util.ArrayList;
@@ -213,7 +214,8 @@ final class Supervisor {
                 sinks.size(),
                 total,
                 environment.sharedBytesMax().getAsLong(),
-                environment.diskBytesMax().getAsLong());
+                environment.diskBytesMax().getAsLong(),
+                environment.deadLetters().share());
         SinkBudget ofBacklogs = budget.withUsed(total
                 - sinks.values().stream()
                         .mapToLong(sink -> reservedBytes(sink, budget))
@@ -235,17 +237,17 @@ final class Supervisor {
 
     /** Returns the bytes of a sink's dead letters that do not count towards any backlog. */
     private long reservedBytes(Sink sink, SinkBudget budget) {
-        long bytes = deadLetterBytes(sink);
-        return bytes - budget.deadLetterExcess(sink.settings().selection.deadLetterBytesMax(), bytes);
+        return budget.reservedBytes(deadLetterBytes(sink));
     }
 
     private void limitDeadLetters(Sink sink, SinkBudget budget) {
         long bytes = deadLetterBytes(sink);
-        SinkSettings.Selection selection = sink.settings().selection;
+
         DeadLetterLimit limit = sink.monitor().deadLetterLimit;
         boolean wasExceeded = limit.isExceeded();
         sink.monitor().admitDeadLetters(budget.admitsDeadLetters(bytes));
-        limit.update(bytes, budget.deadLetterLimit(selection.deadLetterBytesMax()));
+        limit.update(
+                bytes, environment.deadLetters().measure(DeadLetterMonitor.Owner.SINKS, sink.settings().name, bytes));
         if (limit.isExceeded() && !limit.drops() && (!wasExceeded || ticks % SAMPLE_POLLS == 0)) {
             String id = QueueId.deadLettersOf(sink.settings().name);
             node.command(id, new MaintenanceCommand.ReadQueue(id, false, DeadLetterQueue.LISTED_MAX), result -> {

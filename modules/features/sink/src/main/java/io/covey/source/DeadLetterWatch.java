@@ -3,7 +3,7 @@ package io.covey.source;
 import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Partitions;
-import io.covey.deadletter.DeadLetterBudget;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.ReplayResult;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the dead-letter queues of sources, applies their limits, and runs their replays. It polls only while there
+ * Lists the dead-letter queues of sources for the {@link DeadLetterMonitor}, and runs their replays. It polls only while there
  * are sources or leftover letters. One per incarnation, confined to the event loop of its port.
  */
 final class DeadLetterWatch {
@@ -127,16 +127,15 @@ final class DeadLetterWatch {
     }
 
     private void measure(Source source, Result.SinkQueueList.@Nullable Queue queue) {
+        boolean full = environment
+                .deadLetters()
+                .measure(DeadLetterMonitor.Owner.SOURCES, source.settings().name, queue == null ? 0 : queue.bytes());
         if (queue == null) {
             source.monitor().setDeadLetters(SourceStatus.DeadLetters.NONE);
             return;
         }
-        long limit = source.settings().policy.deadLetterBytesMax();
-        if (limit == 0) {
-            limit = DeadLetterBudget.SINKS.share(environment.sharedBytesMax().getAsLong(), sources.size());
-        }
-        source.monitor()
-                .setDeadLetters(new SourceStatus.DeadLetters(queue.messages(), queue.bytes(), queue.bytes() > limit));
+
+        source.monitor().setDeadLetters(new SourceStatus.DeadLetters(queue.messages(), queue.bytes(), full));
         SourceReplay replay = replays.get(source.settings().name);
         if (replay != null) {
             replay.reconcile(queue);

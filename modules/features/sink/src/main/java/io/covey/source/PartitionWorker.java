@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +28,11 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
     private final Source source;
     private final Sources.Environment environment;
     private final Checkpoint start;
-    private final LongSupplier bufferBytesMax;
+    private final SourceBuffer.Part buffer;
     private final LongSupplier random;
     private final StepRunner runner;
     private final ArrayDeque<SourceRecord> waiting = new ArrayDeque<>();
-    private final AtomicLong bufferedBytes = new AtomicLong();
+
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private long fetchedOffset;
@@ -47,20 +46,19 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
     /** Where a worker reads: a partition, from a committed checkpoint on. */
     record Assignment(String topic, int partition, Checkpoint start) {}
 
-    /** @param bufferBytesMax this partition's current share of the source's buffer */
     PartitionWorker(
             Source source,
             Assignment assignment,
             SinkPort port,
             Sources.Environment environment,
-            LongSupplier bufferBytesMax) {
+            SourceBuffer.Part buffer) {
         this.source = source;
         this.topic = assignment.topic();
         this.partition = assignment.partition();
         this.start = assignment.start();
         this.port = port;
         this.environment = environment;
-        this.bufferBytesMax = bufferBytesMax;
+        this.buffer = buffer;
         this.random = new SplittableRandom(environment.random().getAsLong())::nextLong;
         this.runner = new StepRunner(source, port, Long.toHexString(start.generation()), false, this);
         this.fetchedOffset = start.offset();
@@ -69,8 +67,7 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
 
     @Override
     public void offer(List<SourceRecord> records, long nextOffset) {
-        bufferedBytes.addAndGet(
-                records.stream().mapToLong(SourceRecord::sizeBytes).sum());
+        buffer.add(records.stream().mapToLong(SourceRecord::sizeBytes).sum());
         port.loop().submit(() -> {
             waiting.addAll(records);
             fetchedOffset = nextOffset;
@@ -83,7 +80,12 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
 
     @Override
     public boolean isFull() {
-        return bufferedBytes.get() > bufferBytesMax.getAsLong();
+        return buffer.isFull();
+    }
+
+    @Override
+    public long capacityBytes() {
+        return buffer.capacityBytes();
     }
 
     @Override
@@ -95,6 +97,7 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
     public CompletableFuture<Void> stop() {
         if (!stopping) {
             stopping = true;
+            buffer.close();
             port.loop().submit(() -> runner.stop(() -> ended.complete(null)));
         }
         return ended;
@@ -105,7 +108,7 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
     }
 
     long bufferedBytes() {
-        return bufferedBytes.get();
+        return buffer.bytes();
     }
 
     /** Returns the timestamp of the first unfinished record, or a negative number if there is none. */
@@ -146,12 +149,15 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
 
     @Override
     public void advanced(@Nullable Step next) {
+        if (!problem.isEmpty()) {
+            buffer.setBlocked(false);
+        }
         problem = "";
         SourceRecord first = next != null ? next.record() : waiting.peek();
         finishedOffset = first == null ? fetchedOffset : first.offset();
         oldestTimestamp = first == null ? -1 : first.timestamp();
         if (next == null) {
-            bufferedBytes.addAndGet(-runningBytes);
+            buffer.add(-runningBytes);
             runningBytes = 0;
             port.loop().submit(this::runNext);
         }
@@ -160,6 +166,7 @@ final class PartitionWorker implements PartitionFeed, StepRunner.Listener {
     @Override
     public void blocked(Step step, String reason) {
         advanced(step);
+        buffer.setBlocked(true);
         problem =
                 topic + ", partition " + partition + ", offset " + step.record().offset() + ": " + reason;
         source.monitor().failing(problem, port.loop().clusterMillis());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ final class RunningSource implements RecordLog.Listener {
 
     private final List<SinkPort> ports;
     private final Sources.Environment environment;
+    private final SourceBuffer buffer;
     private final List<PartitionWorker> workers = new CopyOnWriteArrayList<>();
 
     private RecordLog.@Nullable Reader reader;
@@ -31,7 +33,8 @@ final class RunningSource implements RecordLog.Listener {
     private volatile String problem = "";
     private volatile List<RecordLog.PartitionLag> partitions = List.of();
 
-    RunningSource(Source source, List<SinkPort> ports, Sources.Environment environment) {
+    RunningSource(Source source, List<SinkPort> ports, Sources.Environment environment, AtomicLong nodeBytes) {
+        this.buffer = new SourceBuffer(source.settings().policy.bufferBytes(), nodeBytes);
         this.source = source;
         this.ports = ports;
         this.environment = environment;
@@ -54,7 +57,7 @@ final class RunningSource implements RecordLog.Listener {
                 new PartitionWorker.Assignment(topic, partition, start),
                 leastUsedPort(),
                 environment,
-                () -> source.settings().policy.bufferBytes() / Math.max(1, workers.size()));
+                buffer.open());
         workers.add(worker);
         return worker;
     }

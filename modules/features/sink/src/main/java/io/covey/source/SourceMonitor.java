@@ -101,14 +101,6 @@ final class SourceMonitor {
     }
 
     void setDeadLetters(SourceStatus.DeadLetters now) {
-        if (now.full() && !deadLetters.full()) {
-            LOG.warn(
-                    "the dead letters of a source exceed their limit; source={} bytes={}; replay or purge them, or raise"
-                            + " sources.{}.dead-letter-bytes",
-                    name,
-                    now.bytes(),
-                    name);
-        }
         deadLetters = now;
     }
 

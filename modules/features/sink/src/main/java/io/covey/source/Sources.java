@@ -1,6 +1,7 @@
 package io.covey.source;
 
 import io.covey.broker.Node;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,7 @@ public final class Sources {
     private final List<CompletableFuture<Void>> stopping = new ArrayList<>();
 
     private Map<String, Source> sources = Map.of();
+    private final AtomicLong bufferedBytes = new AtomicLong();
     private @Nullable Node node;
     private @Nullable DeadLetterWatch watch;
 
@@ -34,11 +38,11 @@ public final class Sources {
      * What sources need from their process. The suppliers must be thread-safe and must not block.
      *
      * @param wallMillis the system time, with which the timestamps of records compare
-     * @param sharedBytesMax the limit for the backlogs of all sinks, from which that of dead letters derives
+     * @param deadLetters applies the limits of dead letters
      * @param random seeds the random functions of rules
      */
     public record Environment(
-            String nodeName, LongSupplier wallMillis, LongSupplier sharedBytesMax, LongSupplier random) {}
+            String nodeName, LongSupplier wallMillis, DeadLetterMonitor deadLetters, LongSupplier random) {}
 
     public Sources(List<SourceSettings> settings, Environment environment) {
         this.environment = environment;
@@ -56,6 +60,13 @@ public final class Sources {
                             ? before
                             : new Source(each, before == null ? new SourceMonitor(each.name) : before.monitor()));
         }
+        environment
+                .deadLetters()
+                .configure(
+                        DeadLetterMonitor.Owner.SOURCES,
+                        settings.stream()
+                                .collect(
+                                        Collectors.toMap(each -> each.name, each -> each.policy.deadLetterBytesMax())));
         return Collections.unmodifiableMap(merged);
     }
 
@@ -122,11 +133,16 @@ public final class Sources {
         watch.configure(sources);
         for (Source source : sources.values()) {
             if (source.settings().policy.enabled() && !running.containsKey(source.settings().name)) {
-                RunningSource started = new RunningSource(source, node.sinkPorts(), environment);
+                RunningSource started = new RunningSource(source, node.sinkPorts(), environment, bufferedBytes);
                 running.put(source.settings().name, started);
                 started.start();
             }
         }
+    }
+
+    /** Returns the size of the unpublished records of all sources. */
+    public long bufferedBytes() {
+        return bufferedBytes.get();
     }
 
     /** Returns the state of all sources, sorted by name. */

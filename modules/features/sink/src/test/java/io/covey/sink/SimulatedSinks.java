@@ -3,6 +3,7 @@ package io.covey.sink;
 import io.covey.broker.Node;
 import io.covey.bucket.command.Command;
 import io.covey.deadletter.DeadLetter;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.deadletter.ReplayResult;
 import io.covey.protocol.topic.TopicFilters;
@@ -204,6 +205,7 @@ final class SimulatedSinks implements SimulationAddOn {
                         () -> "data",
                         () -> 1L << 40,
                         () -> 1L << 41,
+                        new DeadLetterMonitor(() -> 1L << 41),
                         world().random()::nextLong));
         firewalled = firewalled == null ? sinks : firewalled;
         sinks.attach(node);

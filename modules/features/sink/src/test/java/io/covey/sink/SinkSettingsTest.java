@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.targets.SinkExtensions;
 import java.util.Arrays;
 import java.util.List;
@@ -92,6 +93,7 @@ class SinkSettingsTest {
     private static Sinks running(String... keys) {
         return new Sinks(
                 SinkSettings.all(republishing(keys)),
-                new Sinks.Environment("a", Runnable::run, () -> "", () -> 0, () -> 0, () -> 0));
+                new Sinks.Environment(
+                        "a", Runnable::run, () -> "", () -> 0, () -> 0, new DeadLetterMonitor(() -> 0), () -> 0));
     }
 }

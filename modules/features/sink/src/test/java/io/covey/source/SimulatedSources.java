@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.Node;
 import io.covey.config.ConfigurationLoader;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.protocol.QoS;
 import io.covey.rules.FunctionTable;
 import io.covey.rules.Rule;
@@ -171,6 +172,7 @@ final class SimulatedSources implements SimulationAddOn {
                         () -> "data",
                         () -> 1L << 40,
                         () -> 1L << 41,
+                        new DeadLetterMonitor(() -> 1L << 41),
                         world().random()::nextLong));
     }
 
@@ -181,7 +183,10 @@ final class SimulatedSources implements SimulationAddOn {
         Sources sources = new Sources(
                 settings(false),
                 new Sources.Environment(
-                        "node", () -> world().nowMicros() / 1_000, () -> 1L << 40, world().random()::nextLong));
+                        "node",
+                        () -> world().nowMicros() / 1_000,
+                        new DeadLetterMonitor(() -> 1L << 41),
+                        world().random()::nextLong));
         return new Incarnation() {
             @Override
             public void serving() {

@@ -50,7 +50,7 @@ public final class SinkKeys {
             .size(0, 0, 1L << 50);
 
     public static final Key<Long> DEAD_LETTER_BYTES = KEYS.define("sinks.*.dead-letter-bytes")
-            .describe("size of the dead letters above which overflow applies; 0: an equal share of a sixteenth of"
+            .describe("size of the dead letters above which overflow applies; 0: an equal share of an eighth of"
                     + " storage.max-size")
             .reloadable()
             .size(0, 0, 1L << 50);

@@ -93,7 +93,7 @@ public final class SourceKeys {
             .integer(0, 0, 1_000_000);
 
     public static final Key<Long> DEAD_LETTER_BYTES = KEYS.define("sources.*.dead-letter-bytes")
-            .describe("size of the dead letters above which overflow applies; 0: an equal share of a sixteenth"
+            .describe("size of the dead letters above which overflow applies; 0: an equal share of an eighth"
                     + " of storage.max-size")
             .reloadable()
             .size(0, 0, 1L << 50);

@@ -70,12 +70,6 @@ public final class GroupMetrics implements MultiCollector {
                     deadLetters,
                     group.name());
         }
-        if (group.areDeadLettersFull() && (before == null || !before.areDeadLettersFull())) {
-            LOG.warn(
-                    "the dead letters of a group are at their limit, so failed messages stay in the group; group={};"
-                            + " replay or purge them, or raise its dead-letter-bytes",
-                    group.name());
-        }
     }
 
     private static boolean isUnconfigured(Map<String, DeclaredGroup> measurement, DeclaredGroup group) {

@@ -253,6 +253,14 @@ public enum Metric {
             "1 while the dead letters of a sink exceed their limit",
             "Replay or purge them, or raise `sinks.<name>.dead-letter-bytes`.",
             "sink"),
+    DEAD_LETTERS_BYTES(
+            Kind.GAUGE,
+            "covey_dead_letters_bytes",
+            "size of the dead letters of a sink, source, bridge or group, named like `sinks.archive`",
+            "Near covey_dead_letters_limit_bytes: replay or purge them. Aggregate over nodes with max().",
+            "queue"),
+    DEAD_LETTERS_LIMIT_BYTES(
+            Kind.GAUGE, "covey_dead_letters_limit_bytes", "effective limit of covey_dead_letters_bytes", "", "queue"),
     SINK_DELIVERED(Kind.COUNTER, "covey_sink_delivered_total", "rows that a sink's target accepted", "", "sink"),
     SINK_RETRIES(
             Kind.COUNTER,

@@ -141,7 +141,7 @@ final class CoveyServer {
                 deployed,
                 node.metrics,
                 node.managementVertx,
-                node.sinks::sharedBytesMax);
+                node.sinks.deadLetters());
         node.bridges = opened;
         return opened;
     }
@@ -217,7 +217,10 @@ final class CoveyServer {
     private void watchGroups() {
         GroupMetrics groups = new GroupMetrics(node.groups::measured, node.backend.clock()::millis);
         node.metrics.addGroups(groups);
-        node.managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> groups.logChanges());
+        node.managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> {
+            groups.logChanges();
+            node.groups.reportTo(node.sinks.deadLetters());
+        });
     }
 
     private @Nullable TenantReport tenantReport() {

@@ -95,7 +95,7 @@ final class NodeParts {
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.groups = new NodeGroups(settings.configuration());
-        this.sources = new NodeSources(settings, sinks::sharedBytesMax);
+        this.sources = new NodeSources(settings, sinks.deadLetters());
         metrics.addSinks(sources::report);
         metrics.addPlugins(settings.plugins().meters());
         this.administration = new NodeAdministration(running, settings.cluster() != null);

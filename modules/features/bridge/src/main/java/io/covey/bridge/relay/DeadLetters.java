@@ -123,13 +123,10 @@ public final class DeadLetters implements LocalSession.Listener {
     }
 
     private void enqueue(Result.SessionDescription before) {
-        long bytesMax = environment.deadLetterBytesMax().getAsLong();
-        overBudget = before.queue().bytes() >= bytesMax;
+        overBudget = environment
+                .deadLetters()
+                .measure(settings.name(), before.queue().bytes());
         if (overBudget) {
-            log.warn(
-                    "bridge keeps rejected messages in its queue: the dead letters have used up their budget",
-                    1,
-                    () -> "limit=" + bytesMax + "; replay or purge them, or raise storage.max-size");
             retry();
             return;
         }

@@ -11,7 +11,6 @@ import io.covey.wire.remote.RemoteAddress;
 import io.covey.wire.remote.RemoteInput;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param network opens connections to remote brokers
  * @param retained this cluster's retained messages
  * @param packetBytesMax the maximum packet size of this cluster
- * @param deadLetterBytesMax the size at which the dead-letter queue takes no more messages
+ * @param deadLetters decides when the dead-letter queue takes no more messages
  */
 public record BridgeEnvironment(
         EventLoop loop,
@@ -32,10 +31,16 @@ public record BridgeEnvironment(
         int packetBytesMax,
         LoopDetector loopDetector,
         BridgeEvents events,
-        LongSupplier deadLetterBytesMax) {
+        DeadLetterBudget deadLetters) {
     /** Like {@link BucketCommands#command}, but responds on the bridge's loop. */
     public void command(String clientId, Command command, Consumer<@Nullable Result> response) {
         buckets.command(clientId, command, result -> loop.submit(() -> response.accept(result)));
+    }
+
+    /** The node's budget for dead letters. */
+    public interface DeadLetterBudget {
+        /** Records the size of a bridge's dead letters, and returns whether they are at their limit. */
+        boolean measure(String bridge, long bytes);
     }
 
     /** Opens connections to remote brokers. */

@@ -43,7 +43,10 @@ public final class KafkaLog implements RecordLog {
     private static final int FETCH_WAIT_MILLIS = 100;
 
     private static final int FETCH_BYTES = 4 << 20;
-    private static final int POLL_RECORDS = 2_000;
+    private static final int PARTITION_FETCH_BYTES_MIN = 32 << 10;
+
+    /** The fetch sizes count compressed bytes, so only this number bounds what a poll allocates. */
+    private static final int POLL_RECORDS = 16;
 
     /** New partitions are found within this time. */
     private static final int METADATA_AGE_MILLIS = 30_000;
@@ -114,8 +117,14 @@ public final class KafkaLog implements RecordLog {
         return properties;
     }
 
-    Consumer<byte[], byte[]> consumer() {
-        return new KafkaConsumer<>(consumerProperties());
+    /** Creates a consumer. It keeps one fetch of each paused partition, so their size falls with their number. */
+    Consumer<byte[], byte[]> consumer(int partitions) {
+        Map<String, Object> properties = consumerProperties();
+        int share = Math.max(PARTITION_FETCH_BYTES_MIN, 2 * FETCH_BYTES / Math.max(1, partitions));
+        properties.putIfAbsent(
+                ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG,
+                Math.min(ConsumerConfig.DEFAULT_MAX_PARTITION_FETCH_BYTES, share));
+        return new KafkaConsumer<>(properties);
     }
 
     /** Returns the level at which the consumer reads, and therefore at which a partition ends. */

@@ -45,6 +45,10 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.source.SourceConsumer");
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration POLL_WHILE_FULL = Duration.ofMillis(5);
+
+    /** While records flow and no partition is full, this many of the small polls share one check of all partitions. */
+    private static final int POLLS_PER_CHECK = 128;
+
     private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The limit for each step of a handover: the writes in flight, the commit, and leaving the group. */
@@ -72,7 +76,7 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         this.topics = topics;
         this.offsets = offsets;
         this.listener = listener;
-        this.consumer = log.consumer();
+        this.consumer = log.consumer(topics.partitionCount());
     }
 
     /** Ends the current request with a {@link WakeupException}. Thread-safe. */
@@ -84,13 +88,16 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     void readUntil(CompletableFuture<Void> closing) {
         consumer.subscribe(topics.existing().keySet(), this);
         try {
-            while (!closing.isDone()) {
-                ConsumerRecords<byte[], byte[]> records = consumer.poll(pauseFullPartitions() ? POLL_WHILE_FULL : POLL);
+            boolean flowing = false;
+            for (long polls = 0; !closing.isDone(); polls++) {
+                boolean unchecked = flowing && polls % POLLS_PER_CHECK != 0;
+                ConsumerRecords<byte[], byte[]> records =
+                        consumer.poll(unchecked || pauseFullPartitions() ? POLL_WHILE_FULL : POLL);
                 boolean advances = !records.nextOffsets().isEmpty() || !unclaimed.isEmpty();
                 if (!topics.areUnchanged(advances ? TOPIC_AGE_MILLIS : TopicWatch.IDLE_MILLIS)) {
                     return;
                 }
-                offer(records);
+                flowing = offer(records);
                 claim();
                 commitPeriodically();
             }
@@ -112,13 +119,35 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         return !full.isEmpty();
     }
 
-    private void offer(ConsumerRecords<byte[], byte[]> records) {
-        records.nextOffsets().forEach((partition, next) -> Objects.requireNonNull(feeds.get(partition))
-                .offer(
-                        records.records(partition).stream()
-                                .map(SourceConsumer::convert)
-                                .toList(),
-                        next.offset()));
+    /** Passes records to their workers. Returns whether there were any, and those workers take more. */
+    private boolean offer(ConsumerRecords<byte[], byte[]> records) {
+        boolean takesMore = !records.isEmpty();
+        for (Map.Entry<TopicPartition, OffsetAndMetadata> next :
+                records.nextOffsets().entrySet()) {
+            PartitionFeed feed = Objects.requireNonNull(feeds.get(next.getKey()));
+            offer(feed, records.records(next.getKey()), next.getValue().offset());
+            takesMore &= !feed.isFull();
+        }
+        return takesMore;
+    }
+
+    /** Leaves the records in Kafka for which the worker has no capacity. */
+    private void offer(PartitionFeed feed, List<ConsumerRecord<byte[], byte[]>> records, long nextOffset) {
+        List<SourceRecord> kept = new ArrayList<>(records.size());
+        long capacity = feed.capacityBytes();
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+            if (capacity < 0 && !kept.isEmpty()) {
+                consumer.seek(
+                        new TopicPartition(record.topic(), record.partition()),
+                        new OffsetAndMetadata(record.offset(), record.leaderEpoch(), ""));
+                feed.offer(kept, record.offset());
+                return;
+            }
+            SourceRecord converted = convert(record);
+            capacity -= converted.sizeBytes();
+            kept.add(converted);
+        }
+        feed.offer(kept, nextOffset);
     }
 
     private static SourceRecord convert(ConsumerRecord<byte[], byte[]> record) {

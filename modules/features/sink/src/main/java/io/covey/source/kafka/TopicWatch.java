@@ -25,6 +25,7 @@ final class TopicWatch {
     private final KafkaMetadata metadata;
     private final RecordLog.Listener listener;
     private final Map<String, String> ids;
+    private final int partitionCount;
     private final String missing;
 
     private long checkedNanos = System.nanoTime();
@@ -40,6 +41,9 @@ final class TopicWatch {
         this.listener = listener;
         Map<String, TopicDescription> found = metadata.describeTopics();
         this.ids = idsOf(found);
+        this.partitionCount = found.values().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
         this.missing = metadata.problemOf(found);
         measure(found);
     }
@@ -53,6 +57,10 @@ final class TopicWatch {
     /** Returns the id of each topic that existed at the start. */
     Map<String, String> existing() {
         return ids;
+    }
+
+    int partitionCount() {
+        return partitionCount;
     }
 
     /** Clears the problem of the previous connection, because this one works. */

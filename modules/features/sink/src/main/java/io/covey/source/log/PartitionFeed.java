@@ -16,6 +16,9 @@ public interface PartitionFeed {
     /** Returns whether fetching must pause, because too many records wait. */
     boolean isFull();
 
+    /** Returns the most that the next {@link #offer} should add. One record always fits. */
+    long capacityBytes();
+
     /** Returns what may be committed: all earlier records are replicated, are dead letters, or were skipped. */
     Checkpoint finished();
 

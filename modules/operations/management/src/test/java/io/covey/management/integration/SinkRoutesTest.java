@@ -7,6 +7,7 @@ import io.covey.api.ConnectionTestApi.TestRequest;
 import io.covey.broker.Node;
 import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
 import io.covey.management.query.RunningBroker;
@@ -52,7 +53,8 @@ class SinkRoutesTest {
         List<String> keys = List.of("sinks.s.type=republish", "sinks.s.topics=in", "sinks.s.topic=out");
         Sinks sinks = new Sinks(
                 SinkSettings.all(ConfigurationLoader.load(null, Map.of(), keys)),
-                new Sinks.Environment("a", Runnable::run, () -> "", () -> 0, () -> 0, () -> 0));
+                new Sinks.Environment(
+                        "a", Runnable::run, () -> "", () -> 0, () -> 0, new DeadLetterMonitor(() -> 0), () -> 0));
         ExpectedNodes nodes = new ExpectedNodes("a:1", List.of(), () -> 1);
         port.open(new NamedOperators(), new SinkRoutes(new NotServing(), port.clusterRpc, nodes, sinks, null));
 

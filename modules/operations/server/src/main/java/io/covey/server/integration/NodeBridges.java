@@ -12,6 +12,7 @@ import io.covey.broker.spi.Authenticator;
 import io.covey.config.Configuration;
 import io.covey.config.MqttKeys;
 import io.covey.control.EventLoop;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
 import io.covey.management.integration.BridgeStatus;
 import io.covey.observability.BridgeMetrics;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ public final class NodeBridges {
             VertxEventLoops deployed,
             BrokerMetrics metrics,
             Vertx timers,
-            LongSupplier sharedBytesMax) {
+            DeadLetterMonitor deadLetterMonitor) {
         List<EventLoop> loops = deployed.loops();
         Bridges bridges = new Bridges(
                 settings.bridges(),
@@ -84,7 +84,7 @@ public final class NodeBridges {
                 loops,
                 settings.configuration().get(MqttKeys.MAX_PACKET_SIZE),
                 name -> events(metrics.bridge(name)),
-                sharedBytesMax);
+                deadLetterMonitor);
         timers.setPeriodic(Bridges.POLL_MILLIS, timer -> bridges.poll());
         return new NodeBridges(settings, clusterId, bridges, metrics);
     }

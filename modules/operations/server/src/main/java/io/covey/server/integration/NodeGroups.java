@@ -4,7 +4,9 @@ import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.config.Configuration;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.server.settings.GroupReader;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +40,21 @@ public final class NodeGroups {
     /** Returns the declared groups of the cluster as this node has last measured them. */
     public synchronized List<DeclaredGroup> measured() {
         return node == null ? List.of() : node.declaredGroups().latest();
+    }
+
+    /** Reports the dead letters of the measured groups. Their buckets enforce the declared limits. */
+    public void reportTo(DeadLetterMonitor monitor) {
+        Map<String, Long> limits = new HashMap<>();
+        Map<String, Long> sizes = new HashMap<>();
+        for (DeclaredGroup group : measured()) {
+            GroupDeclaration.Retries retries = group.declaration().retries();
+            if (retries != null) {
+                limits.put(group.name(), retries.deadLetterBytesMax());
+                sizes.put(group.name(), group.measured().deadLetterBytes());
+            }
+        }
+        monitor.configure(DeadLetterMonitor.Owner.GROUPS, limits);
+        sizes.forEach((name, bytes) -> monitor.measure(DeadLetterMonitor.Owner.GROUPS, name, bytes));
     }
 
     /** Switches to a new incarnation. */

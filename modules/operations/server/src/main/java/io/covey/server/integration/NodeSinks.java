@@ -2,6 +2,7 @@ package io.covey.server.integration;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.QueueSpill;
 import io.covey.observability.Metric;
 import io.covey.observability.SinkMetrics;
@@ -30,6 +31,7 @@ public final class NodeSinks {
 
     private final ServerSettings settings;
     private final Backend backend;
+    private final DeadLetterMonitor deadLetters = new DeadLetterMonitor(this::queueBytesMax);
     private final Sinks sinks;
     private final boolean spills;
     private volatile String dataId = "";
@@ -49,13 +51,23 @@ public final class NodeSinks {
                         () -> dataId,
                         this::sharedBytesMax,
                         this::diskBytesMax,
+                        deadLetters,
                         new SecureRandom()::nextLong));
     }
 
     /** Sinks are never evicted, so they must leave space for the queues of sessions. */
-    public long sharedBytesMax() {
+    private long sharedBytesMax() {
+        return queueBytesMax() / 2;
+    }
+
+    private long queueBytesMax() {
         QueueSpill spill = backend.spill();
-        return (spill != null && spills ? spill.diskLimit() : settings.bucketMemoryBytes()) / 2;
+        return spill != null && spills ? spill.diskLimit() : settings.bucketMemoryBytes();
+    }
+
+    /** Returns the monitor of all dead letters, including those of sources, bridges and groups. */
+    public DeadLetterMonitor deadLetters() {
+        return deadLetters;
     }
 
     private long diskBytesMax() {
@@ -98,6 +110,10 @@ public final class NodeSinks {
             metrics.put(Metric.SINK_DEAD_LETTERS, name, backlog.deadLetters());
             metrics.put(Metric.SINK_FULL, name, status.full() ? 1 : 0);
             metrics.put(Metric.SINK_PAUSED, name, status.paused() ? 1 : 0);
+        }
+        for (DeadLetterMonitor.Usage usage : deadLetters.usage()) {
+            metrics.put(Metric.DEAD_LETTERS_BYTES, usage.queue(), usage.bytes());
+            metrics.put(Metric.DEAD_LETTERS_LIMIT_BYTES, usage.queue(), usage.bytesMax());
         }
         sinks.orphans().forEach((name, backlog) -> {
             metrics.put(Metric.SINK_ORPHANED_ROWS, name, backlog.queued() + backlog.deadLetters());

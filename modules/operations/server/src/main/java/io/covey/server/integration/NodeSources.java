@@ -1,6 +1,7 @@
 package io.covey.server.integration;
 
 import io.covey.config.Configuration;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.observability.Metric;
 import io.covey.observability.SinkMetrics;
 import io.covey.server.settings.ServerSettings;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,13 +25,12 @@ public final class NodeSources {
     private final ServerSettings settings;
     private final Sources sources;
 
-    /** @param sharedBytesMax the limit for the backlogs of all sinks */
-    public NodeSources(ServerSettings settings, LongSupplier sharedBytesMax) {
+    public NodeSources(ServerSettings settings, DeadLetterMonitor deadLetters) {
         this.settings = settings;
         this.sources = new Sources(
                 settings.sources(),
                 new Sources.Environment(
-                        settings.nodeName(), System::currentTimeMillis, sharedBytesMax, new SecureRandom()::nextLong));
+                        settings.nodeName(), System::currentTimeMillis, deadLetters, new SecureRandom()::nextLong));
     }
 
     public Sources sources() {

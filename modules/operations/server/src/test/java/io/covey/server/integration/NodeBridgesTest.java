@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
+import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.server.TestKeyStore;
@@ -65,7 +66,8 @@ class NodeBridgesTest {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
-        return NodeBridges.open(settings, backend::dataId, loops, metrics, vertx, () -> Long.MAX_VALUE);
+        return NodeBridges.open(
+                settings, backend::dataId, loops, metrics, vertx, new DeadLetterMonitor(() -> Long.MAX_VALUE));
     }
 
     private long daysLeft() {

@@ -19,16 +19,20 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -535,5 +539,45 @@ class KafkaSourceTest {
         topic.awaitCommitted(2);
         device.receive("outage/a", "after");
         awaitStatus(topic, "state", "running");
+    }
+
+    @Test
+    void aCompressedBacklogWaitsInKafkaWhileItsGroupIsFull() throws Exception { // [bounded resources]
+        SourceTopic topic = topic("compressed", 64);
+        int count = 64 * 100; // 186 MB
+        try (Producer<String, byte[]> producer =
+                topic.producer(Map.of("compression.type", "zstd", "batch.size", 1 << 20, "linger.ms", 100))) {
+            for (int i = 0; i < count; i++) {
+                byte[] value = ByteBuffer.allocate(29_000).putInt(i / 64).array();
+                var unused = producer.send(new ProducerRecord<>(topic.name, i % 64, "d" + i % 64, value));
+            }
+        }
+        List<String> settings = new ArrayList<>(topic.settings());
+        settings.addAll(List.of(
+                "groups.jobs.filter=compressed/#", "groups.jobs.max-messages=100", "groups.jobs.overflow=refuse"));
+        int[] ports = LoopbackPorts.free(2);
+        NodeProcess small = NodeProcess.startBy(
+                List.of("env", "_JAVA_OPTIONS=-Xmx128m -XX:+ExitOnOutOfMemoryError"),
+                "small",
+                ports[0],
+                ports[1],
+                NodeProcess.newData("small"),
+                settings);
+        opened.add(small::kill);
+        small.awaitReady();
+
+        Waiting.until("all partitions retry", () -> NodeMetrics.of(small).sum("covey_source_retries_total") > 4 * 64);
+        assertThat(NodeMetrics.of(small).sum("covey_source_buffered_bytes")).isBetween(1.0, 33.0 * (1 << 20));
+
+        Wire worker = device(small, "worker").subscribe("$share/jobs/compressed/#", 1);
+        small.patch(SETTINGS, "{\"groups.jobs.max-messages\": 100000}");
+        Set<String> received = new HashSet<>();
+        while (received.size() < count) {
+            Packet job = worker.next(Packet.PUBLISH);
+            assertThat(received.add(
+                            job.topic() + " " + ByteBuffer.wrap(job.payload()).getInt()))
+                    .isTrue();
+            worker.accept(job);
+        }
     }
 }
