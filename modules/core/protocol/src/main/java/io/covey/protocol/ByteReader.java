@@ -90,6 +90,11 @@ public final class ByteReader {
         return result;
     }
 
+    /** Returns a copy of the last bytes that were read. */
+    public byte[] previous(int length) {
+        return Arrays.copyOfRange(bytes, index - length, index);
+    }
+
     public void skip(int length) {
         if (length < 0 || length > remaining()) {
             throw new IndexOutOfBoundsException("unexpected end of input");

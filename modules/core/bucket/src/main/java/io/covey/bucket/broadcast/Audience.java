@@ -83,6 +83,15 @@ public final class Audience {
         return routes;
     }
 
+    public boolean hasFilter(String filter) {
+        for (int i = 0; i < routes.size(); i++) {
+            if (routes.get(i).filter().equals(filter)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the name under which operators see the logs. */
     public QueueName name() {
         return QueueName.ofBroadcastLog(routes.get(0).filter());

@@ -18,6 +18,7 @@ public final class QueueDecoder {
     private final Function<Message, RefCountedMessage> holder;
     private List<RefCountedMessage> messages = new ArrayList<>();
     private boolean dormant;
+    private int indexedEntries;
 
     /** The Shared Subscriptions of the session being read, which its queue entries reference by index. */
     private List<SharedSubscriptionState> shares = List.of();
@@ -45,6 +46,11 @@ public final class QueueDecoder {
 
     public void setShares(List<SharedSubscriptionState> ofSession) {
         shares = ofSession;
+    }
+
+    /** Returns how many of the entries so far depend on the rest of the snapshot. */
+    public int indexedEntries() {
+        return indexedEntries;
     }
 
     public int format() {
@@ -85,6 +91,7 @@ public final class QueueDecoder {
     }
 
     private RefCountedMessage readIndexed() {
+        indexedEntries++;
         int index = in.varInt();
         if (index == messages.size()) {
             messages.add(holder.apply(Message.read(in)));

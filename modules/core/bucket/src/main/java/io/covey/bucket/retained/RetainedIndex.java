@@ -40,20 +40,51 @@ final class RetainedIndex {
     private final class BinarySearch implements IntPredicate {
         private final String topic;
         private final boolean inclusive;
+        private final boolean isAscii;
         private int sharedWithLower;
         private int sharedWithUpper;
 
         BinarySearch(String topic, boolean inclusive) {
             this.topic = topic;
             this.inclusive = inclusive;
+            int bits = 0;
+            for (int i = 0; i < topic.length(); i++) {
+                bits |= topic.charAt(i);
+            }
+            this.isAscii = bits < 0x80;
         }
 
         /** Returns whether the slot's topic sorts after the target, and makes it the new upper or lower bound. */
         @Override
         public boolean test(int slot) {
+            int known = Math.min(sharedWithLower, sharedWithUpper);
+            if (isAscii && slots.get(slot) instanceof byte[] bytes) {
+                return testEncoded(bytes, known);
+            }
             String other = topicAt(slot);
-            int shared = TopicOrder.mismatch(other, topic, Math.min(sharedWithLower, sharedWithUpper));
-            boolean after = TopicOrder.compareFrom(other, topic, shared) >= (inclusive ? 0 : 1);
+            int shared = TopicOrder.mismatch(other, topic, known);
+            return narrow(TopicOrder.compareFrom(other, topic, shared), shared);
+        }
+
+        /** Compares without decoding. Every byte of another character sorts after ASCII, as that character does. */
+        private boolean testEncoded(byte[] bytes, int known) {
+            ByteReader in = RetainedValue.atTopic(bytes);
+            int length = in.varInt();
+            int start = bytes.length - in.remaining();
+            int common = Math.min(length, topic.length());
+            int shared = known;
+            while (shared < common && bytes[start + shared] == topic.charAt(shared)) {
+                shared++;
+            }
+            return narrow(
+                    shared == common
+                            ? length - topic.length()
+                            : TopicOrder.compareDifferent(bytes[start + shared] & 0xFF, topic.charAt(shared)),
+                    shared);
+        }
+
+        private boolean narrow(int order, int shared) {
+            boolean after = inclusive ? order >= 0 : order > 0;
             if (after) {
                 sharedWithUpper = shared;
             } else {
@@ -203,6 +234,8 @@ final class RetainedIndex {
 
     private String topicAt(int slot) {
         Object stored = slots.get(slot);
-        return stored instanceof byte[] bytes ? RetainedValue.topicOf(bytes) : ((RetainedValue) stored).topic();
+        return stored instanceof byte[] bytes
+                ? RetainedValue.atTopic(bytes).string()
+                : ((RetainedValue) stored).topic();
     }
 }

@@ -58,10 +58,10 @@ public final class RetainedValue {
         return new RetainedValue(Message.read(in), version);
     }
 
-    /** Returns the topic in what {@link #write} wrote. */
-    static String topicOf(byte[] encoded) {
+    /** Returns a reader at the topic in what {@link #write} wrote. */
+    static ByteReader atTopic(byte[] encoded) {
         ByteReader in = new ByteReader(encoded);
         in.varLong();
-        return in.string();
+        return in;
     }
 }

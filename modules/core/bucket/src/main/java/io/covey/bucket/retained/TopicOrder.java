@@ -35,8 +35,11 @@ public final class TopicOrder implements Comparator<String> {
         if (mismatch == left.length() || mismatch == right.length()) {
             return left.length() - right.length();
         }
-        char a = left.charAt(mismatch);
-        char b = right.charAt(mismatch);
+        return compareDifferent(left.charAt(mismatch), right.charAt(mismatch));
+    }
+
+    /** Compares the first differing characters of two topics. */
+    static int compareDifferent(int a, int b) {
         return a == '/' ? -1 : b == '/' ? 1 : a - b;
     }
 }

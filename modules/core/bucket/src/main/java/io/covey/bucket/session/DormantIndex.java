@@ -99,23 +99,33 @@ public final class DormantIndex {
         return Objects.requireNonNull(traits.get(trait));
     }
 
-    /** Replaces the objects of a session in all indexes by its slot. */
-    void add(DurableState durable) {
+    /**
+     * Replaces the objects of a session in all indexes by its slot.
+     *
+     * @param inserted false if its subscriptions come from a snapshot, and are not in the trie
+     */
+    void add(DurableState durable, boolean inserted) {
         int slot = durable.session().slot;
         SpilledQueue spilled = durable.queue().backlog().spilled();
         BroadcastReader reader = BroadcastReader.of(durable.queue());
         byClientId.add(keyHash.of(durable.clientId()), slot);
-        index.detach(durable);
+        index.detach(durable, inserted);
         boolean readsRuns = spilled != null && spillIndex.detach(spilled, slot);
         boolean readsLogs = reader != null && reader.detach(slot);
         slots(Trait.ANY).set(slot);
-        slots(Trait.IN_MEMORY).set(slot, durable.queue().backlog().sizeInMemory() > 0);
-        slots(Trait.ON_DISK).set(slot, spilled != null);
-        slots(Trait.REVIEWED).set(slot, spilled != null && spilled.needsReviews());
-        slots(Trait.BROADCASTS).set(slot, reader != null);
-        slots(Trait.READ_REQUESTED).set(slot, readsRuns || readsLogs);
+        mark(Trait.IN_MEMORY, slot, durable.queue().backlog().sizeInMemory() > 0);
+        mark(Trait.ON_DISK, slot, spilled != null);
+        mark(Trait.REVIEWED, slot, spilled != null && spilled.needsReviews());
+        mark(Trait.BROADCASTS, slot, reader != null);
+        mark(Trait.READ_REQUESTED, slot, readsRuns || readsLogs);
         savedBytes += savedBy(durable);
         measure(durable);
+    }
+
+    private void mark(Trait trait, int slot, boolean applies) {
+        if (applies) {
+            slots(trait).set(slot);
+        }
     }
 
     /** Reverts {@link #add} for the decoded session. */

@@ -113,6 +113,18 @@ public final class DurableState {
         return false;
     }
 
+    /** Adds and counts a subscription from a snapshot, but leaves it to {@link SubscriptionIndex#insert}. */
+    void restoreSubscription(Subscription subscription, SubscriptionIndex index) {
+        if (isShared(subscription.filter())) {
+            subscribe(subscription, index);
+            return;
+        }
+        subscribers.add(new Subscriber(this, subscription));
+        index.countForTenant(queue.tenant(), 1);
+        addSubscriptionBytes(Subscriber.bytesOf(subscription.filter()), index);
+        index.count(subscription, 1);
+    }
+
     /** Adds a subscription of a dormant session, which the bucket already counts. */
     void addAccounted(Subscription subscription) {
         subscribers.add(new Subscriber(this, subscription));

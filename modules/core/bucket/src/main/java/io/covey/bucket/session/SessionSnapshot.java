@@ -56,8 +56,22 @@ public final class SessionSnapshot {
         }
         sessions.restoreLastEpoch(snapshot.in().varLong());
         for (int i = ListCodec.count(snapshot.in()); i > 0; i--) {
-            sessions.add(sessions.store().snapshots().readSession(snapshot));
-            sessions.store().encodeIdle(timeMillis);
+            restoreSession(sessions, snapshot, timeMillis);
+        }
+    }
+
+    private static void restoreSession(SessionTable sessions, QueueDecoder snapshot, long timeMillis) {
+        ByteReader in = snapshot.in();
+        int remaining = in.remaining();
+        int indexed = snapshot.indexedEntries();
+        SessionState session = sessions.store().snapshots().readSession(snapshot);
+        DurableState durable = session.durable();
+        if (durable == null || !sessions.store().startsDormant(durable, timeMillis)) {
+            sessions.add(session);
+        } else if (snapshot.indexedEntries() == indexed && snapshot.format() == FormatVersion.DORMANT_SESSIONS) {
+            sessions.addDormant(durable, in.previous(remaining - in.remaining()));
+        } else {
+            sessions.addDormant(durable, EncodedSession.encode(session, timeMillis));
         }
     }
 
@@ -200,7 +214,7 @@ public final class SessionSnapshot {
             if (snapshot.isDormant()) {
                 durable.addAccounted(Subscription.read(in));
             } else {
-                durable.subscribe(Subscription.read(in), index);
+                durable.restoreSubscription(Subscription.read(in), index);
             }
         }
         durable.restore(readReceipts(in));
@@ -210,7 +224,7 @@ public final class SessionSnapshot {
             BroadcastReader.read(audiences, durable.queue(), snapshot);
         }
         if (!snapshot.isDormant()) {
-            AudienceMembership.of(durable).forEach(audience -> index.joined(durable, audience));
+            index.restoreAudiences(durable);
         }
         if (durable.session().owner() != null || durable.queue().backlog().isPinned(0)) {
             durable.queue().backlog().requestRead();

@@ -93,6 +93,23 @@ public final class SessionStore {
         slots.remove(session.slot);
     }
 
+    /** Returns whether a session from a snapshot is added as a dormant one. */
+    boolean startsDormant(DurableState durable, long nowMillis) {
+        return memoryAccount.hasFormat(FormatVersion.DORMANT_SESSIONS)
+                && idleItems + durable.subscriptionCount() >= memoryAccount.decodedMax()
+                && EncodedSession.canHold(durable, nowMillis);
+    }
+
+    /** Like {@link #add}, for a session from a snapshot and its result of {@link EncodedSession#encode}. */
+    void addDormant(DurableState durable, Object encoded) {
+        SessionState session = durable.session();
+        session.slot = slots.add(encoded);
+        slots.schedule(session.slot, session.dueAtMillis());
+        byAge.add(session);
+        byClientId.add(session);
+        dormant.add(durable, false);
+    }
+
     /** Returns whether this object is a session of the bucket, and neither a copy nor deleted. */
     boolean contains(SessionState session) {
         return decoded.get(session.clientId()) == session;
@@ -217,7 +234,7 @@ public final class SessionStore {
             DurableState durable = Objects.requireNonNull(session.durable());
             if (EncodedSession.canHold(durable, nowMillis) && decoded.remove(session.clientId(), session)) {
                 slots.set(session.slot, EncodedSession.encode(session, nowMillis));
-                dormant.add(durable);
+                dormant.add(durable, true);
             }
         }
     }

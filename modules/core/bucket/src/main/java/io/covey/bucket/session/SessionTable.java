@@ -422,9 +422,20 @@ public final class SessionTable {
 
     /** Restores a session from a snapshot, which lists them oldest first. */
     void add(SessionState session) {
+        DurableState durable = session.durable();
+        if (durable != null) {
+            index.insert(durable);
+        }
         put(session);
         connections.add(session);
         update(session);
+    }
+
+    /** Like {@link #add}, for a session that {@linkplain SessionStore#startsDormant starts dormant}. */
+    void addDormant(DurableState durable, Object encoded) {
+        countForTenant(durable.session(), 1);
+        durable.session().account(memoryAccount);
+        sessions.addDormant(durable, encoded);
     }
 
     /** @param reason the reason in the client event, or null for no event */

@@ -92,10 +92,33 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         return dormant;
     }
 
-    /** Moves the subscriptions of a session that becomes dormant out of the trie. The routes do not change. */
-    void detach(DurableState session) {
+    /** Adds the routes of the audiences whose first member a session from a snapshot is. */
+    void restoreAudiences(DurableState session) {
+        AudienceMembership.of(session).forEach(this::addRoutesIfNew);
+    }
+
+    private void addRoutesIfNew(Audience audience) {
+        if (audience.size() == 1) {
+            audience.routes().forEach(trie::add);
+            audience.routes().forEach(audienceRoutes::add);
+        }
+    }
+
+    /** Adds the subscriptions of a session from a snapshot to the trie, because it stays decoded. */
+    void insert(DurableState session) {
         forEachOutsideAudiences(session, subscriber -> {
-            trie.remove(subscriber);
+            if (!TopicFilters.isShared(subscriber.filter())) {
+                trie.add(subscriber);
+            }
+        });
+    }
+
+    /** Moves the subscriptions of a session that becomes dormant out of the trie. The routes do not change. */
+    void detach(DurableState session, boolean inserted) {
+        forEachOutsideAudiences(session, subscriber -> {
+            if (inserted) {
+                trie.remove(subscriber);
+            }
             dormant.add(subscriber.subscription(), session.session().slot);
         });
         clearMatch(); // it would keep the session's objects alive
@@ -113,7 +136,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         List<Audience> joined = AudienceMembership.of(session);
         session.forEachSubscriber(subscriber -> {
             for (Audience audience : joined) {
-                if (audience.key().subscriptions().contains(subscriber.subscription())) {
+                if (audience.hasFilter(subscriber.filter())) {
                     return;
                 }
             }
@@ -124,7 +147,6 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
     void add(Subscriber subscriber) {
         routes.touch(subscriber.filter());
         trie.add(subscriber);
-        size++;
         count(subscriber.subscription(), 1);
     }
 
@@ -166,11 +188,8 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
 
     /** Lets an audience stand for the subscriptions of its new member. The bucket's routes do not change. */
     void joined(DurableState member, Audience audience) {
+        addRoutesIfNew(audience);
         for (Audience.Route route : audience.routes()) {
-            if (audience.size() == 1) {
-                trie.add(route);
-                audienceRoutes.add(route);
-            }
             Subscriber subscriber = Objects.requireNonNull(member.subscriber(route.filter()));
             trie.remove(subscriber);
             subscriber.replace(route.subscription()); // an equal one, which all members share
@@ -191,11 +210,12 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
     void remove(Subscriber subscriber) {
         routes.touch(subscriber.filter());
         trie.remove(subscriber);
-        size--;
+
         count(subscriber.subscription(), -1);
     }
 
-    private void count(Subscription subscription, int by) {
+    void count(Subscription subscription, int by) {
+        size += by;
         if (subscription.queuesQos0()) {
             routes.countQos0(by);
         }

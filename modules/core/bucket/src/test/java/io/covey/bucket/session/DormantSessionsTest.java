@@ -9,6 +9,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.HashMap;
@@ -134,5 +135,42 @@ class DormantSessionsTest {
         return random.ints(random.nextInt(1, 5), 0, names.length)
                 .mapToObj(i -> names[i])
                 .collect(Collectors.joining("/"));
+    }
+
+    @Test
+    void aRestartKeepsSharedLargeAndOwnMessagesOfDormantSessions() {
+        IntStream.range(0, FLEET)
+                .forEach(i -> prepare("d" + i, "all", "devices/" + i + "/#", "pair/" + i % (FLEET / 2)));
+        String large = "x".repeat(Message.LARGE_PAYLOAD_BYTES);
+        bucket.publish("all", "m0");
+        bucket.publish("devices/100", "m1");
+        bucket.publish("devices/101", "own");
+        bucket.publish("pair/100", "m2");
+        bucket.publish("devices/250", large);
+        bucket.restart();
+        bucket.publish("all", "m3");
+
+        SpilledQueues queues = new SpilledQueues(bucket);
+        assertThat(queues.drain("d100")).containsExactly("m0", "m1", "m2", "m3");
+        assertThat(queues.drain("d101")).containsExactly("m0", "own", "m3");
+        assertThat(queues.drain("d250")).containsExactly("m0", "m2", large, "m3");
+    }
+
+    @Test
+    void encodedRetainedMessagesSortAndExpireLikeDecodedOnes() {
+        Random random = new Random(1);
+        bucket.owner.keepDecoded(Integer.MAX_VALUE);
+        for (int step = 0; step < 1_000; step++) {
+            bucket.advanceSeconds(1);
+            Message message = bucket.message(
+                    levels(random, "a", "a-", "aé", "\uFFFD", "\uD83D\uDE00"),
+                    "v".repeat(random.nextInt(4) * 400),
+                    QoS.AT_LEAST_ONCE,
+                    true,
+                    bucket.nowMillis + 1_000L * random.nextInt(200));
+            bucket.batch(new Command.StoreRetained(message, null), new Command.Tick()); // compares the replicas
+        }
+        assertThat(bucket.owner.savedBytes()).isZero();
+        assertThat(bucket.backup.savedBytes()).isPositive();
     }
 }
