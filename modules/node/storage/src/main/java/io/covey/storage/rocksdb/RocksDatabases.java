@@ -53,8 +53,9 @@ public final class RocksDatabases implements ChunkDatabases {
     }
 
     private static List<File> filesIn(Path path) throws IOException {
+        boolean existed = Files.exists(path); // another thread may create or delete the directory
         File[] files = path.toFile().listFiles();
-        if (files == null && Files.exists(path)) {
+        if (files == null && existed && Files.exists(path)) {
             throw new IOException("cannot list " + path);
         }
         return files == null ? List.of() : Arrays.asList(files);
