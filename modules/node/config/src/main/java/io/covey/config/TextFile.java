@@ -68,7 +68,7 @@ public final class TextFile {
     }
 
     /** Recognises UTF-16 by its byte-order mark, or by a zero in one of the first two bytes. */
-    private static Charset charset(byte[] bytes) {
+    public static Charset charset(byte[] bytes) {
         int first = bytes.length < 2 ? -1 : bytes[0] & 0xFF;
         int second = bytes.length < 2 ? -1 : bytes[1] & 0xFF;
         if (first == 0xFF && second == 0xFE || first > 0 && second == 0) {
@@ -80,7 +80,7 @@ public final class TextFile {
     }
 
     /** Removes byte-order marks and end-of-file markers. In concatenated files they can occur on any line. */
-    private static String withoutMarks(String line) {
+    public static String withoutMarks(String line) {
         int begin = 0;
         int end = line.length();
         while (begin < end && line.charAt(begin) == BYTE_ORDER_MARK) {

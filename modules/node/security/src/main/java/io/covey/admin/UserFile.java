@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -28,7 +29,8 @@ public final class UserFile {
     /** More plain-text passwords get PBKDF2, because bcrypt takes over a minute per thousand. */
     static final int BCRYPT_PASSWORDS_MAX = 100;
 
-    static final int PASSWORDS_MAX = 10_000;
+    /** The maximum number of plain-text passwords in one request. */
+    public static final int PASSWORDS_MAX = 10_000;
 
     private static final int BULK_ITERATIONS = 1_000;
     private static final String PBKDF2 = "pbkdf2-";
@@ -47,6 +49,7 @@ public final class UserFile {
     private final Set<String> warnings = new LinkedHashSet<>();
     private final String algorithm;
     private final int iterations;
+    private final boolean isDryRun;
     private final StoredHashes storedHash;
 
     /** Whether the file is the complete list of users, so that an empty cell removes a value instead of keeping it. */
@@ -71,8 +74,9 @@ public final class UserFile {
      * @param algorithm how the column password_hash was made: auto, plain, or pbkdf2- and a digest
      * @param iterations the iteration count of PBKDF2
      * @param prunes whether the import deletes what the file lacks
+     * @param isDryRun whether the users will not be stored, so that their passwords need no strong hash
      */
-    public record Options(String algorithm, int iterations, boolean prunes) {}
+    public record Options(String algorithm, int iterations, boolean prunes, boolean isDryRun) {}
 
     /** Looks up the current password hash of a user. */
     public interface StoredHashes {
@@ -83,6 +87,7 @@ public final class UserFile {
     private UserFile(Options options, StoredHashes storedHash) {
         this.algorithm = options.algorithm();
         this.iterations = options.iterations();
+        this.isDryRun = options.isDryRun();
         this.prunes = options.prunes();
         this.storedHash = storedHash;
     }
@@ -121,6 +126,24 @@ public final class UserFile {
             throw new ConfigurationException(invalid.getMessage() + "; no user was imported");
         }
         return file;
+    }
+
+    /** Returns whether a file that begins with these lines has a user per line or row, so that it can be split. */
+    public static boolean isSplittable(List<String> head) {
+        return isPasswordFile(head) || !(UserTable.isJson(String.join("", head)) || UserTable.isYaml(head));
+    }
+
+    /** Returns the names of the users in a valid file. */
+    public static Collection<String> namesIn(String text) {
+        List<String> lines = text.lines().toList();
+        UserTable table = isPasswordFile(lines) ? null : UserTable.read(lines);
+        try {
+            return table == null
+                    ? PasswordFile.parse(lines, "the import").names()
+                    : table.rows.stream().map(row -> row.get(Column.USER)).toList();
+        } catch (PasswordFileException invalid) {
+            throw new ConfigurationException(String.valueOf(invalid.getMessage()));
+        }
     }
 
     private static boolean isPasswordFile(List<String> lines) {
@@ -265,11 +288,11 @@ public final class UserFile {
             return stored;
         }
         if (!isBulk) {
-            return PasswordHash.of(password, PasswordHash.COST);
+            return isDryRun ? PasswordHash.ofPbkdf2(password, 1) : PasswordHash.of(password, PasswordHash.COST);
         }
         warnings.add("more than " + BCRYPT_PASSWORDS_MAX + " passwords are hashed with PBKDF2 of " + BULK_ITERATIONS
                 + " iterations, which protects weak passwords less than bcrypt");
-        return PasswordHash.ofPbkdf2(password, BULK_ITERATIONS);
+        return PasswordHash.ofPbkdf2(password, isDryRun ? 1 : BULK_ITERATIONS);
     }
 
     private @Nullable String givenHash(Row row) {

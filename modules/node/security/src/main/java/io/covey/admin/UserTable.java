@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of a CSV, JSON or YAML file with users. An error never quotes a cell, which may be a password. */
 final class UserTable {
-    /** How far the header is searched for, below titles and empty rows. */
-    private static final int HEADER_LINE_MAX = 50;
 
     private static final Pattern SECTION = Pattern.compile("(users|roles):(\\s.*)?");
     private static final String USERS = "users";
@@ -85,15 +83,15 @@ final class UserTable {
     static @Nullable UserTable read(List<String> lines) {
         UserTable table = new UserTable();
         String text = String.join("\n", lines);
-        if (text.stripLeading().startsWith("[") || text.stripLeading().startsWith("{")) {
+        if (isJson(text)) {
             table.readJson(text);
             return table;
         }
-        if (lines.stream().anyMatch(SECTION.asMatchPredicate())) {
+        if (isYaml(lines)) {
             table.readJson(YamlToJson.document(text, true));
             return table;
         }
-        for (int i = 0; i < Math.min(lines.size(), HEADER_LINE_MAX); i++) {
+        for (int i = 0; i < Math.min(lines.size(), CsvHeaders.LINE_MAX); i++) {
             for (char separator : new char[] {',', ';', '\t', '|'}) {
                 if (isHeader(lines.get(i), separator)) {
                     table.readCsv(CsvLine.parse(String.join("\n", lines.subList(i, lines.size())), separator, i));
@@ -104,7 +102,15 @@ final class UserTable {
         return null;
     }
 
-    private static boolean isHeader(String line, char separator) {
+    static boolean isJson(String text) {
+        return text.stripLeading().startsWith("[") || text.stripLeading().startsWith("{");
+    }
+
+    static boolean isYaml(List<String> lines) {
+        return lines.stream().anyMatch(SECTION.asMatchPredicate());
+    }
+
+    static boolean isHeader(String line, char separator) {
         List<@Nullable Column> columns = columns(List.of(line.split(Pattern.quote(String.valueOf(separator)), -1)));
         return columns.contains(Column.USER)
                 && columns.stream().filter(Objects::nonNull).count() > 1;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class AdministrationTest {
     private static final String HASH = Users.hash("anna", "secret");
     private static final PasswordFile NO_FILE = PasswordFile.empty();
-    private static final UserFile.Options AS_IT_IS = new UserFile.Options("auto", 0, false);
+    private static final UserFile.Options AS_IT_IS = new UserFile.Options("auto", 0, false, false);
 
     private final TestPartition partition = new TestPartition();
     private final TestNode a = new TestNode();

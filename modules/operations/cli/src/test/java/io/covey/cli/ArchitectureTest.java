@@ -150,7 +150,7 @@ class ArchitectureTest {
             isUsedOnlyBy("local", "cluster", "server"),
             isUsedOnlyBy("grid", "cluster", "server"),
             isUsedOnlyBy("auth", "admin", "management", "pluginhost", "server", "cli"),
-            isUsedOnlyBy("admin", "management", "server"),
+            isUsedOnlyBy("admin", "management", "server", "cli"),
             isUsedOnlyBy("sink", "management", "server"),
             isUsedOnlyBy("source", "management", "server")));
 

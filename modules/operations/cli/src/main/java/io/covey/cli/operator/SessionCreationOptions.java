@@ -5,10 +5,11 @@ import static io.covey.cli.terminal.Terminal.printable;
 import io.covey.api.SessionsApi;
 import io.covey.api.SessionsApi.SessionCreated;
 import io.covey.api.SessionsApi.SessionCreation;
-import io.covey.api.SessionsApi.SessionImport;
-import io.covey.api.SessionsApi.SessionImportRequest;
 import io.covey.api.SessionsApi.SessionTemplate;
 import io.covey.api.SessionsApi.SessionsImported;
+import io.covey.api.binding.ApiJson;
+import io.covey.cli.imports.ImportFile;
+import io.covey.cli.imports.SessionUpload;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.terminal.TimeArgument;
@@ -123,18 +124,18 @@ final class SessionCreationOptions {
     }
 
     private int importFile(ManagementAddress node, Path path, boolean json) throws InterruptedException {
-        SessionImport body;
+        SessionsImported result;
         try {
-            body = new SessionImport(UsersCommand.read(path, encoding), template());
+            ImportFile sessions = ImportFile.open(path, encoding);
+            SessionTemplate defaults = template();
+            result = new SessionUpload(node.client(AdminCommand.IMPORT_TIMEOUT), defaults, dryRun).send(sessions);
         } catch (IOException unreadable) {
             throw new ConfigurationException("cannot read " + path + ": " + TextFile.reason(unreadable));
         }
-        ApiResponse<SessionsImported> response = node.client(AdminCommand.IMPORT_TIMEOUT)
-                .send(SessionsApi.IMPORT, new SessionImportRequest(dryRun, body));
-        SessionsImported result = response.value();
+
         long failed = result.differing() + result.rejected() + result.unconfirmed();
         if (json) {
-            System.out.println(response.text());
+            System.out.println(ApiJson.format(ApiJson.toJson(result)));
         } else {
             print(result, failed);
         }

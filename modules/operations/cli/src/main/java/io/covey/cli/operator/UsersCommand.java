@@ -8,27 +8,23 @@ import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.User;
 import io.covey.api.UsersApi.UserFields;
 import io.covey.api.UsersApi.UserImport;
-import io.covey.api.UsersApi.UserImportRequest;
 import io.covey.api.UsersApi.UserList;
 import io.covey.api.UsersApi.UserPath;
 import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.api.UsersApi.UsersImported;
+import io.covey.api.binding.ApiJson;
 import io.covey.auth.provider.AttributePairs;
 import io.covey.cli.files.PasswordCommand;
+import io.covey.cli.imports.ImportFile;
+import io.covey.cli.imports.UserUpload;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +41,6 @@ import picocli.CommandLine.Parameters;
             "Example: covey users add meter-7 --rule 'allow publish meters/%%u/#'"
         })
 public final class UsersCommand extends AdminCommand {
-    private static final int FILE_BYTES_MAX = 32 << 20;
 
     /** What to do with the users. */
     enum Action {
@@ -202,9 +197,11 @@ public final class UsersCommand extends AdminCommand {
 
     private int importAll(Path file) throws InterruptedException {
         try {
-            UserImport request = new UserImport(read(file, encoding), hashAlgorithm, iterations);
-            ApiResponse<UsersImported> response =
-                    client().send(UsersApi.IMPORT, new UserImportRequest(dryRun, prune, request));
+            ImportFile users = ImportFile.open(file, encoding);
+            UsersImported result = new UserUpload(
+                            client(), users, text -> new UserImport(text, hashAlgorithm, iterations))
+                    .send(dryRun, prune);
+            ApiResponse<UsersImported> response = new ApiResponse<>(result, ApiJson.toJson(result));
             if (!json()) {
                 response.value().changes().forEach(change -> System.out.println(printable(describe(change, dryRun))));
             }
@@ -233,41 +230,5 @@ public final class UsersCommand extends AdminCommand {
                 ? ""
                 : prefix + tally.created() + " created, " + tally.changed() + " changed, " + tally.unchanged()
                         + " unchanged, " + tally.deleted() + " deleted";
-    }
-
-    /** Reads a text file, which Excel saves in the legacy encoding of the system unless asked for UTF-8. */
-    static String read(Path file, @Nullable String encoding) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-        }
-        if (bytes.length > FILE_BYTES_MAX) {
-            throw new IOException("it is larger than " + FILE_BYTES_MAX + " bytes");
-        }
-        if (bytes.length > 2 && bytes[0] == 'P' && bytes[1] == 'K' && bytes[2] == 3) {
-            throw new IOException("it is a workbook or a ZIP file; save the sheet as CSV");
-        }
-        if (encoding != null) {
-            return decode(bytes, encoding);
-        }
-        try {
-            return String.join("\n", TextFile.lines(file, new ByteArrayInputStream(bytes), FILE_BYTES_MAX));
-        } catch (IOException notUnicode) {
-            System.err.println("covey: warning: " + file
-                    + " is not UTF-8, so it is read as windows-1252; for another encoding, use --encoding");
-            return decode(bytes, "windows-1252");
-        }
-    }
-
-    private static String decode(byte[] bytes, String encoding) throws IOException {
-        try {
-            return Charset.forName(encoding)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException | IllegalArgumentException invalid) {
-            throw new IOException(
-                    "it cannot be decoded as '" + encoding + "'; check --encoding, or save it as UTF-8", invalid);
-        }
     }
 }

@@ -77,7 +77,10 @@ final class UserImports {
             throw new ApiException("iterations must be omitted, unless the hash algorithm is PBKDF2");
         }
         return new UserFile.Options(
-                algorithm, Objects.requireNonNullElse(file.iterations(), EMQX_ITERATIONS), request.prune());
+                algorithm,
+                Objects.requireNonNullElse(file.iterations(), EMQX_ITERATIONS),
+                request.prune(),
+                request.dryRun());
     }
 
     private UsersImported preview(UserFile file) {

@@ -1,5 +1,6 @@
 package io.covey.management.clients;
 
+import io.covey.admin.CsvHeaders;
 import io.covey.admin.CsvLine;
 import io.covey.api.SessionsApi.SessionTemplate;
 import io.covey.broker.operator.PreparedSession;
@@ -29,10 +30,10 @@ final class SessionFile {
     /** Bounds the memory for a file of empty lines or cells. */
     private static final int SEPARATORS_MAX = 10 * SESSIONS_MAX;
 
-    /** How far the header is searched for, below titles and empty rows. */
-    private static final int HEADER_LINE_MAX = 50;
+    /** How many lines the first one is compared with, to detect an unknown header. */
+    private static final int COMPARED_LINES = 20;
 
-    private static final String SEPARATORS = ",;\t|";
+    private static final String SEPARATORS = CsvHeaders.SEPARATORS;
     private static final Pattern NOT_A_LETTER = Pattern.compile("[^\\p{L}\\p{N}]");
     private static final Pattern INVISIBLE = Pattern.compile("(?! )[\\p{C}\\p{Z}\\uFFFD]");
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
@@ -56,7 +57,7 @@ final class SessionFile {
 
     /** The columns and their names, without case, spaces and punctuation. */
     private enum Column {
-        CLIENT_ID("clientids?|clientidentifier|deviceids?|客户端id"),
+        CLIENT_ID(CsvHeaders.CLIENT_ID),
         SUBSCRIPTIONS("subscriptions?|(topic)?filters?|topics?"),
         QOS("qos"),
         EXPIRY("(session)?expiry(interval|seconds)?"),
@@ -121,10 +122,10 @@ final class SessionFile {
     }
 
     private void read(List<String> text) {
-        for (int i = 0; i < Math.min(text.size(), HEADER_LINE_MAX); i++) {
+        for (int i = 0; i < Math.min(text.size(), CsvHeaders.LINE_MAX); i++) {
             for (int candidate = 0; candidate < SEPARATORS.length(); candidate++) {
                 char separator = SEPARATORS.charAt(candidate);
-                if (isHeader(text.get(i), separator)) {
+                if (CsvHeaders.isOfSessions(text.get(i), separator)) {
                     if (text.subList(0, i).stream().anyMatch(line -> !isBlank(line) && !isComment(line))) {
                         warnings.add("ignored the text above the header in line " + (i + 1));
                     }
@@ -137,6 +138,31 @@ final class SessionFile {
         for (int i = 0; i < text.size(); i++) {
             readPlain(i + 1, TextFile.strip(text.get(i)));
         }
+        if (lines.size() > 1) {
+            checkForHeader(lines.get(0));
+        }
+    }
+
+    /** Rejects the first line of a list if it is the title of a column, and warns if it may be one. */
+    private void checkForHeader(Line first) {
+        if (CsvHeaders.namesDevices(first.clientId)) {
+            lines.set(
+                    0,
+                    new Line(
+                            first.number,
+                            first.clientId,
+                            null,
+                            "the line looks like a header; rename it to client_id, or put that header above it"));
+        } else if (first.session != null
+                && !hasDigit(first)
+                && lines.stream().skip(1).limit(COMPARED_LINES).allMatch(SessionFile::hasDigit)) {
+            warnings.add("line " + first.number + " is read as the client id '" + first.clientId
+                    + "'; if it is a header, rename it to client_id, and delete that session");
+        }
+    }
+
+    private static boolean hasDigit(Line line) {
+        return line.clientId.chars().anyMatch(Character::isDigit);
     }
 
     private static boolean isBlank(String line) {
@@ -146,12 +172,6 @@ final class SessionFile {
     /** Returns whether a line is a comment, or the fence of a Markdown code block that the list was copied from. */
     private static boolean isComment(String line) {
         return line.startsWith("#") || line.startsWith("```");
-    }
-
-    private static boolean isHeader(String line, char separator) {
-        return Stream.of(line.split(Pattern.quote(String.valueOf(separator)), -1))
-                .anyMatch(name -> Column.named(name) == Column.CLIENT_ID
-                        && name.strip().chars().noneMatch(c -> SEPARATORS.indexOf(c) >= 0));
     }
 
     private void requireSubscriptions() {

@@ -101,4 +101,19 @@ class SessionFileTest {
         assertThatThrownBy(() -> SessionFile.parse("a", new SessionTemplate(null, null, null, null, null)))
                 .hasMessageStartingWith("no subscriptions are given");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serial", "\"Serial No.\"", "S/N", "IMEI", "device_name", "序列号"})
+    void aHeaderOfAnotherNameIsNoClientId(String header) {
+        assertThat(parse("# plant 2\n" + header + "\nabc").lines)
+                .extracting(line -> line.problem().contains("looks like a header"))
+                .containsExactly(true, false);
+        assertThat(parse("client_id\n" + header + "\nabc").lines).allMatch(line -> line.session() != null);
+    }
+
+    @Test
+    void aFirstLineThatIsUnlikeTheOthersGetsAWarning() {
+        assertThat(parse("Zähler\nm1\nm2").warnings).singleElement().asString().contains("'Zähler'");
+        assertThat(parse("kitchen\nm1\ngarage").warnings).isEmpty();
+    }
 }

@@ -147,7 +147,7 @@ class ClusterAdministrationTest {
     }
 
     @Test
-    void aHundredThousandUsersAreImportedInOneRequest() throws Exception {
+    void aHundredThousandUsersAreImportedByOneCommand() throws Exception {
         String hash = Files.readAllLines(passwords).get(0).split(":", 2)[1];
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 100_000; i++) {
