@@ -189,6 +189,7 @@ public final class Node {
     /** Charges the memory of connections to the process's account. Call it before {@link #start}. */
     public void accountTo(NodeAccount account) {
         account.attach(shards.stream().map(shard -> shard.memory).toList());
+        account.measureRoutes(() -> state().routes().hashedBytes());
     }
 
     /** Sets the ACL for wills that are due. Call it before {@link #start}. */

@@ -336,7 +336,7 @@ final class Shard implements ShardLifecycle {
     }
 
     AdminPort admin() {
-        return new AdminPort(loop, status, lanes);
+        return new AdminPort(loop, status, lanes, retainedReads);
     }
 
     RankingPort ranking(List<LocalClients> all) {

@@ -18,7 +18,6 @@ public final class RouteTable {
     public static final RouteTable EMPTY = new RouteTable(
             HashTrie.empty(), RouteNode.EMPTY, new @Nullable ShardAddress[0], 0, Map.of(), HashedRoutes.NONE);
 
-    private static final int TRIE_FILTER_BYTES = 150;
     private static final int HASHED_ROUTE_BYTES = 11;
 
     private final HashTrie<String, Destinations> exact;
@@ -123,8 +122,8 @@ public final class RouteTable {
         return exact.size() + wildcards.filters() + hashed.filters();
     }
 
-    /** Estimates the heap that the table and its writer take, for filters of a usual length. */
-    public long bytes() {
-        return (long) TRIE_FILTER_BYTES * (exact.size() + wildcards.filters()) + HASHED_ROUTE_BYTES * hashed.routes();
+    /** Estimates the heap of the hashed routes, which are nearly all those of an offline fleet. */
+    public long hashedBytes() {
+        return HASHED_ROUTE_BYTES * hashed.routes();
     }
 }

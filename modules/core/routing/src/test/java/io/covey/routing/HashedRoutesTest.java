@@ -59,7 +59,7 @@ class HashedRoutesTest {
                         .isEqualTo(oracle.current().filters());
             }
         }
-        assertThat(writer.current().bytes()).isNotEqualTo(oracle.current().bytes());
+        assertThat(writer.current().hashedBytes()).isPositive();
     }
 
     private void change(Random random, List<RouteTableWriter> writers) {
@@ -111,8 +111,9 @@ class HashedRoutesTest {
             assertThat(writer.sweep(100)).isLessThan(400);
         }
 
-        assertThat(writer.current().bytes()).isZero();
-        assertThat(full.bytes()).isLessThan(15L * devices);
+        assertThat(writer.current().filters()).isZero();
+        assertThat(writer.current().hashedBytes()).isZero();
+        assertThat(full.hashedBytes()).isBetween(10L * devices, 12L * devices);
         assertThat(full.filters()).isEqualTo(devices + 1);
         assertThat(partitions(full, "cmd/all")).hasSize(partitions);
         for (int i = 0; i < devices; i++) {

@@ -32,6 +32,7 @@ final class AdminStore {
     private final Consumer<Set<RecordKind>> onChange;
     private volatile RecordCache cache = new RecordCache();
     private final WriteLock lock = new WriteLock(this);
+    private volatile Consumer<Boolean> onSync = readAll -> {};
     private boolean isValid;
     private long version;
     private long syncedMillis;
@@ -46,6 +47,16 @@ final class AdminStore {
         this.clusterMillis = clusterMillis;
         this.timeoutMillis = timeoutMillis;
         this.onChange = onChange;
+    }
+
+    /** Sets what each {@link #sync} calls before it drops expired records, with whether it has read all records. */
+    void onSync(Consumer<Boolean> listener) {
+        onSync = listener;
+    }
+
+    /** Extends the lock during a long task, if this node holds it. */
+    void renewLock() {
+        lock.renew();
     }
 
     long nowMillis() {
@@ -77,7 +88,8 @@ final class AdminStore {
     void sync() {
         long now = nowMillis();
         // After a long gap, a tombstone may have expired unread.
-        if (!isValid || now - syncedMillis > Change.TOMBSTONE_MILLIS / 2 || !readChanges()) {
+        boolean readsAll = !isValid || now - syncedMillis > Change.TOMBSTONE_MILLIS / 2 || !readChanges();
+        if (readsAll) {
             RecordCache all = new RecordCache();
             long last = read(0, all::apply).version();
             cache = all;
@@ -86,6 +98,7 @@ final class AdminStore {
             onChange.accept(EnumSet.allOf(RecordKind.class));
         }
         syncedMillis = now;
+        onSync.accept(readsAll);
         cache.dropExpired(now);
     }
 
@@ -114,7 +127,7 @@ final class AdminStore {
         long after = afterVersion;
         while (true) {
             CompletableFuture<Optional<Result.AdminChanges>> response = new CompletableFuture<>();
-            transport.read(after, response::complete);
+            transport.read(AdminRecords.PARTITION, after, response::complete);
             Result.AdminChanges page = await(response, "");
             page.records().forEach(each);
             if (!page.more()) {

@@ -1,6 +1,7 @@
 package io.covey.admin;
 
 import io.covey.auth.password.ClusterAccounts;
+import io.covey.auth.password.UserLookup;
 import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -10,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     static final long POLL_MILLIS = 5_000;
 
     private static final long LOAD_RETRY_MILLIS = 100;
+    /** Changes of spread users within this time share one scan of the connections. */
+    private static final long REVOCATION_MILLIS = 20;
+
     private static final long TIMEOUT_MILLIS = 4_000;
     private static final String NOT_LOADED = "not loaded yet";
     private static final String BRIDGE_ID = "bridges";
@@ -36,6 +42,8 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private final Node node;
     private final AdminStore store;
     private final Users users;
+    private final UserRecords userRecords;
+    private final AtomicBoolean isRevocationDue = new AtomicBoolean();
     private final Bans bans;
     private final ApiTokens tokens;
     private final Overrides overrides;
@@ -80,7 +88,10 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.isClustered = isClustered;
         this.node = node;
         this.store = new AdminStore(transport, clusterMillis, TIMEOUT_MILLIS, this::onChange);
-        this.users = new Users(store, node::formatVersion);
+        this.userRecords = new UserRecords(
+                store, new SpreadUsers(transport, TIMEOUT_MILLIS), node::formatVersion, this::revokeSoon);
+        store.onSync(userRecords::refresh);
+        this.users = new Users(store, userRecords, node::formatVersion);
         this.bans = new Bans(store);
         this.tokens = new ApiTokens(store, node::formatVersion);
         this.overrides = new Overrides(store, node);
@@ -134,7 +145,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     private void poll() {
         // A standalone node makes all changes itself, so it need not write to its log while it is idle.
-        if (loadsDone == loadsRequested.get() && (isClustered || !problem().isEmpty())) {
+        if (loadsDone == loadsRequested.get() && (isClustered || !problem().isEmpty() || userRecords.isUnsettled())) {
             trySync();
         }
     }
@@ -208,14 +219,32 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         }
     }
 
-    /** Applies all changes up to now. The result is {@link #problem}. */
+    private void revokeSoon() {
+        if (isRevocationDue.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(REVOCATION_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::revokeIfDue);
+        }
+    }
+
+    private synchronized void revokeIfDue() {
+        if (isRevocationDue.getAndSet(false)) {
+            node.disconnectRevoked();
+        }
+    }
+
+    /** Applies all changes up to now. The result is empty, or says why some may be missing. */
     public CompletableFuture<String> sync() {
         return CompletableFuture.supplyAsync(
-                () -> {
-                    trySync();
-                    return problem();
-                },
-                thread);
+                        () -> {
+                            trySync();
+                            String problem = problem();
+                            return userRecords.held().refreshed().handle((done, failure) -> {
+                                revokeIfDue();
+                                return failure != null && problem.isEmpty() ? UserLookup.UNAVAILABLE : problem;
+                            });
+                        },
+                        thread)
+                .thenCompose(Function.identity());
     }
 
     /**
@@ -231,6 +260,8 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
                     } catch (StoreUnavailableException failure) {
                         unavailable = String.valueOf(failure.getMessage());
                         throw failure;
+                    } finally {
+                        userRecords.endTask();
                     }
                 },
                 thread);
@@ -279,6 +310,11 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     @Override
     public @Nullable User user(String name) {
         return users.find(name);
+    }
+
+    @Override
+    public CompletableFuture<?> hold(String name) {
+        return userRecords.held().hold(name);
     }
 
     @Override

@@ -59,6 +59,7 @@ final class RecordCache {
     /** Removes the expired records of the kinds that can expire. */
     void dropExpired(long nowMillis) {
         of(RecordKind.LOCK).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
+        of(RecordKind.NOTICE).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
         of(RecordKind.BAN).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
         of(RecordKind.AUDIT).values().removeIf(record -> Change.untilMillis(record) <= nowMillis);
     }

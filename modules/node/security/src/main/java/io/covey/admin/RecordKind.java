@@ -13,7 +13,9 @@ public enum RecordKind {
     SETTING,
     AUDIT,
     IDENTITY,
-    LOCK;
+    LOCK,
+    /** Names spread users that are changing, so that nodes read them again. */
+    NOTICE;
 
     private static final RecordKind[] ALL = values();
 

@@ -62,6 +62,8 @@ public final class StateImport {
      */
     public void addUsers(String passwordFile, List<User> listed, PasswordFile file) {
         PasswordFile passwords = Users.parseImport(passwordFile);
+        users.prefetch(passwords.names());
+        users.prefetch(listed.stream().map(User::name).toList());
         for (User user : listed) {
             user.roles().stream()
                     .filter(role -> !topics.contains(RecordKind.ROLE.topicOf(role)))
@@ -107,6 +109,7 @@ public final class StateImport {
 
     /** Returns the added users that get a stored password and have none yet. */
     public List<String> firstPasswords() {
+        users.prefetch(userNames());
         return changes.stream()
                 .filter(change -> change.kind() == RecordKind.USER && users.hashOf(change.key()) == null)
                 .filter(change -> change.value() != null && change.value().containsKey(Users.HASH))
@@ -121,6 +124,7 @@ public final class StateImport {
 
     /** Stores all entries, in the order in which they were added. Idempotent. Returns warnings. */
     public List<String> store() {
+        users.prefetch(userNames());
         return users.write(changes);
     }
 }

@@ -51,6 +51,7 @@ public final class UserFile {
     private final int iterations;
     private final boolean isDryRun;
     private final StoredHashes storedHash;
+    private Map<String, String> storedHashes = Map.of();
 
     /** Whether the file is the complete list of users, so that an empty cell removes a value instead of keeping it. */
     final boolean prunes;
@@ -78,10 +79,9 @@ public final class UserFile {
      */
     public record Options(String algorithm, int iterations, boolean prunes, boolean isDryRun) {}
 
-    /** Looks up the current password hash of a user. */
+    /** Looks up the current password hashes of users, by name. */
     public interface StoredHashes {
-        @Nullable
-        String of(String user);
+        Map<String, String> of(List<String> users);
     }
 
     private UserFile(Options options, StoredHashes storedHash) {
@@ -95,7 +95,7 @@ public final class UserFile {
     /**
      * Parses a file and hashes its plain-text passwords, which may take many seconds.
      *
-     * @param storedHash returns a user's current hash. It is kept if it matches, because a new salt disconnects clients
+     * @param storedHash returns the current hashes. One is kept if it matches, because a new salt disconnects clients
      * @param isLate whether to give up, because the caller would no longer get the result
      * @throws ConfigurationException if any user is invalid
      */
@@ -173,6 +173,11 @@ public final class UserFile {
             warnings.add("ignored the columns " + String.join(", ", table.ignoredColumns));
         }
         roles = table.roles;
+        storedHashes = storedHash.of(table.rows.stream()
+                .filter(row -> !password(row).isEmpty()
+                        || row.get(Column.PASSWORD_HASH).isEmpty())
+                .map(row -> row.get(Column.USER))
+                .toList());
         Map<String, String> places = new HashMap<>();
         for (Row row : table.rows) {
             if (isLate.getAsBoolean()) {
@@ -222,7 +227,7 @@ public final class UserFile {
         String hash = password(row).isEmpty() ? givenHash(row) : newHash(name, password(row), isBulk);
         if (hash != null) {
             PasswordFile.requireUserName(name);
-        } else if (rules.isEmpty() && roles.isEmpty() && attributes.isEmpty() && storedHash.of(name) == null) {
+        } else if (rules.isEmpty() && roles.isEmpty() && attributes.isEmpty() && storedHashes.get(name) == null) {
             throw new ConfigurationException("the user has no password, password_hash, roles or rules");
         }
         return new Entry(
@@ -283,7 +288,7 @@ public final class UserFile {
 
         byte[] password = text.getBytes(StandardCharsets.UTF_8);
         PasswordFile.requirePassword(password);
-        String stored = storedHash.of(name);
+        String stored = storedHashes.get(name);
         if (stored != null && PasswordHash.matches(password, stored)) {
             return stored;
         }

@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class UserImportPlan {
     private static final String SUPERUSER_RULE = "allow #, $SYS/#, $events/#";
 
+    /** Bounds the memory of a plan. */
+    private static final int PRUNED_MAX = 250_000;
+
     private final Users users;
-    private final AdminStore store;
+    private final UserRecords store;
     private final UserFile file;
 
     /** Ordered so that an interrupted import never leaves a user without its role. */
@@ -45,10 +48,11 @@ public final class UserImportPlan {
      */
     public record Item(boolean isRole, String name, Outcome outcome, List<String> fields) {}
 
-    UserImportPlan(Users users, AdminStore store, UserFile file, Predicate<String> isInFile) {
+    UserImportPlan(Users users, UserRecords store, UserFile file, Predicate<String> isInFile) {
         this.users = users;
         this.store = store;
         this.file = file;
+        store.prefetch(file.names());
         try {
             Objects.requireNonNullElse(file.roles, Map.<String, List<String>>of())
                     .forEach((name, rules) -> put(Users.roleChange(name, rules)));
@@ -74,7 +78,7 @@ public final class UserImportPlan {
                 firstPasswords.add(name);
             }
             user.put(Users.HASH, entry.hash());
-        } else if (isHidden(store.get(RecordKind.USER, name))) {
+        } else if (isHidden(store.json(RecordKind.USER, name))) {
             throw new ConfigurationException("the user '" + name + "' is deleted; give it a password, or reset it");
         }
         Users.withProfile(user, new Users.Profile(rulesOf(entry, user), entry.roles(), entry.attributes()));
@@ -109,7 +113,7 @@ public final class UserImportPlan {
     }
 
     private void put(Change change) {
-        JsonObject before = store.get(change.kind(), change.key());
+        JsonObject before = store.json(change.kind(), change.key());
         JsonObject after = Objects.requireNonNull(change.value());
         Outcome outcome = Outcome.CREATED;
         List<String> fields = List.of();
@@ -139,17 +143,24 @@ public final class UserImportPlan {
         if (kept.isEmpty()) {
             throw new ConfigurationException("the file has no users, so pruning would delete all of them");
         }
-        store.records(RecordKind.USER).forEach((name, record) -> {
+        List<String> deleted = new ArrayList<>();
+        store.forEach((name, record) -> {
             if (!kept.contains(name) && !isHidden(RecordCache.json(record))) {
+                if (deleted.size() == PRUNED_MAX) {
+                    throw new StoreFullException(
+                            "pruning would delete more than " + PRUNED_MAX + " users; no user was imported");
+                }
+                deleted.add(name);
                 changes.add(Users.deletion(name, isInFile.test(name)));
                 items.add(new Item(false, name, Outcome.DELETED, List.of()));
             }
         });
+        store.prefetch(deleted);
     }
 
     private void pruneRoles() {
         Map<String, List<String>> kept = file.roles;
-        for (String name : store.records(RecordKind.ROLE).keySet()) {
+        for (String name : users.roles().keySet()) {
             if (kept != null && !kept.containsKey(name)) {
                 changes.add(Change.delete(RecordKind.ROLE, name));
                 items.add(new Item(true, name, Outcome.DELETED, List.of()));

@@ -6,17 +6,27 @@ import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileException;
 import io.covey.config.ConfigurationException;
+import io.covey.protocol.Message;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +49,11 @@ public final class Users {
     /** From this format version on, all nodes apply a user's record with every provider, and verify salted digests. */
     private static final int FORMAT_ALL_PROVIDERS = 9;
 
+    /** Stands for a spread user that is not held, so that a missing lookup grants no access. */
+    private static final ClusterAccounts.User UNREAD = new ClusterAccounts.User(null, true, "");
+
     private final AdminStore store;
+    private final UserRecords records;
     private final IntSupplier formatVersion;
     private volatile boolean hasScram;
 
@@ -58,32 +72,72 @@ public final class Users {
             boolean isDeleted,
             List<String> rules,
             List<String> roles,
-            Map<String, String> attributes) {
+            Map<String, String> attributes,
+            boolean isRecreated,
+            long modifiedMillis) {
         public boolean exists() {
             return !isDeleted && (isStored || isInFile);
         }
     }
 
-    Users(AdminStore store, IntSupplier formatVersion) {
+    /** A user whose record, if it has one, is not decoded yet. */
+    public record Stored(String name, @Nullable Message record) {
+        public Entry describe(PasswordFile file) {
+            JsonObject user = record == null ? new JsonObject() : RecordCache.json(record);
+            return new Entry(
+                    name,
+                    user.containsKey(HASH),
+                    file.has(name),
+                    record != null,
+                    user.getBoolean(DELETED, false),
+                    texts(user, RULES),
+                    texts(user, ROLES),
+                    attributes(user),
+                    user.getBoolean(RECREATED, false),
+                    record == null ? 0 : record.publishedAtMillis());
+        }
+
+        public @Nullable String hash() {
+            return record == null ? null : RecordCache.json(record).getString(HASH);
+        }
+    }
+
+    Users(AdminStore store, UserRecords records, IntSupplier formatVersion) {
+        this.records = records;
         this.formatVersion = formatVersion;
         this.store = store;
     }
 
     void onChange() {
-        hasScram = store.records(RecordKind.USER).values().stream()
-                .anyMatch(record -> new String(record.payload(), StandardCharsets.UTF_8).contains("\"SCRAM-SHA-256$"));
+        hasScram = store.records(RecordKind.USER).values().stream().anyMatch(Users::isScram);
+    }
+
+    static boolean isScram(Message record) {
+        return mentions(record, "\"SCRAM-SHA-256$");
+    }
+
+    private static boolean mentions(Message record, String text) {
+        return new String(record.payload(), StandardCharsets.UTF_8).contains(text);
     }
 
     boolean hasScram() {
-        return hasScram;
+        return hasScram || records.hasSpreadScram();
     }
 
-    /** Returns what authentication needs of a stored user, or null. */
+    /** Returns what authentication needs of a stored user, or null. Thread-safe, and never blocks. */
     public ClusterAccounts.@Nullable User find(String name) {
-        JsonObject user = store.get(RecordKind.USER, name);
-        if (user == null) {
-            return null;
+        Message record = store.records(RecordKind.USER).get(name);
+        if (record == null && records.mayBeSpread(name)) {
+            HeldUsers.Held held = records.held().get(name);
+            if (held == null) {
+                return UNREAD;
+            }
+            record = held.record();
         }
+        return record == null ? null : withRoles(RecordCache.json(record));
+    }
+
+    private ClusterAccounts.User withRoles(JsonObject user) {
         StringBuilder rules = new StringBuilder();
         texts(user, RULES)
                 .forEach(rule -> rules.append("the user's rules\t").append(rule).append('\n'));
@@ -114,26 +168,39 @@ public final class Users {
         return values == null ? List.of() : values.stream().map(String::valueOf).toList();
     }
 
-    /** Returns the names of the stored users and of those in the file, sorted. */
-    public List<String> names(PasswordFile file) {
-        return Stream.concat(store.records(RecordKind.USER).keySet().stream(), file.names().stream())
-                .sorted()
-                .distinct()
-                .toList();
-    }
-
     /** Describes a user, who may be unknown. */
     public Entry describe(String name, PasswordFile file) {
-        JsonObject user = store.get(RecordKind.USER, name);
-        return new Entry(
-                name,
-                user != null && user.containsKey(HASH),
-                file.has(name),
-                user != null,
-                user != null && user.getBoolean(DELETED, false),
-                texts(user, RULES),
-                texts(user, ROLES),
-                attributes(user));
+        return new Stored(name, records.get(name)).describe(file);
+    }
+
+    /** Returns the number of stored users. Blocks, on any thread. */
+    public long count() {
+        return records.count();
+    }
+
+    /** Returns those of the names that no stored user has. Blocks, on any thread. */
+    public NavigableSet<String> notStored(Collection<String> names) {
+        NavigableSet<String> missing = new TreeSet<>(names);
+        records.readAll(names, (name, record) -> missing.remove(name));
+        return missing;
+    }
+
+    /** Iterates the stored users and some others in the order of their names, after a name. Blocks, on any thread. */
+    public Iterator<Stored> scan(String after, NavigableSet<String> notStored) {
+        Iterator<Map.Entry<String, Message>> found = records.scan(after);
+        Iterator<Stored> stored = StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(found, Spliterator.ORDERED), false)
+                .map(user -> new Stored(user.getKey(), user.getValue()))
+                .iterator();
+        Iterator<Stored> others = notStored.tailSet(after, false).stream()
+                .map(name -> new Stored(name, null))
+                .iterator();
+        return new SortedMerge<>(List.of(stored, others), Comparator.comparing(Stored::name));
+    }
+
+    /** Reads the users that the current task needs in bulk. */
+    void prefetch(Collection<String> names) {
+        records.prefetch(names);
     }
 
     /** Hashes a password, after validating it and the user name. Takes up to 100 ms. */
@@ -208,14 +275,22 @@ public final class Users {
 
     /** Stores changes, and returns warnings about the users and roles that have lost restrictions. */
     List<String> write(List<Change> changes) {
-        List<String> warnings = new WideningPreview(store, changes).warnings();
-        store.write(changes);
+        List<String> warnings = new WideningPreview(records, changes).warnings();
+        records.write(changes);
         return warnings;
     }
 
-    /** Returns a user's stored password hash, or null. Thread-safe. */
-    public @Nullable String hashOf(String name) {
-        JsonObject user = store.get(RecordKind.USER, name);
+    /** Returns the stored password hashes of those users that have one. Blocks, on any thread. */
+    public Map<String, String> hashesOf(Collection<String> names) {
+        Map<String, String> hashes = new HashMap<>();
+        records.readAll(names, (name, record) -> hashes.compute(name, (key, none) -> new Stored(name, record).hash()));
+        return hashes;
+    }
+
+    /** Returns a user's stored password hash, or null. */
+    @Nullable
+    String hashOf(String name) {
+        JsonObject user = records.json(RecordKind.USER, name);
         return user == null ? null : user.getString(HASH);
     }
 
@@ -225,7 +300,7 @@ public final class Users {
      * @param isInFile whether a password file has a user
      */
     public UserImportPlan planImport(UserFile file, Predicate<String> isInFile) {
-        return new UserImportPlan(this, store, file, isInFile);
+        return new UserImportPlan(this, records, file, isInFile);
     }
 
     /** Returns whether nodes of Covey 0.1 can still be in the cluster. */
@@ -234,7 +309,7 @@ public final class Users {
     }
 
     JsonObject existing(String name) {
-        JsonObject user = store.get(RecordKind.USER, name);
+        JsonObject user = records.json(RecordKind.USER, name);
         if (user == null) {
             return new JsonObject();
         }
@@ -243,7 +318,7 @@ public final class Users {
 
     /** Returns whether a user was created again after a deletion, which still hides it in the listeners' files. */
     public boolean isRecreated(String name) {
-        JsonObject user = store.get(RecordKind.USER, name);
+        JsonObject user = records.json(RecordKind.USER, name);
         return user != null && user.getBoolean(RECREATED, false);
     }
 
@@ -318,18 +393,6 @@ public final class Users {
         return Change.put(RecordKind.USER, name, json);
     }
 
-    /** Returns the stored password hashes in the format of a password file. */
-    public String exportAll() {
-        StringBuilder file = new StringBuilder();
-        store.records(RecordKind.USER).forEach((name, record) -> {
-            String hash = RecordCache.json(record).getString(HASH);
-            if (hash != null) {
-                file.append(name).append(':').append(hash).append('\n');
-            }
-        });
-        return file.toString();
-    }
-
     /** @param isInFile whether a password file has the user, who must then be hidden by a record */
     public List<String> delete(String name, boolean isInFile) {
         return write(List.of(deletion(name, isInFile)));
@@ -365,8 +428,10 @@ public final class Users {
 
     /** Deletes a role that no user has. Removing it from its users could leave them unrestricted. */
     public void deleteRole(String name) {
-        store.records(RecordKind.USER).forEach((user, record) -> {
-            if (texts(RecordCache.json(record), ROLES).contains(name)) {
+        String quoted = Json.encodeToBuffer(name).toString(StandardCharsets.UTF_8);
+        records.forEach((user, record) -> {
+            if (mentions(record, quoted)
+                    && texts(RecordCache.json(record), ROLES).contains(name)) {
                 throw new ConfigurationException(
                         "the user '" + user + "' has the role '" + name + "'; remove it from all users first");
             }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the users and roles that would lose restrictions by changes that are not stored yet. */
 final class WideningPreview {
-    private final AdminStore store;
+    private final UserRecords store;
     private final List<Change> changes;
     private final Map<String, Change> changedRoles = new HashMap<>();
 
-    WideningPreview(AdminStore store, List<Change> changes) {
+    WideningPreview(UserRecords store, List<Change> changes) {
         this.store = store;
         this.changes = changes;
         changes.stream()
@@ -25,7 +25,7 @@ final class WideningPreview {
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (Change change : changes) {
-            JsonObject before = store.get(change.kind(), change.key());
+            JsonObject before = store.json(change.kind(), change.key());
             if (change.kind() == RecordKind.ROLE && change.value() != null) {
                 warnings.addAll(AccessWidening.ofRules(
                         "the role '" + change.key() + "'",
@@ -59,7 +59,7 @@ final class WideningPreview {
     }
 
     private @Nullable JsonObject storedRole(String name) {
-        return store.get(RecordKind.ROLE, name);
+        return store.json(RecordKind.ROLE, name);
     }
 
     private @Nullable JsonObject newRole(String name) {

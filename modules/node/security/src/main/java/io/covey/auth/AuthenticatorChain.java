@@ -5,6 +5,7 @@ import io.covey.access.ClientIdentity;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileAuthProvider;
+import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AuthExchange;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
@@ -250,6 +251,11 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
      */
     public ClientIdentity withStoredRules(ClientIdentity client) {
         return admission.withStoredRules(client);
+    }
+
+    /** Starts loading the stored user that {@link #withStoredRules} needs for this client. */
+    public UserLookup lookUp(ClientIdentity client) {
+        return admission.lookUp(client);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs its own failures

@@ -7,6 +7,7 @@ import io.covey.auth.AuthenticatorChain.AnonymousAccess;
 import io.covey.auth.AuthenticatorChain.Policy;
 import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.PasswordFileAuthProvider;
+import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AuthExchange;
 import io.covey.auth.provider.AuthProvider;
 import io.covey.auth.provider.AuthRequest;
@@ -37,12 +38,21 @@ final class ClientAdmission {
      *
      * @param subject its identity as the ACL sees it, without the tenant's prefix
      * @param banName the user name that bans apply to
+     * @param lookup keeps its stored user available
      */
     private record Verified(
             ClientIdentity subject,
             Namespace namespace,
             @Nullable String banName,
-            Map<String, String> storedAttributes) {}
+            Map<String, String> storedAttributes,
+            UserLookup lookup) {}
+
+    private record Attempt(
+            AuthExchange.Reply reply,
+            AuthResult.Accepted accepted,
+            @Nullable AuthProvider provider,
+            AuthRequest client,
+            Policy policy) {}
 
     /** @param isOpen whether no listener has an authentication method */
     ClientAdmission(
@@ -63,26 +73,70 @@ final class ClientAdmission {
             Consumer<AuthenticationStep> answer) {
         if (reply.verdict() instanceof AuthResult.Accepted accepted) {
             ClientIdentity claimed = subject(client, accepted);
-            Tenancy.Assignment assigned = tenancy.assign(
-                    claimed, client.peer().listener(), provider instanceof PasswordFileAuthProvider, accounts);
-            Verified verified = verified(claimed, assigned.namespace(), client.userName());
-            Identity identity = provider == null && isOpen
-                    ? ReportedIdentity.unchecked(verified.subject, client)
-                    : ReportedIdentity.verified(
-                            verified.subject, client, provider == null ? "" : provider.nameFor(accepted.userName()));
-            AuthenticationStep refusal = assigned.refusal() == null
-                    ? refusal(verified, policy)
-                    : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, assigned.refusal());
-            if (refusal == null) {
-                admit(reply, accepted, verified, client, step -> answer.accept(step.withIdentity(identity)));
-            } else {
-                answer.accept(refusal.withIdentity(identity));
-            }
+            Consumer<AuthResult.Refused> refuse =
+                    refused -> decide(AuthExchange.Reply.end(refused), provider, client, policy, answer);
+            Attempt attempt = new Attempt(reply, accepted, provider, client, policy);
+            UserLookup.of(accounts, claimed.userName(), Namespace.GLOBAL)
+                    .then(
+                            () -> {
+                                Tenancy.Assignment assigned = tenancy.assign(
+                                        claimed,
+                                        client.peer().listener(),
+                                        provider instanceof PasswordFileAuthProvider,
+                                        accounts);
+                                UserLookup lookup = lookUp(claimed, assigned.namespace());
+                                lookup.then(
+                                        () -> conclude(
+                                                attempt,
+                                                assigned,
+                                                verified(claimed, assigned.namespace(), client.userName(), lookup),
+                                                answer),
+                                        refuse);
+                            },
+                            refuse);
         } else if (reply.verdict() instanceof AuthResult.Refused refused) {
             String method = provider == null ? "" : provider.nameFor(client.userName());
             answer.accept(AuthenticationStep.refused(refused.reason(), refused.why())
                     .withIdentity(ReportedIdentity.refused(client, method)));
         }
+    }
+
+    private void conclude(
+            Attempt attempt, Tenancy.Assignment assigned, Verified verified, Consumer<AuthenticationStep> answer) {
+        AuthProvider provider = attempt.provider;
+        Identity identity = provider == null && isOpen
+                ? ReportedIdentity.unchecked(verified.subject, attempt.client)
+                : ReportedIdentity.verified(
+                        verified.subject,
+                        attempt.client,
+                        provider == null ? "" : provider.nameFor(attempt.accepted.userName()));
+        AuthenticationStep refusal = assigned.refusal() == null
+                ? refusal(verified, attempt.policy)
+                : AuthenticationStep.refused(ReasonCode.NOT_AUTHORIZED, assigned.refusal());
+        if (refusal == null) {
+            admit(
+                    attempt.reply,
+                    attempt.accepted,
+                    verified,
+                    attempt.client,
+                    step -> answer.accept(step.withIdentity(identity)));
+        } else {
+            answer.accept(refusal.withIdentity(identity));
+        }
+    }
+
+    /** See {@link AuthenticatorChain#lookUp}. */
+    UserLookup lookUp(ClientIdentity client) {
+        return lookUp(client, namespaceOf(client));
+    }
+
+    private UserLookup lookUp(ClientIdentity client, Namespace namespace) {
+        return UserLookup.of(accounts, localUser(client, namespace), namespace);
+    }
+
+    private static @Nullable String localUser(ClientIdentity client, Namespace namespace) {
+        String user = client.userName();
+        return user != null && namespace.owns(user) ? Namespace.local(user) : user;
     }
 
     private static ClientIdentity subject(AuthRequest client, AuthResult.Accepted accepted) {
@@ -92,10 +146,9 @@ final class ClientAdmission {
         return new ClientIdentity(client.clientId(), accepted.userName(), client.host(), attributes);
     }
 
-    private Verified verified(ClientIdentity client, Namespace namespace, @Nullable String claimedUser) {
-        String user = client.userName() != null && namespace.owns(client.userName())
-                ? Namespace.local(client.userName())
-                : client.userName();
+    private Verified verified(
+            ClientIdentity client, Namespace namespace, @Nullable String claimedUser, UserLookup lookup) {
+        String user = localUser(client, namespace);
         ClusterAccounts.User stored = tenancy.storedUser(user, namespace, accounts);
         String rules = stored == null ? null : stored.rules();
         Map<String, String> attributes = new HashMap<>(client.attributes());
@@ -108,14 +161,18 @@ final class ClientAdmission {
                 new ClientIdentity(Namespace.local(client.clientId()), user, client.address(), attributes),
                 namespace,
                 user == null ? claimedUser : user,
-                attributesOf(stored));
+                attributesOf(stored),
+                lookup);
     }
 
     /** See {@link AuthenticatorChain#withStoredRules}. */
     ClientIdentity withStoredRules(ClientIdentity client) {
+        return verified(client, namespaceOf(client), null, lookUp(client)).subject;
+    }
+
+    private static Namespace namespaceOf(ClientIdentity client) {
         String user = Objects.requireNonNullElse(client.userName(), "");
-        return verified(client, Namespace.containing(Namespace.isScoped(user) ? user : client.clientId()), null)
-                .subject;
+        return Namespace.containing(Namespace.isScoped(user) ? user : client.clientId());
     }
 
     private static Map<String, String> attributesOf(ClusterAccounts.@Nullable User stored) {

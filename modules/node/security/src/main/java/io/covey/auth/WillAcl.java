@@ -2,6 +2,7 @@ package io.covey.auth;
 
 import io.covey.access.AccessControl;
 import io.covey.access.ClientIdentity;
+import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.AclAttribute;
 import io.covey.broker.spi.WillAuthorizer;
 import io.covey.connection.spi.Credential;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,22 @@ public final class WillAcl implements WillAuthorizer {
 
     public WillAcl(AuthenticatorChain chain) {
         this.chain = chain;
+    }
+
+    @Override
+    public BooleanSupplier prepare(String clientId, String subject) {
+        ClientIdentity client = new ClientIdentity(clientId, new JsonArray(subject).getString(1), "", Map.of());
+        return new BooleanSupplier() {
+            private UserLookup lookup = chain.lookUp(client);
+
+            @Override
+            public boolean getAsBoolean() {
+                if (lookup.hasFailed()) {
+                    lookup = chain.lookUp(client);
+                }
+                return lookup.isLoaded();
+            }
+        };
     }
 
     @Override

@@ -118,7 +118,7 @@ class AdministrationTest {
                 UserFile.parse(
                         "\uFEFF# exported\r\nanna:" + HASH + "\r\nben:" + HASH + "\r\n",
                         AS_IT_IS,
-                        name -> null,
+                        names -> Map.of(),
                         () -> false)));
 
         assertThat(a.state.user("anna").rules())
@@ -146,11 +146,12 @@ class AdministrationTest {
                 "line 2",
                         () -> importAll(
                                 users,
-                                UserFile.parse("anna:" + HASH + "\nben:plain\n", AS_IT_IS, name -> null, () -> false)));
+                                UserFile.parse(
+                                        "anna:" + HASH + "\nben:plain\n", AS_IT_IS, names -> Map.of(), () -> false)));
 
         changes.forEach(
                 (message, change) -> assertThatThrownBy(() -> a.run(change)).hasMessageContaining(message));
-        assertThat(users.names(NO_FILE)).isEmpty();
+        assertThat(users.count()).isZero();
     }
 
     @Test
@@ -237,11 +238,11 @@ class AdministrationTest {
     void anImportWarnsOfInvisibleCharactersAndGivesUpAtItsDeadline() {
         String csv = "user,password\nanna,a" + (char) 0xA0 + "b";
 
-        assertThat(UserFile.parse(csv, AS_IT_IS, name -> null, () -> false).warnings())
+        assertThat(UserFile.parse(csv, AS_IT_IS, names -> Map.of(), () -> false).warnings())
                 .singleElement()
                 .asString()
                 .contains("line 2", "invisible");
-        assertThatThrownBy(() -> UserFile.parse(csv, AS_IT_IS, name -> null, () -> true))
+        assertThatThrownBy(() -> UserFile.parse(csv, AS_IT_IS, names -> Map.of(), () -> true))
                 .isInstanceOf(StoreFullException.class);
     }
 

@@ -59,7 +59,17 @@ final class TestPartition implements RecordTransport {
     }
 
     @Override
-    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+    public int partitionCount() {
+        return 1;
+    }
+
+    @Override
+    public void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done) {
+        request(() -> (Result.RetainedPage) apply(List.of(read)).get(0), done);
+    }
+
+    @Override
+    public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
         request(
                 () -> (Result.AdminChanges) apply(List.of(new MaintenanceCommand.ReadAdminChanges(afterVersion)))
                         .get(0),

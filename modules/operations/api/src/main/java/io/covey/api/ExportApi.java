@@ -9,6 +9,7 @@ import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
+import io.covey.api.binding.Range;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that export and import the administrative state. */
 public final class ExportApi {
-    public static final Endpoint<Void, ExportedState> EXPORT = Endpoint.get("/api/v1/export")
+    public static final Endpoint<ExportQuery, ExportedState> EXPORT = Endpoint.get("/api/v1/export")
             .id("getExport")
             .summary("Export the overrides, users, roles, bans and token digests, with secrets")
             .requiresOperateRole()
-            .build(Void.class, ExportedState.class);
+            .build(ExportQuery.class, ExportedState.class);
 
     public static final Endpoint<ImportRequest, StateImported> IMPORT = Endpoint.post("/api/v1/import")
             .id("postImport")
@@ -39,7 +40,16 @@ public final class ExportApi {
             @Doc("the users that have rules or roles, or are hidden") List<ExportedUser> users,
             @Doc("the ACL rules of each role, in the syntax of access.rules") Map<String, List<String>> roles,
             List<Ban> bans,
-            List<ExportedToken> tokens) {}
+            List<ExportedToken> tokens,
+            @Doc("the value of after for the next page; absent on the last one") @OmitIfNull @Nullable String next) {}
+
+    /** The request of {@link #EXPORT}. */
+    public record ExportQuery(
+            @Doc("the number of users per page; required if there are more than 250,000")
+                    @Range(min = 1, max = UsersApi.USERS_PER_RESPONSE_MAX)
+                    @Nullable
+                    Integer limit,
+            @Doc("next of the previous page") @Nullable String after) {}
 
     /** An element of {@link ExportedState#users}. */
     public record ExportedUser(

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
 public final class UsersApi {
+    /** The maximum number of stored users in a response, which is more than Covey 0.3 could store. */
+    public static final int USERS_PER_RESPONSE_MAX = 250_000;
+
     public static final Endpoint<UserQuery, UserList> LIST = Endpoint.get("/api/v1/users")
             .id("getUsers")
             .summary("List the MQTT users of the cluster and of the password file")
@@ -89,7 +92,9 @@ public final class UsersApi {
     /** The request of {@link #LIST}. */
     public record UserQuery(
             @Doc("a part of the name") @Nullable String contains,
-            @Doc("the maximum number of results; all by default") @Range(min = 1, max = 1_000_000) @Nullable
+            @Doc("the maximum number of results; a response has up to 250,000 stored users")
+                    @Range(min = 1, max = 1_000_000)
+                    @Nullable
                     Integer limit,
             @Doc("the last name of the previous page") @Nullable String after) {}
 

@@ -24,6 +24,7 @@ public final class NodeAccount {
     private final StoredMemory stored;
     private volatile List<ShardMemory> shards = List.of();
     private volatile LongSupplier sourceBytes = () -> 0;
+    private volatile LongSupplier routeBytes = () -> 0;
 
     /** @param heapBytes how much of the heap the limit and the reserve can safely take together */
     public NodeAccount(long limit, long heapBytes, StoredMemory stored) {
@@ -46,6 +47,11 @@ public final class NodeAccount {
     /** Adds the records that sources have buffered. The supplier must not block. */
     public void measureSources(LongSupplier bytes) {
         sourceBytes = bytes;
+    }
+
+    /** Adds the routes that the estimates of this node's subscriptions omit. The supplier must not block. */
+    public void measureRoutes(LongSupplier bytes) {
+        routeBytes = bytes;
     }
 
     public long limit() {
@@ -73,6 +79,7 @@ public final class NodeAccount {
     /** Returns the use of a kind outside the replicas. */
     public long unstoredBytes(MemoryKind kind) {
         long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() : 0;
+        bytes += kind == MemoryKind.SUBSCRIPTIONS ? routeBytes.getAsLong() : 0;
         List<ShardMemory> all = shards;
         for (int i = 0; i < all.size(); i++) {
             bytes += all.get(i).bytes(kind);

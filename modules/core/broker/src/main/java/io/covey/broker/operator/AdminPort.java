@@ -1,6 +1,7 @@
 package io.covey.broker.operator;
 
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -18,11 +19,16 @@ import java.util.function.Consumer;
  * run while the partition is unavailable or after the incarnation has ended, so callers need a timeout. Thread-safe.
  */
 public final class AdminPort {
+    /** The maximum number of reads of users that wait for one partition. */
+    static final int WAITING_READS_MAX = 10_000;
+
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
+    private final RetainedReads reads;
 
-    public AdminPort(EventLoop loop, ShardStatus status, Lanes lanes) {
+    public AdminPort(EventLoop loop, ShardStatus status, Lanes lanes, RetainedReads reads) {
+        this.reads = reads;
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
@@ -33,11 +39,11 @@ public final class AdminPort {
      *
      * @param done receives nothing if this node is not serving
      */
-    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+    public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
         loop.submit(() -> {
-            if (isAvailable()) {
+            if (isAvailable(partition)) {
                 lanes.ask(
-                        AdminRecords.PARTITION,
+                        partition,
                         new MaintenanceCommand.ReadAdminChanges(afterVersion),
                         result -> done.accept(Optional.of((Result.AdminChanges) result)));
             } else {
@@ -47,31 +53,49 @@ public final class AdminPort {
     }
 
     /**
-     * Stores records in order. A record with an empty payload is removed.
+     * Stores records, in order within each partition. A record with an empty payload is removed.
      *
      * @param done receives one result per record once all replicas have them, or nothing if this node is not serving
      */
     public void write(List<Message> records, Consumer<Optional<List<Result.RetainedStored>>> done) {
         loop.submit(() -> {
-            if (!isAvailable()) {
+            if (!records.stream().allMatch(each -> isAvailable(lanes.partitionOfTopic(each.topic())))) {
                 done.accept(Optional.empty());
                 return;
             }
             List<Result.RetainedStored> results = new ArrayList<>();
             for (Message each : records) {
-                lanes.lane(AdminRecords.PARTITION).submit(new Command.StoreRetained(each, null), true, result -> {
-                    results.add((Result.RetainedStored) result);
-                    if (results.size() == records.size()) {
-                        done.accept(Optional.of(results));
-                    }
-                });
+                lanes.lane(lanes.partitionOfTopic(each.topic()))
+                        .submit(new Command.StoreRetained(each, null), true, result -> {
+                            results.add((Result.RetainedStored) result);
+                            if (results.size() == records.size()) {
+                                done.accept(Optional.of(results));
+                            }
+                        });
             }
         });
     }
 
-    private boolean isAvailable() {
-        return status.isServing()
-                && status.mayServe()
-                && !lanes.lane(AdminRecords.PARTITION).isFull();
+    public int partitionCount() {
+        return lanes.count();
+    }
+
+    /**
+     * Reads a page of the records that match a filter.
+     *
+     * @param done receives nothing if this node is not serving, or too many reads are waiting
+     */
+    public void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done) {
+        loop.submit(() -> {
+            if (isAvailable(partition) && reads.waiting(partition, read.filter()) < WAITING_READS_MAX) {
+                reads.read(partition, read.filter(), read.after(), page -> done.accept(Optional.of(page)));
+            } else {
+                done.accept(Optional.empty());
+            }
+        });
+    }
+
+    private boolean isAvailable(int partition) {
+        return status.isServing() && status.mayServe() && !lanes.lane(partition).isFull();
     }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionPreparation {
     /** The number of subscriptions at which a slice is full. */
-    static final int SLICE_FILTERS = 500;
+    static final int SLICE_FILTERS = 2_000;
 
     /** The timeout of a slice, which outlasts a failover. */
     static final long SLICE_MICROS_MAX = 30_000_000;

@@ -32,6 +32,7 @@ import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,6 +147,14 @@ public final class Admission {
             long token,
             @Nullable DeduplicationId origin) {
         return admit(source, new Publication(owner, capExpiry(message), publisher, token, 0, origin));
+    }
+
+    /** Returns a test of whether {@link #admitWill} can decide; see {@link WillAuthorizer#prepare}. */
+    public BooleanSupplier prepareWill(OutboxEffect.PublishWill will) {
+        Will.Sender sender = will.sender();
+        return sender == null || sender.subject().isEmpty()
+                ? () -> true
+                : wills.prepare(will.clientId(), sender.subject());
     }
 
     /** Admits the will of an outbox entry, if the current ACL allows it. The caller must not start it if it has a violation. */

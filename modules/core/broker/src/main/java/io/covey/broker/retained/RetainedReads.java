@@ -81,6 +81,11 @@ public final class RetainedReads {
         }
     }
 
+    /** Returns how many reads a new one with this filter would wait for. */
+    public int waiting(int partition, String filter) {
+        return linesFor(filter)[partition].waiting.size();
+    }
+
     private ReadQueue[] linesFor(String filter) {
         if (!TopicFilters.hasWildcard(filter)) {
             return ofTopics;

@@ -68,14 +68,16 @@ public final class WillDelivery {
             OutboxEffect.PublishWill will,
             Runnable delivered,
             Runnable left) {
-        wills.publish(
-                will.clientId(),
-                partition,
-                number,
-                () -> start(
-                        admission.admitWill(new Progress(will.sender(), delivered), will, partition, origin),
-                        delivered,
-                        left));
+        wills.publish(will.clientId(), partition, number, () -> willQueues
+                .unauthorized()
+                .add(
+                        will.clientId(),
+                        will.message().topic(),
+                        admission.prepareWill(will),
+                        () -> start(
+                                admission.admitWill(new Progress(will.sender(), delivered), will, partition, origin),
+                                delivered,
+                                left)));
     }
 
     private void start(Publication will, Runnable delivered, Runnable left) {

@@ -48,6 +48,7 @@ public final class WillQueues implements PendingWills {
     private final ConnectionRegistry<?> registry;
     private final FanOut fanOut;
     private final WillPublisher wills;
+    private final UnauthorizedWills unauthorized;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
     private static final class ClientQueue {
@@ -78,6 +79,12 @@ public final class WillQueues implements PendingWills {
         this.registry = registry;
         this.fanOut = fanOut;
         this.wills = wills;
+        this.unauthorized = new UnauthorizedWills(loop, status, this::resume);
+    }
+
+    /** Returns the wills that will be added once the ACL can decide about them. */
+    UnauthorizedWills unauthorized() {
+        return unauthorized;
     }
 
     /**
@@ -117,7 +124,7 @@ public final class WillQueues implements PendingWills {
                 queues.remove(clientId);
             }
             fanOut.startWill(will, clock.nowMillis());
-            resumeBlocked(queue);
+            resume(queue.blocked);
         }
     }
 
@@ -171,7 +178,7 @@ public final class WillQueues implements PendingWills {
         while (!queue.wills.isEmpty()) {
             queue.wills.remove().left.run();
         }
-        resumeBlocked(queue);
+        resume(queue.blocked);
     }
 
     @Override
@@ -191,7 +198,7 @@ public final class WillQueues implements PendingWills {
         if (queue == null
                 || queue.wills.stream()
                         .noneMatch(will -> will.publication.message.topic().equals(topic))) {
-            return false;
+            return unauthorized.blocks(connection, topic);
         }
         if (!queue.blocked.contains(connection)) {
             queue.blocked.add(connection);
@@ -199,8 +206,8 @@ public final class WillQueues implements PendingWills {
         return true;
     }
 
-    private void resumeBlocked(ClientQueue queue) {
-        for (SessionHandle connection : queue.blocked) {
+    private void resume(List<SessionHandle> blocked) {
+        for (SessionHandle connection : blocked) {
             loop.atEndOfTurn(() -> {
                 if (status.mayServe()) {
                     clock.nowMillis();
@@ -208,11 +215,12 @@ public final class WillQueues implements PendingWills {
                 }
             });
         }
-        queue.blocked.clear();
+        blocked.clear();
     }
 
     /** Drops all queued wills, because the incarnation is over. They stay in their outboxes. */
     void close() {
         queues.clear();
+        unauthorized.close();
     }
 }

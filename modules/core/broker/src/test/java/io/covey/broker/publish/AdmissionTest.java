@@ -20,6 +20,7 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.SinkTracer;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.TracerTest;
+import io.covey.broker.spi.WillAuthorizer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.FormatVersion;
@@ -44,6 +45,7 @@ import io.covey.protocol.topic.SparkplugTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -190,6 +192,30 @@ class AdmissionTest {
 
         send(CLIENT, message(CLIENT, Rule.METRICS));
         assertThat(routed).hasSize(1);
+    }
+
+    @Test
+    void aWillWaitsForItsUserAndIsNotOvertaken() {
+        boolean[] isLoaded = {false};
+        node.node.authorizeWills(new WillAuthorizer() {
+            @Override
+            public BooleanSupplier prepare(String clientId, String subject) {
+                return () -> isLoaded[0];
+            }
+
+            @Override
+            public boolean mayPublish(String clientId, String subject, Message will) {
+                return isLoaded[0];
+            }
+        });
+        send(WILL, message(WILL, Rule.METRICS));
+        send(CLIENT, message(CLIENT, Rule.METRICS));
+        cluster.time.pass(8_000);
+        assertThat(routed).isEmpty();
+
+        isLoaded[0] = true;
+        cluster.time.pass(1_000);
+        assertThat(routed).hasSize(2);
     }
 
     @Test

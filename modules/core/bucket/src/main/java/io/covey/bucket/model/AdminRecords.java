@@ -11,11 +11,25 @@ public final class AdminRecords {
      */
     public static final String PREFIX = "$\u0000admin/";
 
-    /** The partition that holds all records, which gives their changes one order. */
+    /** The partition that holds all records except spread users, which gives their changes one order. */
     public static final int PARTITION = 0;
 
-    /** The maximum size of all records, which is enough for about 150,000 users. No other limit applies to them. */
+    /** The maximum size of all records except spread users. No other limit applies to them. */
     public static final long BYTES_MAX = 64L << 20;
 
+    /** The prefix of the users that are spread over all partitions, and that nodes read on demand (ADR 0038). */
+    public static final String SPREAD_PREFIX = PREFIX + "users/";
+
+    /** The maximum size of one partition's spread users, which is enough for about a million. */
+    public static final long SPREAD_BYTES_MAX = 256L << 20;
+
+    /** A read of the changes after this version returns the number of spread users as that of permanent records. */
+    public static final long COUNT_SPREAD = Long.MAX_VALUE;
+
     private AdminRecords() {}
+
+    /** Returns whether a topic is that of a spread user. */
+    public static boolean isSpread(String topic) {
+        return topic.startsWith(SPREAD_PREFIX);
+    }
 }

@@ -14,7 +14,7 @@ public final class Partitions {
 
     /** Returns the partition of a retained message's topic, 0 to {@code count - 1}. */
     public static int ofTopic(String topic, int count) {
-        return RetainedKind.of(topic) == RetainedKind.ADMIN_RECORD
+        return RetainedKind.of(topic) == RetainedKind.ADMIN_RECORD && !AdminRecords.isSpread(topic)
                 ? AdminRecords.PARTITION
                 : Math.floorMod(hash(topic) * 31 + 7, count);
     }

@@ -1,41 +1,64 @@
 package io.covey.bucket.retained;
 
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.AdminRecords;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Indexes the {@code AdminRecords} by version, so that nodes can read what has changed. */
+/** Indexes the {@code AdminRecords} by version, so that nodes can read what has changed. Only counts spread users. */
 public final class AdminRecordIndex {
     private static final int PAGE_BYTES_MAX = 512 << 10;
 
     private final TreeMap<Long, RetainedValue> byVersion = new TreeMap<>();
     private long bytes;
     private int permanent;
+    private int spread;
+    private long spreadBytes;
 
     void add(RetainedValue value) {
+        if (AdminRecords.isSpread(value.topic())) {
+            spread++;
+            spreadBytes += value.bytes();
+            return;
+        }
         byVersion.put(value.version(), value);
         bytes += value.bytes();
         permanent += value.message().expiresAtMillis() == Message.NEVER ? 1 : 0;
     }
 
     void remove(RetainedValue value) {
+        if (AdminRecords.isSpread(value.topic())) {
+            spread--;
+            spreadBytes -= value.bytes();
+            return;
+        }
         byVersion.remove(value.version());
         bytes -= value.bytes();
         permanent -= value.message().expiresAtMillis() == Message.NEVER ? 1 : 0;
     }
 
     public int size() {
-        return byVersion.size();
+        return byVersion.size() + spread;
     }
 
     public long bytes() {
-        return bytes;
+        return bytes + spreadBytes;
+    }
+
+    /** Returns whether the record with this topic may grow by so many bytes. */
+    boolean hasCapacity(String topic, long added) {
+        return AdminRecords.isSpread(topic)
+                ? spreadBytes + added <= AdminRecords.SPREAD_BYTES_MAX
+                : bytes + added <= AdminRecords.BYTES_MAX;
     }
 
     /** Returns the next page of the records that were stored after a version, oldest first. */
     public Result.AdminChanges read(long afterVersion, long storeVersion) {
+        if (afterVersion == AdminRecords.COUNT_SPREAD) {
+            return new Result.AdminChanges(List.of(), storeVersion, false, spread);
+        }
         List<Message> page = new ArrayList<>();
         long pageBytes = 0;
         long last = afterVersion;

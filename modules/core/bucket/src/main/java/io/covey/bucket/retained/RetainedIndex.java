@@ -1,6 +1,7 @@
 package io.covey.bucket.retained;
 
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.RetainedKind;
 import io.covey.bucket.slot.HashedSlots;
 import io.covey.bucket.slot.KeyHash;
@@ -21,7 +22,7 @@ final class RetainedIndex {
     /** A larger message stays decoded, so that its readers share the payload. */
     private static final int ENCODED_BYTES_MAX = 1 << 10;
     /** How much less an encoded message takes than {@link RetainedValue#bytes}. */
-    private static final int SAVED_BYTES = 160;
+    static final int SAVED_BYTES = 160;
 
     private final MemoryAccount memoryAccount;
     /** Has a {@link RetainedValue} or its bytes for each topic. */
@@ -173,27 +174,33 @@ final class RetainedIndex {
 
     /** Replaces a value that this index has returned by another one for the same topic. */
     void replace(RetainedValue present, RetainedValue value) {
-        encoded -= slots.get(present.slot) instanceof byte[] ? 1 : 0;
+        encoded -= saves(present) ? 1 : 0;
         store(present.slot, value);
+    }
+
+    /** Returns whether a stored value takes less than its size. That of a spread user is already the encoded one. */
+    private boolean saves(RetainedValue value) {
+        return slots.get(value.slot) instanceof byte[] && value.kind() == RetainedKind.MESSAGE;
     }
 
     private void store(int slot, RetainedValue value) {
         value.slot = slot;
-        if (slot < memoryAccount.decodedMax()
-                || value.bytes() > ENCODED_BYTES_MAX
-                || value.kind() == RetainedKind.ADMIN_RECORD) {
+        boolean staysDecoded = value.kind() == RetainedKind.ADMIN_RECORD
+                ? !AdminRecords.isSpread(value.topic())
+                : slot < memoryAccount.decodedMax();
+        if (staysDecoded || value.bytes() > ENCODED_BYTES_MAX) {
             slots.set(slot, value);
         } else {
             value.write(buffer.clear());
             slots.set(slot, buffer.toByteArray());
-            encoded++;
+            encoded += saves(value) ? 1 : 0;
         }
         slots.schedule(slot, value.message().expiresAtMillis());
     }
 
     /** Removes a value that this index has returned. */
     void remove(RetainedValue value) {
-        encoded -= slots.get(value.slot) instanceof byte[] ? 1 : 0;
+        encoded -= saves(value) ? 1 : 0;
         sorted.remove(new BinarySearch(value.topic(), false));
         byTopic.remove(keyHash.of(value.topic()), value.slot);
         slots.remove(value.slot);

@@ -1,5 +1,6 @@
 package io.covey.bucket.retained;
 
+import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.RetainedKind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -42,7 +43,9 @@ public final class RetainedValue {
     }
 
     static long bytesOf(Message message) {
-        return (long) VALUE_BYTES + message.sizeBytes();
+        return (long) VALUE_BYTES
+                + message.sizeBytes()
+                - (AdminRecords.isSpread(message.topic()) ? RetainedIndex.SAVED_BYTES : 0);
     }
 
     RetainedKind kind() {

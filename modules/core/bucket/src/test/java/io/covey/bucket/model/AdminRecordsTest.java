@@ -12,6 +12,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AdminRecordsTest {
@@ -101,5 +102,19 @@ class AdminRecordsTest {
         for (int count : new int[] {1, 7, 31, 271}) {
             assertThat(Partitions.ofTopic(A, count)).isEqualTo(AdminRecords.PARTITION);
         }
+    }
+
+    @Test
+    void spreadUsersAreCountedButAreNoChanges() {
+        assertThat(store(AdminRecords.SPREAD_PREFIX + "a", 1)).isNull();
+        assertThat(store(AdminRecords.SPREAD_PREFIX + "b", 1)).isNull();
+        assertThat(store(AdminRecords.SPREAD_PREFIX + "b", 0)).isNull();
+        bucket.restart();
+        assertThat(changes(0).records()).isEmpty();
+        assertThat(changes(AdminRecords.COUNT_SPREAD).permanent()).isOne();
+        assertThat(IntStream.range(0, 999)
+                        .map(i -> Partitions.ofTopic(AdminRecords.SPREAD_PREFIX + i, 31))
+                        .distinct())
+                .hasSize(31);
     }
 }

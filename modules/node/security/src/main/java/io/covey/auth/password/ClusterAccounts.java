@@ -1,6 +1,7 @@
 package io.covey.auth.password;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The users and bans that are stored in the cluster. Called on the event loops, so no method may block. */
@@ -46,7 +47,15 @@ public interface ClusterAccounts {
         }
     }
 
-    /** Returns a stored user, or null. */
+    /**
+     * Loads a user that this node may not have. {@link #user} then returns its current state for as long as the result
+     * is referenced. The result fails if the user cannot be read in time.
+     */
+    default CompletableFuture<?> hold(String name) {
+        return CompletableFuture.completedFuture(name);
+    }
+
+    /** Returns a stored user, or null. The caller must {@link #hold} it. */
     @Nullable
     User user(String name);
 
@@ -64,6 +73,11 @@ public interface ClusterAccounts {
             public @Nullable User user(String name) {
                 User stored = all.user(name);
                 return stored != null && (stored.isDeleted() || stored.isRecreated()) ? User.DELETED : null;
+            }
+
+            @Override
+            public CompletableFuture<?> hold(String name) {
+                return all.hold(name);
             }
 
             @Override

@@ -137,6 +137,11 @@ public final class PasswordFileAuthProvider implements AuthProvider {
 
     @Override
     public void check(AuthRequest client, Consumer<AuthResult> answer) {
+        UserLookup lookup = UserLookup.of(accounts, client.userName(), client.namespace());
+        lookup.then(() -> checkLoaded(client, result -> lookup.run(() -> answer.accept(result))), answer::accept);
+    }
+
+    private void checkLoaded(AuthRequest client, Consumer<AuthResult> answer) {
         String user = client.userName() == null ? null : account(client.userName(), client);
         String hash = user == null ? null : hashOf(user);
         byte[] given = client.password();
@@ -191,11 +196,14 @@ public final class PasswordFileAuthProvider implements AuthProvider {
         }
         // The credential needs the hash that the exchange has used, so that a change meanwhile revokes it.
         AtomicReference<@Nullable String> used = new AtomicReference<>();
-        AuthExchange scram = new ScramExchange(user -> {
+        ScramExchange scram = new ScramExchange(user -> {
             used.set(hashOf(account(user, client)));
             return scramHash(used.get(), user);
         });
-        return (data, answer) -> scram.next(data, reply -> answer.accept(revocable(reply, client, used.get())));
+        return (data, answer) -> UserLookup.of(accounts, scram.userOf(data), client.namespace())
+                .then(
+                        () -> scram.next(data, reply -> answer.accept(revocable(reply, client, used.get()))),
+                        refused -> answer.accept(AuthExchange.Reply.end(refused)));
     }
 
     private AuthExchange.Reply revocable(AuthExchange.Reply reply, AuthRequest client, @Nullable String hash) {

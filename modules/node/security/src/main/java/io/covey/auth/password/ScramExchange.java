@@ -54,17 +54,26 @@ final class ScramExchange implements AuthExchange {
         answer.accept(open == null ? first(message) : last(message, open));
     }
 
+    /** Returns the user that the client's next message is about. The message may be malformed. */
+    String userOf(byte[] data) {
+        return challenge == null ? userIn(new String(data, StandardCharsets.UTF_8)) : challenge.user;
+    }
+
+    /** Reads the name from a first message, since the parser returns it in escaped form [RFC 5802, 5.1]. */
+    private static String userIn(String message) {
+        String[] fields = message.split(",", -1);
+        return fields.length < 3 || !fields[2].startsWith("n=")
+                ? ""
+                : fields[2].substring("n=".length()).replace("=2C", ",").replace("=3D", "=");
+    }
+
     private Reply first(String message) {
         try {
             ClientFirstMessage first = ClientFirstMessage.parseFrom(message);
             if (first.isChannelBindingRequired()) {
                 return Reply.end(AuthResult.refused("SCRAM with channel binding is not supported"));
             }
-            // Read from the message, since the parser returns the name in escaped form [RFC 5802, 5.1].
-            String user = message.split(",", -1)[2]
-                    .substring("n=".length())
-                    .replace("=2C", ",")
-                    .replace("=3D", "=");
+            String user = userIn(message);
             ScramHash hash = hashes.apply(user);
             String nonce = first.getClientNonce() + nonces.get();
             String reply =

@@ -20,6 +20,7 @@ import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.api.DeadLettersApi;
 import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
+import io.covey.api.UsersApi;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
@@ -261,13 +262,22 @@ public final class StatusCommands {
             if (all && users) {
                 throw new ConfigurationException("--all and --users cannot be combined");
             }
-            ApiResponse<ExportedState> response = client().send(ExportApi.EXPORT);
+            Integer limit = all || json() || fitsOnePage() ? null : UsersCommand.PAGE_USERS;
+            ApiResponse<ExportedState> response =
+                    client().send(ExportApi.EXPORT, new ExportApi.ExportQuery(limit, null));
             if (json()) {
                 System.out.println(response.text());
             } else if (all) {
                 System.out.print(ExportFile.format(response.json()));
             } else if (users) {
                 System.out.print(response.value().passwordFile());
+                while (response.value().next() != null) {
+                    response = client().send(
+                                    ExportApi.EXPORT,
+                                    new ExportApi.ExportQuery(
+                                            limit, response.value().next()));
+                    System.out.print(response.value().passwordFile());
+                }
             } else {
                 // A JSON string is a valid YAML scalar.
                 response.value()
@@ -276,6 +286,14 @@ public final class StatusCommands {
                 printOmitted(response.value());
             }
             return 0;
+        }
+
+        /** Returns whether the export needs no pages, which Covey 0.3 does not support. */
+        private boolean fitsOnePage() throws InterruptedException {
+            return client().send(UsersApi.LIST, new UsersApi.UserQuery(null, 1, null))
+                            .value()
+                            .total()
+                    <= UsersApi.USERS_PER_RESPONSE_MAX;
         }
 
         private static void printOmitted(ExportedState state) {

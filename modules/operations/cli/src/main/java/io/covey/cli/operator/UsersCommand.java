@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Parameters;
             "Example: covey users add meter-7 --rule 'allow publish meters/%%u/#'"
         })
 public final class UsersCommand extends AdminCommand {
+
+    static final int PAGE_USERS = 20_000;
 
     /** What to do with the users. */
     enum Action {
@@ -155,22 +158,34 @@ public final class UsersCommand extends AdminCommand {
     }
 
     private int list() throws InterruptedException {
-        ApiResponse<UserList> response = client().send(UsersApi.LIST, new UserQuery(name, null, null));
-        print(
-                response,
-                new Table<>(response.value().entries())
-                        .column("NAME", User::name)
-                        .column(
-                                "SOURCE",
-                                user -> user.deleted()
-                                        ? "deleted"
-                                        : user.source() + (user.noPassword() ? ", no password" : ""))
-                        .column("ROLES", User::roles)
-                        .column("RULES", User::rules)
-                        .column("ATTRIBUTES", user -> user.attributes().entrySet().stream()
-                                .map(Object::toString)
-                                .toList()));
+        // Each page of a search scans all users, so its pages are as large as possible.
+        Integer limit = name == null && !json() ? PAGE_USERS : null;
+        String after = null;
+        do {
+            ApiResponse<UserList> page = client().send(UsersApi.LIST, new UserQuery(name, limit, after));
+            printPage(page, after == null);
+            after = page.value().next();
+        } while (after != null);
         return 0;
+    }
+
+    private void printPage(ApiResponse<UserList> response, boolean isFirst) {
+        if (json()) {
+            System.out.println(response.text());
+            return;
+        }
+        Table<User> table = new Table<>(response.value().entries())
+                .column("NAME", User::name)
+                .column(
+                        "SOURCE",
+                        user -> user.deleted() ? "deleted" : user.source() + (user.noPassword() ? ", no password" : ""))
+                .column("ROLES", User::roles)
+                .column("RULES", User::rules)
+                .column("ATTRIBUTES", user -> user.attributes().entrySet().stream()
+                        .map(Object::toString)
+                        .toList());
+        System.out.println(
+                table.lines().stream().skip(isFirst ? 0 : 1).collect(Collectors.joining(System.lineSeparator())));
     }
 
     private int put() throws InterruptedException {

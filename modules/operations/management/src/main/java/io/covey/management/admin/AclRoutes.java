@@ -22,14 +22,17 @@ import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
+import io.covey.management.query.RunningBroker;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
+import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,22 +125,33 @@ public final class AclRoutes implements Routes {
             throw new ApiException("topic must be a valid "
                     + (publishes ? "Topic Name without + and #" : "Topic Filter") + ", not '" + topic + "'");
         }
-        String user = query.user();
-        ClientIdentity client = chain.withStoredRules(new ClientIdentity(
+        ClientIdentity client = new ClientIdentity(
                 Objects.requireNonNullElse(query.clientId(), ""),
-                user,
+                query.user(),
                 Objects.requireNonNullElse(query.address(), ""),
-                Map.of()));
+                Map.of());
+        CompletableFuture<ClientIdentity> stored = new CompletableFuture<>();
+        chain.lookUp(client)
+                .then(
+                        () -> stored.complete(chain.withStoredRules(client)),
+                        refused -> stored.completeExceptionally(
+                                new ApiException(RunningBroker.UNAVAILABLE, refused.why())));
+        Future.fromCompletionStage(stored, reply.context().vertx().getOrCreateContext())
+                .map(identity -> decision(query, identity))
+                .onComplete(reply::send, reply::fail);
+    }
+
+    private AclDecision decision(AclQuery query, ClientIdentity client) {
         AccessRules.CheckResult result = decide(query, client, listener(query.listener()));
         List<String> opposite = listenersWithFile()
                 .filter(name -> decide(query, client, name).allowed() != result.allowed())
                 .toList();
-        reply.send(new AclDecision(
+        return new AclDecision(
                 result.allowed(),
                 result.rule(),
-                state.ban(client.clientId(), user, client.address()),
+                state.ban(client.clientId(), query.user(), client.address()),
                 opposite,
-                perClientRuleSources()));
+                perClientRuleSources());
     }
 
     /** Returns the configured keys that can supply rules when a client connects. The test has no credentials for them. */

@@ -26,8 +26,8 @@ final class EntityTags {
 
     private EntityTags() {}
 
-    static String ofUser(Administration state, Users.Entry user) {
-        return digest(List.of(state.modifiedMillis(RecordKind.USER, user.name()), user.rules(), user.roles()));
+    static String ofUser(Users.Entry user) {
+        return digest(List.of(user.modifiedMillis(), user.rules(), user.roles()));
     }
 
     static String ofRole(List<String> rules) {

@@ -89,9 +89,9 @@ public final class OverrideRoutes implements Routes {
         return EntityTags.ofSettings(requests.state, settings.effective());
     }
 
-    private void export(Reply<ExportedState> reply) {
+    private void export(ExportApi.ExportQuery query, Reply<ExportedState> reply) {
         AccessGuard.requireOperator(reply.context(), "an export contains password hashes and secrets");
-        requests.read(reply, () -> StateDocument.export(requests.state, chain.passwordFile()));
+        requests.read(reply, () -> StateDocument.export(requests.state, chain.passwordFile(), query));
     }
 
     private void override(SettingsPatch patch, Reply<SettingsChanged> reply) {

@@ -4,18 +4,23 @@ import io.covey.admin.Administration;
 import io.covey.admin.StateImport;
 import io.covey.admin.Users;
 import io.covey.api.BansApi;
+import io.covey.api.ExportApi;
 import io.covey.api.ExportApi.ExportedState;
 import io.covey.api.ExportApi.ExportedToken;
 import io.covey.api.ExportApi.ExportedUser;
 import io.covey.api.ExportApi.ImportRequest;
 import io.covey.api.ExportApi.ImportedBan;
 import io.covey.api.ExportApi.ImportedToken;
+import io.covey.api.UsersApi;
 import io.covey.auth.password.PasswordFile;
+import io.covey.management.http.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,27 +38,25 @@ final class StateDocument {
 
     private StateDocument() {}
 
-    static ExportedState export(Administration state, PasswordFile file) {
+    static ExportedState export(Administration state, PasswordFile file, ExportApi.ExportQuery query) {
         Users users = state.users();
+        if (query.limit() == null && users.count() > UsersApi.USERS_PER_RESPONSE_MAX) {
+            throw new ApiException("one export holds at most " + UsersApi.USERS_PER_RESPONSE_MAX
+                    + " users; use `covey backup`, `covey export --users`, or limit and after in the REST API");
+        }
         List<ExportedUser> withRules = new ArrayList<>();
-        PasswordFile none = PasswordFile.empty();
-        for (String name : users.names(none)) {
-            Users.Entry user = users.describe(name, file);
-            boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
-            if (user.isDeleted()
-                    || users.isRecreated(name)
-                    || noPassword
-                    || !user.rules().isEmpty()
-                    || !user.roles().isEmpty()
-                    || !user.attributes().isEmpty()) {
-                withRules.add(new ExportedUser(
-                        name,
-                        user.isDeleted(),
-                        users.isRecreated(name) ? true : null,
-                        noPassword ? true : null,
-                        user.roles(),
-                        user.rules(),
-                        user.attributes().isEmpty() ? null : user.attributes()));
+        StringBuilder passwords = new StringBuilder();
+        String last = Objects.requireNonNullElse(query.after(), "");
+        Iterator<Users.Stored> all = users.scan(last, Collections.emptyNavigableSet());
+        for (int left = Objects.requireNonNullElse(query.limit(), Integer.MAX_VALUE);
+                left > 0 && all.hasNext();
+                left--) {
+            Users.Stored stored = all.next();
+            last = stored.name();
+            Users.Entry user = stored.describe(file);
+            addProfile(withRules, user);
+            if (user.hasPassword()) {
+                passwords.append(last).append(':').append(stored.hash()).append('\n');
             }
         }
         List<ExportedToken> tokens = state.tokens().byDigest().entrySet().stream()
@@ -62,11 +65,32 @@ final class StateDocument {
                 .toList();
         return new ExportedState(
                 new TreeMap<>(state.overrides().stored()),
-                users.exportAll(),
+                passwords.toString(),
                 withRules,
                 new LinkedHashMap<>(users.roles()),
                 BanRoutes.list(state.bans()),
-                tokens);
+                tokens,
+                all.hasNext() ? last : null);
+    }
+
+    /** Adds a user that a line of a password file does not describe completely. */
+    private static void addProfile(List<ExportedUser> to, Users.Entry user) {
+        boolean noPassword = user.exists() && !user.hasPassword() && !user.isInFile();
+        if (user.isDeleted()
+                || user.isRecreated()
+                || noPassword
+                || !user.rules().isEmpty()
+                || !user.roles().isEmpty()
+                || !user.attributes().isEmpty()) {
+            to.add(new ExportedUser(
+                    user.name(),
+                    user.isDeleted(),
+                    user.isRecreated() ? true : null,
+                    noPassword ? true : null,
+                    user.roles(),
+                    user.rules(),
+                    user.attributes().isEmpty() ? null : user.attributes()));
+        }
     }
 
     /**

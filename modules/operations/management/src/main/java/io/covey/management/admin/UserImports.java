@@ -55,7 +55,7 @@ final class UserImports {
         CompletableFuture<UserFile> parsed = requests.state
                 .run(() -> request.file().passwordFile())
                 .thenApplyAsync(
-                        text -> UserFile.parse(text, options, users::hashOf, () -> System.nanoTime() - deadline > 0),
+                        text -> UserFile.parse(text, options, users::hashesOf, () -> System.nanoTime() - deadline > 0),
                         importer);
         requests.await(reply.context(), parsed, file -> {
             if (request.dryRun()) {

@@ -17,6 +17,7 @@ import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.auth.AuthenticatorChain;
+import io.covey.auth.provider.AuthThreadPool;
 import io.covey.config.Configuration;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
@@ -26,8 +27,16 @@ import io.covey.management.http.Routes;
 import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.RpcMethod;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for MQTT users and their roles. */
@@ -41,13 +50,16 @@ public final class UserRoutes implements Routes {
     private static final String PASSWORD = "password";
     private static final RpcMethod<UserLookup, UserFound> HAS_USER =
             new RpcMethod<>("has-user", UserLookup.class, UserFound.class);
-    private static final int LISTED_MAX = 1_000_000;
 
     private final AdminRequests requests;
     private final ClusterRpc clusterRpc;
     private final AuthenticatorChain chain;
     private final Users users;
     private final AccessScope scope;
+
+    /** Lists users, which would delay bans on the administration's thread. Its thread exits when idle. */
+    private final Executor lister = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-users"));
 
     private record UserLookup(String user) {}
 
@@ -91,30 +103,45 @@ public final class UserRoutes implements Routes {
     }
 
     private void list(UserQuery query, Reply<UserList> reply) {
+        BooleanSupplier isAbandoned = reply.context().response()::closed;
+        requests.await(
+                reply.context(),
+                requests.state.run(() -> query).thenApplyAsync(synced -> page(query, isAbandoned), lister),
+                reply::send);
+    }
+
+    /** Reads only one page, unless it must count the users whose names contain a text. */
+    private UserList page(UserQuery query, BooleanSupplier isAbandoned) {
         String contains = Objects.requireNonNullElse(query.contains(), "");
         String after = Objects.requireNonNullElse(query.after(), "");
-        int max = Objects.requireNonNullElse(query.limit(), LISTED_MAX);
-        requests.read(reply, () -> {
-            List<String> matching = scope.files()
-                    .flatMap(file -> users.names(file).stream())
-                    .sorted()
-                    .distinct()
-                    .filter(name -> name.contains(contains))
-                    .toList();
-            List<String> rest =
-                    matching.stream().filter(name -> name.compareTo(after) > 0).toList();
-            List<Users.Entry> page =
-                    rest.stream().limit(max).map(this::describe).toList();
-            return new UserList(
-                    page.stream()
-                            .filter(user -> !user.isDeleted())
-                            .map(Users.Entry::name)
-                            .toList(),
-                    page.stream().map(this::view).toList(),
-                    matching.size(),
-                    rest.size() > max ? rest.get(max - 1) : null,
-                    chain.allowsAnonymous());
-        });
+        NavigableSet<String> inFiles = users.notStored(scope.files()
+                .flatMap(file -> file.names().stream())
+                .filter(name -> name.contains(contains))
+                .toList());
+        int max = Math.min(
+                Objects.requireNonNullElse(query.limit(), Integer.MAX_VALUE),
+                UsersApi.USERS_PER_RESPONSE_MAX + inFiles.size());
+        List<User> page = new ArrayList<>();
+        long matching = 0;
+        String next = null;
+        Iterator<Users.Stored> all = users.scan(contains.isEmpty() ? after : "", inFiles);
+        while (all.hasNext() && (next == null || !contains.isEmpty()) && !isAbandoned.getAsBoolean()) {
+            Users.Stored user = all.next();
+            if (user.name().contains(contains)) {
+                matching++;
+                if (page.size() == max) {
+                    next = page.get(max - 1).name();
+                } else if (user.name().compareTo(after) > 0) {
+                    page.add(view(user.describe(scope.fileOf(user.name()))));
+                }
+            }
+        }
+        return new UserList(
+                page.stream().filter(user -> !user.deleted()).map(User::name).toList(),
+                page,
+                contains.isEmpty() ? users.count() + inFiles.size() : matching,
+                next,
+                chain.allowsAnonymous());
     }
 
     private User view(Users.Entry user) {
@@ -127,7 +154,7 @@ public final class UserRoutes implements Routes {
                 user.rules(),
                 user.exists() && !user.hasPassword() && !user.isInFile(),
                 user.attributes(),
-                EntityTags.ofUser(requests.state, user));
+                EntityTags.ofUser(user));
     }
 
     private Users.Entry describe(String name) {
@@ -138,8 +165,7 @@ public final class UserRoutes implements Routes {
     private Users.Entry describe(String name, EntityTags.IfMatch condition) {
         Users.Entry user = describe(name);
         condition.require(
-                user.isStored() || user.isInFile() ? EntityTags.ofUser(requests.state, user) : null,
-                "the user '" + name + "'");
+                user.isStored() || user.isInFile() ? EntityTags.ofUser(user) : null, "the user '" + name + "'");
         return user;
     }
 

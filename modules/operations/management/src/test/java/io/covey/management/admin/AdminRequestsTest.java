@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.admin.Administration;
 import io.covey.admin.RecordTransport;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.config.ConfigurationLoader;
@@ -33,7 +34,17 @@ class AdminRequestsTest implements RecordTransport, Administration.Node {
     private volatile boolean isServing = true;
 
     @Override
-    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+    public int partitionCount() {
+        return 1;
+    }
+
+    @Override
+    public void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done) {
+        done.accept(Optional.empty());
+    }
+
+    @Override
+    public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
         done.accept(isServing ? Optional.of(new Result.AdminChanges(List.of(), 0, false, 0)) : Optional.empty());
     }
 

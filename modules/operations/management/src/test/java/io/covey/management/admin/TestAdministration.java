@@ -114,7 +114,7 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
         return step.get(1, TimeUnit.MINUTES);
     }
 
-    private Result apply(Command command) {
+    private synchronized Result apply(Command command) {
         long now = System.currentTimeMillis();
         BatchOutcome outcome = bucket.apply(
                 new Batch(new ShardAddress(1, 0), ++sequence, now, List.of(command)),
@@ -123,7 +123,17 @@ final class TestAdministration implements RecordTransport, Administration.Node, 
     }
 
     @Override
-    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+    public int partitionCount() {
+        return 1;
+    }
+
+    @Override
+    public void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done) {
+        done.accept(Optional.of((Result.RetainedPage) apply(read)));
+    }
+
+    @Override
+    public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
         done.accept(Optional.of((Result.AdminChanges) apply(new MaintenanceCommand.ReadAdminChanges(afterVersion))));
     }
 

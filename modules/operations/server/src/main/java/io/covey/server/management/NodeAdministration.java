@@ -4,6 +4,7 @@ import io.covey.admin.Administration;
 import io.covey.admin.RecordTransport;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
+import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
@@ -50,12 +51,28 @@ public final class NodeAdministration implements RecordTransport, Administration
     }
 
     @Override
-    public void read(long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+    public int partitionCount() {
+        Node current = running.serving();
+        return current == null ? 0 : current.admin().partitionCount();
+    }
+
+    @Override
+    public void find(int partition, Command.ReadRetained read, Consumer<Optional<Result.RetainedPage>> done) {
         Node current = running.serving();
         if (current == null) {
             done.accept(Optional.empty());
         } else {
-            current.admin().read(afterVersion, done);
+            current.admin().find(partition, read, done);
+        }
+    }
+
+    @Override
+    public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
+        Node current = running.serving();
+        if (current == null) {
+            done.accept(Optional.empty());
+        } else {
+            current.admin().read(partition, afterVersion, done);
         }
     }
 
