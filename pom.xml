@@ -100,7 +100,7 @@
     <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
     <!-- The tiers of CONTRIBUTING.md. The gate runs every test that no suite claims, so no test is left out. -->
-    <suite.tags>faults|integrations|packaging|search|timing</suite.tags>
+    <suite.tags>faults|integrations|memory|packaging|search|timing</suite.tags>
     <test.tags>!(slow|${suite.tags})</test.tags>
     <!-- Whether TimeBounds asserts its bounds, and which integration tests may run beside another. -->
     <covey.timing>false</covey.timing>

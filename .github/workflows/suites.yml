@@ -6,7 +6,7 @@ on:
     inputs:
       suites:
         type: string
-        default: '["faults", "integrations", "packaging", "search", "timing"]'
+        default: '["faults", "integrations", "memory", "packaging", "search", "timing"]'
 
 permissions:
   contents: read

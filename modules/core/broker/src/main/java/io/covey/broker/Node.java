@@ -69,6 +69,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,7 +190,8 @@ public final class Node {
     /** Charges the memory of connections to the process's account. Call it before {@link #start}. */
     public void accountTo(NodeAccount account) {
         account.attach(shards.stream().map(shard -> shard.memory).toList());
-        account.measureRoutes(() -> state().routes().hashedBytes());
+        account.measureRoutes(
+                () -> state().routes().hashedBytes() + state().routes().trieBytes());
     }
 
     /** Sets the ACL for wills that are due. Call it before {@link #start}. */
@@ -584,8 +586,19 @@ public final class Node {
     /** Lists the cluster's retained messages in topic order; see {@code TopicSearch.retained}. Thread-safe. */
     public void listRetained(
             String filter, Predicate<Message> wanted, String after, int max, QueryCallback<Message> answer) {
+        listRetained(filter, wanted, UnaryOperator.identity(), after, max, answer);
+    }
+
+    /** Lists retained messages, and keeps only a part of each, so that a long page needs little memory. Thread-safe. */
+    public void listRetained(
+            String filter,
+            Predicate<Message> wanted,
+            UnaryOperator<Message> kept,
+            String after,
+            int max,
+            QueryCallback<Message> answer) {
         Shard shard = shards.get(operatorShard());
-        shard.loop.submit(() -> shard.topics().retained(filter, wanted, after, max, answer));
+        shard.loop.submit(() -> shard.topics().retained(filter, wanted, kept, after, max, answer));
     }
 
     /** Sets the handler for management requests from any node. Thread-safe. */

@@ -182,7 +182,7 @@ public final class Bucket {
      */
     private BucketLimits limitsFor(Batch batch, @Nullable BucketLimits active, int formatAfter) {
         BucketLimits base = active == null ? limits : active;
-        base = formatAfter < FormatVersion.MEMORY_SHARES ? base.withExhaustedShares(0) : base;
+        base = base.withSharesAt(formatAfter);
         base = formatAfter < FormatVersion.BROADCAST_LOGS ? base.withAudienceMin(BucketLimits.AUDIENCE_MIN) : base;
         if (base.queueOverflow() == QueueOverflow.REFUSE && enforcesLimits(batch)) {
             base = base.forTrimming();
@@ -471,6 +471,11 @@ public final class Bucket {
         return state.memoryAccount().delivery().bytes();
     }
 
+    /** Returns the part of {@link #largePayloadBytes} that is not in queues. */
+    public long statePayloadBytes() {
+        return state.memoryAccount().statePayloadBytes();
+    }
+
     /** Returns how much this bucket uses of a share. */
     public long bytesOf(MemoryShare share) {
         return switch (share) {
@@ -480,8 +485,20 @@ public final class Bucket {
                         - state.retained().admin().bytes();
             case DELAYED -> state.delayed().bytes();
             case SUBSCRIPTIONS ->
-                state.index().excessBytes() + state.groups().current().excessBytes();
+                Math.min(
+                        sessionBytes(),
+                        state.index().excessBytes() + state.groups().current().excessBytes());
+            case SESSIONS -> sessionBytes() - bytesOf(MemoryShare.SUBSCRIPTIONS);
         };
+    }
+
+    private long sessionBytes() {
+        return Math.max(
+                0,
+                state.memoryAccount().stateBytes()
+                        - savedBytes()
+                        - bytesOf(MemoryShare.RETAINED)
+                        - bytesOf(MemoryShare.DELAYED));
     }
 
     /** Returns the part of {@link #deliveryBytes} whose consumers have acknowledged nothing for a few seconds. */

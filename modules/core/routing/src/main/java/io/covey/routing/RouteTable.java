@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * sharing most of its structure with the old one.
  */
 public final class RouteTable {
+    private static final int TRIE_FILTER_BYTES = 150;
+
     /** Starts a route that describes a partition's retained topics. No client can name it [MQTT-1.5.4-2]. */
     public static final String RETAINED_SHAPES_PREFIX = "$\u0000shapes/";
 
@@ -120,6 +122,11 @@ public final class RouteTable {
     /** Returns how many filters the table has. */
     public int filters() {
         return exact.size() + wildcards.filters() + hashed.filters();
+    }
+
+    /** Estimates the heap of the routes that are stored with their filters, if those have a usual length. */
+    public long trieBytes() {
+        return (long) TRIE_FILTER_BYTES * (exact.size() + wildcards.filters());
     }
 
     /** Estimates the heap of the hashed routes, which are nearly all those of an offline fleet. */

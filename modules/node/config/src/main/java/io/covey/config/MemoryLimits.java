@@ -30,7 +30,7 @@ public final class MemoryLimits {
     /** Returns the effective {@code mqtt.subscription-bytes}. */
     public static long subscriptionBytes(Configuration configuration) {
         long configured = configuration.get(MqttKeys.SUBSCRIPTION_BYTES);
-        return configured > 0 ? configured : Runtime.getRuntime().maxMemory() / 4;
+        return configured > 0 ? configured : Long.MAX_VALUE;
     }
 
     /** Returns the effective {@code mqtt.bucket.bytes}. */

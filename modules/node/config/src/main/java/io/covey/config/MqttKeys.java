@@ -178,7 +178,7 @@ public final class MqttKeys {
 
     public static final Key<Long> SUBSCRIPTION_BYTES = KEYS.define("mqtt.subscription-bytes")
             .describe("memory for the subscriptions of transient sessions on this node; above it, further ones are"
-                    + " rejected; 0: a quarter of the heap")
+                    + " rejected; 0: whatever memory is free")
             .tuning()
             .size(0, 0, 1L << 50);
 
@@ -326,7 +326,7 @@ public final class MqttKeys {
 
     public static final Key<Long> QUEUE_UNREAD_BYTES = KEYS.define("mqtt.queue.unread-bytes")
             .describe("maximum size of the QoS 0 messages queued for one slow consumer, in addition to 64 KiB"
-                    + " being sent; all clients of a node together may use half of mqtt.output-bytes; the"
+                    + " being sent; all clients of a node together may use half of mqtt.output-bytes if that is set; the"
                     + " default is per MiB of mqtt.max-packet-size")
             .knownAs("", "", "max_queued_bytes")
             .tuning()
@@ -361,7 +361,7 @@ public final class MqttKeys {
 
     public static final Key<Long> RETAINED_BYTES = KEYS.define("mqtt.retained.bytes")
             .describe("maximum size of the retained messages in the cluster, divided equally among the"
-                    + " partitions; 0: half of mqtt.memory-limit on each node")
+                    + " partitions; 0: whatever memory is free")
             .size(0, 0, 1L << 50);
 
     public static final Key<Long> BUCKET_BYTES = KEYS.define("mqtt.bucket.bytes")
@@ -371,7 +371,8 @@ public final class MqttKeys {
             .size(0, 0, 1L << 40);
 
     public static final Key<Long> MEMORY_LIMIT = KEYS.define("mqtt.memory-limit")
-            .describe("maximum memory for all sessions and messages on this node; 0: half of the heap")
+            .describe("maximum memory for all sessions and messages on this node; if long-lived data fills it,"
+                    + " messages may take a quarter more; 0: half of the heap")
             .knownAs("", "", "memory_limit")
             .size(0, 0, 1L << 50);
 

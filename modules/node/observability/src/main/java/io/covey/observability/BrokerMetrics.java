@@ -1,6 +1,8 @@
 package io.covey.observability;
 
 import io.covey.access.ClientIdentity;
+import io.covey.broker.memory.MemoryKind;
+import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
@@ -55,6 +57,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private volatile Map<String, String> bridgeStateTopics = Map.of();
     private final Map<String, BridgeMetrics> bridges = new ConcurrentHashMap<>();
     private final Meters meters = new Meters();
+    private volatile NodeAccount account = NodeAccount.unlimited();
     private final TopicTraffic traffic = new TopicTraffic(meters.counter(Metric.TOPIC_TREE_SKIPPED, "memory"));
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final Map<Integer, ShardMetrics> shards = new ConcurrentHashMap<>();
@@ -182,6 +185,24 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.BUCKETS_FAILOVER_BYTES, failoverBytes::getAsLong);
         meters.register(Metric.BUCKETS_RESERVE_BYTES, reserveBytes::getAsLong);
         meters.register(Metric.BUCKETS_RESERVE_LIMIT_BYTES, () -> reserveBytesMax);
+    }
+
+    /** Registers the metrics of the node's memory account. */
+    public void addAccount(NodeAccount ofNode) {
+        account = ofNode;
+        for (MemoryKind kind : MemoryKind.values()) {
+            meters.register(Metric.MEMORY_BYTES, () -> ofNode.bytes(kind), kind.label());
+        }
+        for (MemoryKind kind : MemoryKind.STATE) {
+            meters.register(Metric.MEMORY_REJECTING, () -> ofNode.rejects(kind) ? 1 : 0, kind.label());
+        }
+        meters.register(Metric.MEMORY_LIMIT_BYTES, ofNode::bytesMax);
+        meters.register(Metric.CONSUMERS_SILENT, ofNode::silentConsumers);
+    }
+
+    /** Returns the node's memory account, or an empty one before {@link #addAccount}. */
+    public NodeAccount account() {
+        return account;
     }
 
     /** Registers the metrics of the delivery budget. */

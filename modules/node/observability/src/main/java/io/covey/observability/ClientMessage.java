@@ -17,6 +17,9 @@ public enum ClientMessage {
     NODE_STOPPED("the node shut down", ""),
     REBALANCED("a rebalance closed the connection", ""),
     NODE_ISOLATED("the node lost contact with the cluster", "Check /health/ready"),
+    MEMORY_FULL(
+            "the node's memory is full, and this client held the most",
+            "Make the client read and acknowledge its messages; see `covey status`"),
     KICKED("an operator disconnected the client", ""),
     CREDENTIALS_EXPIRED("the client's credentials expired", "Reconnect with a new token"),
     CLOSED("the connection closed with reason code {code}", ""),
@@ -57,8 +60,8 @@ public enum ClientMessage {
     SUBSCRIBE_DENIED(
             "the ACL denies the Topic Filter {filter}", "Allow it in the ACL, then make the client subscribe again"),
     SUBSCRIPTION_QUOTA(
-            "the subscription to {filter} exceeds the subscription limit",
-            "Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes"),
+            "the subscription to {filter} exceeds the subscription limit or the node's memory",
+            "Raise mqtt.subscriptions-per-client or mqtt.subscription-bytes if set, or see `covey status`"),
     PUBLISH_DENIED(
             "the client is not authorized to publish to the topic",
             "Allow the topic in the ACL, or set access.refused-publish=drop to keep such clients connected"),

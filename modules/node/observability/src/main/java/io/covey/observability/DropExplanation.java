@@ -38,7 +38,12 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case TRANSIENT_QUEUE_MESSAGES -> new DropExplanation(reason, TRANSIENT_MESSAGES, value, CONSUME);
             case TRANSIENT_QUEUE_BYTES -> new DropExplanation(reason, "mqtt.queue.transient-bytes", value, CONSUME);
             case UNREAD_BYTES -> new DropExplanation(reason, "mqtt.queue.unread-bytes", value, CONSUME);
-            case NODE_UNREAD_BYTES -> new DropExplanation(reason, OUTPUT, limits.applyAsLong(OUTPUT), CONSUME);
+            case NODE_UNREAD_BYTES ->
+                new DropExplanation(
+                        reason,
+                        OUTPUT,
+                        limits.applyAsLong(OUTPUT),
+                        CONSUME + ". If it is not set, memory was full; see `covey status`");
             case MESSAGE_EXPIRED ->
                 ofExpiry(reason, value, limits, MESSAGE_EXPIRY, "MessageExpiryInterval", "publisher");
             case SESSION_EXPIRED -> ofExpiry(reason, value, limits, SESSION_EXPIRY, "SessionExpiryInterval", "client");

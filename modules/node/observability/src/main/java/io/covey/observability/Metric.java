@@ -740,15 +740,38 @@ public enum Metric {
             "times that the delivery budget delayed a dispatch (`window`) or a read from disk (`load`)",
             "Normal while a backlog is delivered. Nothing is dropped.",
             "reason"),
+    MEMORY_BYTES(
+            Kind.GAUGE,
+            "covey_memory_bytes",
+            "use of the node's memory account: sessions, subscriptions, retained, delayed, connections, queues,"
+                    + " buffers or incoming",
+            "`covey status` names the largest holders.",
+            "kind"),
+    MEMORY_LIMIT_BYTES(
+            Kind.GAUGE,
+            "covey_memory_limit_bytes",
+            "size of the memory account, including its reserve for traffic",
+            ""),
+    MEMORY_REJECTING(
+            Kind.GAUGE,
+            "covey_memory_rejecting",
+            "1 while the memory account rejects more of a long-lived kind",
+            "`covey status` names the remedy.",
+            "kind"),
+    CONSUMERS_SILENT(
+            Kind.GAUGE,
+            "covey_consumers_silent",
+            "connected clients that have unacknowledged messages, and have acknowledged nothing for 2 minutes",
+            "`covey status` names some; see `covey explain`."),
     BUCKETS_BYTES(
             Kind.GAUGE,
             "covey_buckets_bytes",
             "estimated memory of all replicas on this node",
-            "Near covey_buckets_limit_bytes: publishes will be rejected. Add nodes or increase the heap."),
+            "Near covey_buckets_limit_bytes: new data will be rejected. Add nodes or increase the heap."),
     BUCKETS_LIMIT_BYTES(
             Kind.GAUGE,
             "covey_buckets_limit_bytes",
-            "replica memory above which publishes are rejected (`mqtt.memory-limit`)",
+            "replica memory above which new data is rejected (`mqtt.memory-limit`)",
             ""),
     BUCKETS_FAILOVER_BYTES(
             Kind.GAUGE,

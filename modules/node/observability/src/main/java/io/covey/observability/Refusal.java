@@ -22,7 +22,10 @@ record Refusal(String why, String remedy) {
             case DISCONNECTED ->
                 reason == ReasonCode.KEEP_ALIVE_TIMEOUT
                         ? ClientMessage.KEEP_ALIVE_TIMEOUT.refusal()
-                        : reason == ReasonCode.NOT_AUTHORIZED && !detail.isEmpty() ? reported(detail) : null;
+                        : (reason == ReasonCode.NOT_AUTHORIZED && !detail.isEmpty())
+                                        || detail.equals(ClientMessage.MEMORY_FULL.cause())
+                                ? reported(detail)
+                                : null;
             case SUBSCRIPTION_REFUSED -> subscription(reason, detail).refusal(ClientLog.quoted(detail));
             default -> null;
         };
@@ -32,6 +35,9 @@ record Refusal(String why, String remedy) {
     private static Refusal reported(String cause) {
         if (cause.equals(ClientMessage.USER_DELETED.cause())) {
             return ClientMessage.USER_DELETED.refusal();
+        }
+        if (cause.equals(ClientMessage.MEMORY_FULL.cause())) {
+            return ClientMessage.MEMORY_FULL.refusal();
         }
         if (cause.equals(ClientMessage.WILL_DENIED.cause())) {
             return ClientMessage.WILL_DENIED.refusal();

@@ -1,5 +1,6 @@
 package io.covey.local;
 
+import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.spi.DropReason;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
@@ -50,7 +51,8 @@ public final class BucketMemoryTracker {
     private final AtomicReferenceArray<@Nullable ReplicaUsage> replicas;
     private final SharedPayloads payloads;
     private final DeliveryMemory delivery;
-    private final MemoryShares shares;
+    private final StateSizes state;
+    private final ReplicaMemory memory;
     private final FailoverReserve reserve;
 
     /** The bytes of all replicas without their large payloads. */
@@ -120,8 +122,7 @@ public final class BucketMemoryTracker {
     /**
      * Creates a tracker without eviction.
      *
-     * @param bytesMax the memory limit for buckets on this node. Above it new messages are rejected, and 25 % above it
-     *     new sessions too
+     * @param bytesMax the memory limit for buckets on this node. Messages also have a reserve above it
      * @param dropped receives the drop counts of owned buckets, on partition threads
      */
     public BucketMemoryTracker(int partitions, long bytesMax, ObjIntConsumer<DropReason> dropped) {
@@ -149,7 +150,9 @@ public final class BucketMemoryTracker {
         long ceiling = FailoverReserve.ceilingOf(Runtime.getRuntime().maxMemory());
         this.reserve = new FailoverReserve(
                 partitions, bytesMax, ceiling, this::bytes, () -> spills.getAsBoolean(), this::evicts);
-        this.shares = new MemoryShares(partitions, bytesMax, reserve);
+        this.state = new StateSizes(partitions, payloads);
+        this.memory =
+                new ReplicaMemory(this, state, bytesMax, Runtime.getRuntime().maxMemory());
         this.scannedAtNanos = new long[partitions];
         this.comparedAtNanos = new long[partitions];
         this.comparedWith = new BucketLimits[partitions];
@@ -182,11 +185,15 @@ public final class BucketMemoryTracker {
 
     /** Like {@link #limits()}, with the shares that the bucket must not grow. Call it on the partition's thread. */
     public @Nullable BucketLimits limits(int partition) {
-        if (countedBytes() >= bytesMax && !evictsFromMemory()) {
-            shares.warnFull(bytes());
+        if (memory.levelForMessages(countedBytes()) >= bytesMax && !evictsFromMemory()) {
+            memory.logFull();
         }
         BucketLimits active = limits();
-        return active == null ? null : shares.restrict(partition, active);
+        return active == null ? null : memory.restrict(partition, active);
+    }
+
+    public NodeAccount account() {
+        return memory.account();
     }
 
     public DeliveryMemory delivery() {
@@ -226,14 +233,15 @@ public final class BucketMemoryTracker {
                 && (held >= bytesMax + bytesMax / 5 * 2 || !isProtected() || spills.getAsBoolean())) {
             return MemoryPressure.NOTHING;
         }
-        if (held + added >= bytesMax) {
+        long level = memory.levelForMessages(held);
+        if (level + added >= bytesMax) {
             // Evicting a payload frees no memory while another bucket holds it, so an exchange needs a hard limit too.
             boolean exchanges = evictsFromMemory() && added < bytesMax && held + added < bytesMax + bytesMax / 4;
             return exchanges ? MemoryPressure.EXCHANGE : MemoryPressure.SESSIONS;
         }
         ReplicaUsage replica = replicas.get(partition);
         long inBucket = replica == null ? 0 : replica.bucketBytes();
-        return (isNearlyFull(held, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax)) && evictsFromMemory()
+        return (isNearlyFull(level, bytesMax) || isNearlyFull(inBucket, eviction.bucketBytesMax)) && evictsFromMemory()
                 ? MemoryPressure.TIGHT
                 : MemoryPressure.ALL;
     }
@@ -276,23 +284,35 @@ public final class BucketMemoryTracker {
 
     /** Estimates whether unacknowledged large messages take half of the memory limit. */
     boolean isHalfHeldByLargeDeliveries() {
-        return payloads.bytes() > bytesMax / 2
-                && IntStream.range(0, replicas.length())
-                                .mapToObj(replicas::get)
-                                .mapToLong(replica -> replica == null ? 0 : replica.inFlightBytes)
-                                .sum()
-                        > bytesMax / 2;
+        return payloads.bytes() > bytesMax / 2 && inFlightBytes() > bytesMax / 2;
+    }
+
+    long inFlightBytes() {
+        return IntStream.range(0, replicas.length())
+                .mapToObj(replicas::get)
+                .mapToLong(replica -> replica == null ? 0 : replica.inFlightBytes)
+                .sum();
+    }
+
+    boolean isNearlyFullForMessages() {
+        return isNearlyFull(memory.levelForMessages(countedBytes()), bytesMax);
+    }
+
+    /** Returns whether queues may be read from disk. On a full node, they wait only for earlier messages to leave. */
+    boolean mayLoad(int partition) {
+        return pressure(partition) != MemoryPressure.NOTHING || !memory.isHeldByDeliveries();
     }
 
     /** Includes the failover reserve, so that messages spill instead of filling it. */
     boolean isAboveLowWatermark() {
-        return bytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT;
+        return bytes() + memory.displacedBytes() > bytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
 
     /** Returns whether the node is above the high watermark, or the partition's bucket above the low one. */
     boolean isShort(int partition) {
         ReplicaUsage replica = replicas.get(partition);
         return isNearlyFull(countedBytes(), bytesMax)
+                || isNearlyFullForMessages()
                 || replica != null && replica.bucketBytes() > eviction.bucketBytesMax / 100 * LOW_WATERMARK_PERCENT;
     }
 
@@ -331,7 +351,7 @@ public final class BucketMemoryTracker {
         }
         payloads.track(partition, bucket);
         delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
-        shares.track(partition, bucket);
+        state.track(partition, bucket);
         BucketStatistics now = bucket.statistics();
         reserve.track(partition, now.bytes(), bucket.spilled().spillableBytes());
         BucketStatistics before = update(
@@ -402,7 +422,7 @@ public final class BucketMemoryTracker {
         observe(partition, bucket);
         payloads.track(partition, bucket);
         delivery.track(partition, bucket.deliveryBytes(), bucket.stalledDeliveryBytes());
-        shares.track(partition, bucket);
+        state.track(partition, bucket);
         BucketStatistics now = bucket.statistics();
         reserve.track(partition, now.bytes(), bucket.spilled().spillableBytes());
         update(
@@ -422,7 +442,7 @@ public final class BucketMemoryTracker {
     public void removed(int partition) {
         payloads.forget(partition);
         delivery.track(partition, 0, 0);
-        shares.track(partition, null);
+        state.track(partition, null);
         update(partition, null);
         reserve.forget(partition);
     }
@@ -451,7 +471,8 @@ public final class BucketMemoryTracker {
         long held = replica.bucketBytes();
         long onNode = bytes();
         double share = (double) held / Math.max(1, onNode);
-        return Math.max(excess(held, eviction.bucketBytesMax), (long) (share * excess(countedBytes(), bytesMax)));
+        return Math.max(excess(held, eviction.bucketBytesMax), (long)
+                (share * excess(memory.levelForMessages(countedBytes()), bytesMax)));
     }
 
     private static long excess(long held, long max) {

@@ -192,7 +192,7 @@ public final class FailoverReserve {
                 && total - limit >= Math.max(limit / 4, allowedBytes + limit / WORKING_DIVISOR);
     }
 
-    private long unspillableBytes() {
+    long unspillableBytes() {
         long bytes = 0;
         for (int partition = 0; partition < unspillable.length(); partition++) {
             bytes += Math.max(0, unspillable.get(partition));

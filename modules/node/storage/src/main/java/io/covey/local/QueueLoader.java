@@ -1,7 +1,6 @@
 package io.covey.local;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -62,7 +61,7 @@ final class QueueLoader {
             return;
         }
         Pending pending = planner.pendingLoads();
-        if (!planner.mayNeedReads() || load.pressure(partition) == MemoryPressure.NOTHING) {
+        if (!planner.mayNeedReads() || !load.mayLoad(partition)) {
             throttle.release(partition, 0, pending);
         } else if (throttle.tryAcquire(partition, pending)) {
             List<QueueRead> reads = planner.plan(policy.budget(partition));

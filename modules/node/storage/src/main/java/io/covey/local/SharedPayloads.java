@@ -90,6 +90,13 @@ final class SharedPayloads {
         return bytes;
     }
 
+    /** Estimates the heap that counted payloads of this total length take. */
+    long heapBytesOf(long length) {
+        synchronized (buckets) {
+            return Math.min(bytes, (long) ((double) length / Math.max(1, buckets.distinctBytes()) * bytes));
+        }
+    }
+
     /** Returns the heap used by all counted payloads except the given ones, which must be distinct. */
     long bytesExcept(List<byte[]> payloads) {
         synchronized (buckets) {

@@ -12,6 +12,7 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -249,5 +250,23 @@ class BucketLoadTest {
         load.removed(0);
         load.applied(0, bucket); // what came with the bucket is not new
         assertThat(dropped).containsExactly(Map.entry(DropReason.QUEUE_FULL, 3));
+    }
+
+    @Test
+    void sessionsThatFillTheLimitAreRejectedBeforeMessages() {
+        BucketMemoryTracker load = new BucketMemoryTracker(3, 40_000, (reason, count) -> {});
+        load.setLimits(BucketLimits.DEFAULT, false);
+        queueOf("c");
+        for (int i = 0; load.bytes() < 40_000; i++) {
+            assertThat(load.limits(0)).isEqualTo(BucketLimits.DEFAULT);
+            run(new Command.OpenSession("s" + i, SHARD, false, 60, 1, null, Command.OpenSession.IMMEDIATE));
+            load.applied(0, bucket);
+        }
+        assertThat(load.limits(1)).isEqualTo(BucketLimits.DEFAULT.withExhaustedShares(MemoryShare.SESSIONS.bit()));
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
+
+        load.replicated(1, bucket);
+        assertThat(load.pressure(0)).isEqualTo(MemoryPressure.NOTHING);
+        assertThat(load.mayLoad(0)).as("consumers continue").isTrue();
     }
 }

@@ -85,6 +85,7 @@ class LocalBucketsTest {
 
     @Test
     void aNodeWithoutRoomRefusesMessagesAndTellsWhatItHolds() {
+        load.setLimits(BucketLimits.DEFAULT, false);
         buckets.begin(1);
         BucketGateway gateway = buckets.gateway(loop);
         Message message =
@@ -101,7 +102,7 @@ class LocalBucketsTest {
             refusals.add(((Result.RetainedStored) confirmed.result().results().get(0)).refused());
         }
 
-        assertThat(refusals).containsExactly(null, null, null, QuotaReason.NODE);
+        assertThat(refusals).containsExactly(null, null, null, QuotaReason.RETAINED_BYTES);
         assertThat(load.owned().retained().messages()).isEqualTo(3);
         assertThat(load.bytes()).isEqualTo(load.owned().bytes()).isBetween(24_000L, 26_000L);
     }

@@ -146,9 +146,9 @@ public final class ClusterApi {
                     new NodeFormat(null, null, null),
                     state,
                     List.of(reason),
-                    new NodeCounts(null, null, null, null, null, null, null),
+                    new NodeCounts(null, null, null, null, null, null, null, null),
                     null,
-                    new NodeMemory(null, null, null, null, null),
+                    new NodeMemory(null, null, null, null, null, null),
                     null,
                     null,
                     null);
@@ -184,6 +184,7 @@ public final class ClusterApi {
     public record NodeCounts(
             @OmitIfNull @Nullable Long connections,
             @Doc("the number of sessions in the partitions that the node owns") @OmitIfNull @Nullable Long sessions,
+            @Doc("those of them without a connection") @OmitIfNull @Nullable Long offlineSessions,
             @OmitIfNull @Nullable Long queueMessages,
             @OmitIfNull @Nullable Long retainedMessages,
             @OmitIfNull @Nullable Long subscriptions,
@@ -198,7 +199,8 @@ public final class ClusterApi {
             @Doc("the memory used by sessions, queues and retained messages") @OmitIfNull @Nullable Long memoryBytes,
             @OmitIfNull @Nullable Long memoryBytesMax,
             @Doc("omitted if the loss of a node would give this one no more replicas") @OmitIfNull @Nullable
-                    FailoverMemory failoverMemory) {}
+                    FailoverMemory failoverMemory,
+            @OmitIfNull @Nullable MemoryUsage memoryUsage) {}
 
     /** The value of {@link NodeMemory#failoverMemory}. */
     public record FailoverMemory(
@@ -279,8 +281,9 @@ public final class ClusterApi {
     public record NodeHistory(
             String node,
             @Doc("the time of the latest sample (RFC 3339)") Instant endsAt,
-            @Doc("connections, receivedPerSecond, sentPerSecond, droppedPerSecond, queueMessages, "
-                            + "acknowledgeMillisP99, processorLoad, heapBytes")
+            @Doc(
+                            "connections, receivedPerSecond, sentPerSecond, droppedPerSecond, queueMessages, "
+                                    + "acknowledgeMillisP99, processorLoad, heapBytes, and one per kind of memory, such as memory.sessions")
                     Map<String, List<@Nullable Number>> series) {}
 
     /** The request of {@link #DRAIN}. */

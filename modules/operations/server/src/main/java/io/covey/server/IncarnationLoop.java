@@ -100,6 +100,7 @@ final class IncarnationLoop implements Drain {
     private Node attach(long incarnation, Authenticator authenticator, VertxEventLoops loops) {
         Node current = newIncarnation(incarnation, authenticator, loops.loops());
         current.setHosts(loops.hosts());
+        current.accountTo(node.load.account());
         current.setName(node.settings.nodeName());
         current.state().setConfigured(false);
         current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));

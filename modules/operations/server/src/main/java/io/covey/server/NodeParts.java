@@ -97,6 +97,8 @@ final class NodeParts {
         this.groups = new NodeGroups(settings.configuration());
         this.sources = new NodeSources(settings, sinks.deadLetters());
         metrics.addSinks(sources::report);
+        load.account().measureSources(sources.sources()::bufferedBytes);
+        metrics.addAccount(load.account());
         metrics.addPlugins(settings.plugins().meters());
         this.administration = new NodeAdministration(running, settings.cluster() != null);
         this.validations = new Validations(

@@ -49,7 +49,7 @@ public final class NodeAccount {
         sourceBytes = bytes;
     }
 
-    /** Adds the routes that the estimates of this node's subscriptions omit. The supplier must not block. */
+    /** Adds the route table. The supplier must not block. */
     public void measureRoutes(LongSupplier bytes) {
         routeBytes = bytes;
     }
@@ -73,13 +73,13 @@ public final class NodeAccount {
     }
 
     public long bytes(MemoryKind kind) {
-        return stored.bytes(kind) + unstoredBytes(kind);
+        return stored.bytes(kind) + unstoredBytes(kind) + routeBytes(kind);
     }
 
-    /** Returns the use of a kind outside the replicas. */
+    /** Returns the use of a kind outside the replicas and the route table. */
     public long unstoredBytes(MemoryKind kind) {
         long bytes = kind == MemoryKind.INCOMING ? sourceBytes.getAsLong() : 0;
-        bytes += kind == MemoryKind.SUBSCRIPTIONS ? routeBytes.getAsLong() : 0;
+
         List<ShardMemory> all = shards;
         for (int i = 0; i < all.size(); i++) {
             bytes += all.get(i).bytes(kind);
@@ -90,7 +90,7 @@ public final class NodeAccount {
     /** Returns whether this kind is long-lived and must not grow. */
     public boolean rejects(MemoryKind kind) {
         return MemoryKind.STATE.contains(kind)
-                && (rejects(kind, this::ownBytes, limit)
+                && (rejects(kind, this::ownBytes, limit - routeBytes(kind))
                         || (kind != MemoryKind.CONNECTIONS && rejects(kind, this::ownStoredBytes, stored.bytesMax())));
     }
 
@@ -109,8 +109,13 @@ public final class NodeAccount {
 
     /** Returns whether state outside the replicas may grow. A small addition is rejected only with the last kind. */
     boolean admits(MemoryKind kind, boolean small) {
-        return !rejects(kind, this::ownBytes, limit)
+        return !rejects(kind, this::ownBytes, limit - routeBytes(kind))
                 || (small && !MemoryKind.STATE.stream().allMatch(this::rejects));
+    }
+
+    /** Returns the route table's part of a kind. Routes also grow with other nodes, so they stop only subscriptions. */
+    public long routeBytes(MemoryKind kind) {
+        return kind == MemoryKind.SUBSCRIPTIONS ? routeBytes.getAsLong() : 0;
     }
 
     private long ownBytes(MemoryKind kind) {

@@ -13,6 +13,7 @@ import io.covey.bucket.retained.TopicOrder;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs an operator's topic queries against the cluster's buckets. Confined to the event loop of the node's last shard.
@@ -45,11 +46,17 @@ public final class TopicSearch {
      * Lists retained messages in topic order.
      *
      * @param wanted selects among the messages that match the filter
+     * @param kept returns what the page keeps of a message
      * @param after the topic after which the page begins, or the empty string
      * @param max the page size, at least 1
      */
     public void retained(
-            String filter, Predicate<Message> wanted, String after, int max, QueryCallback<Message> answer) {
+            String filter,
+            Predicate<Message> wanted,
+            UnaryOperator<Message> kept,
+            String after,
+            int max,
+            QueryCallback<Message> answer) {
         int[] partitions =
                 TopicFilters.hasWildcard(filter) ? queries.allPartitions() : new int[] {lanes.partitionOfTopic(filter)};
         PagedQuery.Reader<Message> reader = (partition, from, found) -> retainedReads.read(
@@ -57,7 +64,9 @@ public final class TopicSearch {
                 filter,
                 from,
                 page -> found.accept(PagedQuery.Slice.upTo(
-                        page.after(), page.messages().stream().filter(wanted).toList(), page.more())));
+                        page.after(),
+                        page.messages().stream().filter(wanted).map(kept).toList(),
+                        page.more())));
         queries.run(
                 new MergedListing<>(reader, TopicOrder.LEVEL_BY_LEVEL, Message::topic, after, max),
                 partitions,

@@ -11,6 +11,7 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
@@ -46,7 +47,7 @@ public final class DelayedStore {
     private static final int SCANNED_MAX = 4_096;
     private static final long RELEASED_BYTES_MAX = 1 << 20;
 
-    /** Delayed messages are neither spilled nor evicted, so they may use only half of the bucket. */
+    /** Before {@link FormatVersion#MEMORY_ACCOUNT}, delayed messages may use only half of the bucket. */
     private static final int BUCKET_SHARE = 2;
 
     private final MemoryAccount memoryAccount;
@@ -71,7 +72,8 @@ public final class DelayedStore {
         }
         boolean full = messages.size() >= store.messagesMax()
                 || memoryAccount.limits().isExhausted(MemoryShare.DELAYED)
-                || bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE;
+                || (!memoryAccount.hasFormat(FormatVersion.MEMORY_ACCOUNT)
+                        && bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE);
         QuotaReason quotaReason =
                 full ? QuotaReason.DELAYED_MESSAGES : memoryAccount.checkMessageQuota(delayed.bytes());
         if (quotaReason != null) {

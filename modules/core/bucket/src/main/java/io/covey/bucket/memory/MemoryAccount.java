@@ -4,6 +4,8 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.MemoryShare;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ByteReader;
@@ -43,6 +45,8 @@ public final class MemoryAccount {
     private int format = FormatVersion.NEWEST;
     private long bytes;
     private long spillableBytes;
+    private long messageBytes;
+    private long queuedPayloadBytes;
     private int decodedMax = DECODED_MAX;
     private long spilledQueues;
     private long spilledRuns;
@@ -146,6 +150,9 @@ public final class MemoryAccount {
      * fit.
      */
     public @Nullable QuotaReason checkSessionQuota(long added) {
+        if (added == 0 && hasFormat(FormatVersion.MEMORY_ACCOUNT)) {
+            return null; // a resumed session may always subscribe again
+        }
         if (pressure == MemoryPressure.NOTHING) {
             return QuotaReason.NODE;
         }
@@ -153,12 +160,17 @@ public final class MemoryAccount {
         return bytes + added <= max ? null : QuotaReason.BUCKET;
     }
 
+    /** Like {@link #checkSessionQuota}, for a new session. Abandoned sessions do not keep out transient ones. */
+    public @Nullable QuotaReason checkNewSessionQuota(long added, boolean persistent) {
+        return persistent && limits.isExhausted(MemoryShare.SESSIONS) ? QuotaReason.NODE : checkSessionQuota(added);
+    }
+
     /**
      * Returns the quota that rejects a session created in advance, or null. Such a session may not use the reserve above
      * the limits, which lets clients connect and drain their queues.
      */
     public @Nullable QuotaReason checkPreparedSessionQuota(long added) {
-        if (pressure != MemoryPressure.ALL) {
+        if (pressure != MemoryPressure.ALL || limits.isExhausted(MemoryShare.SESSIONS)) {
             return QuotaReason.NODE;
         }
         return bytes + added <= limits.bucketBytesMax() ? null : QuotaReason.BUCKET;
@@ -171,6 +183,26 @@ public final class MemoryAccount {
 
     public long bytes() {
         return bytes;
+    }
+
+    void countReferences(int added) {
+        messageBytes += (long) added * QueueEntry.ownBytes(0);
+    }
+
+    void countQueuedMessage(RefCountedMessage message, int by) {
+        messageBytes += (long) by * message.sizeBytes();
+        byte[] payload = message.message().payload();
+        queuedPayloadBytes += Message.isLarge(payload) ? (long) by * payload.length : 0;
+    }
+
+    /** Estimates the part of {@link #bytes} that is not queued messages. Not part of the replicated state. */
+    public long stateBytes() {
+        return bytes - messageBytes;
+    }
+
+    /** Returns the size of the large payloads in {@link #stateBytes}. */
+    public long statePayloadBytes() {
+        return payloads.totalBytes() - queuedPayloadBytes;
     }
 
     /** Records that {@link #bytes} includes this message's payload once more. Not part of the replicated state. */

@@ -55,7 +55,9 @@ public final class RefCountedMessage {
 
     /** Adds a reference. The first reference charges the message's size to the memory account. */
     public void retain(MemoryAccount memoryAccount) {
+        memoryAccount.countReferences(1);
         if (references++ == 0) {
+            memoryAccount.countQueuedMessage(this, 1);
             memoryAccount.add(sizeBytes);
             memoryAccount.holdPayload(message);
         }
@@ -63,7 +65,9 @@ public final class RefCountedMessage {
 
     /** Removes a reference. Removing the last one releases the message's size from the memory account. */
     public void release(MemoryAccount memoryAccount) {
+        memoryAccount.countReferences(-1);
         if (--references == 0) {
+            memoryAccount.countQueuedMessage(this, -1);
             memoryAccount.add(-sizeBytes);
             memoryAccount.releasePayload(message);
         }

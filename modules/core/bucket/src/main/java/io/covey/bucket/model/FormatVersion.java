@@ -93,6 +93,9 @@ public final class FormatVersion {
     /** An offline session's part of a snapshot is self-contained, so replicas keep it encoded and count less for it. */
     public static final int DORMANT_SESSIONS = 13;
 
+    /** New sessions are rejected before messages, and no kind of data has a fixed share of a bucket. */
+    public static final int MEMORY_ACCOUNT = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

@@ -126,7 +126,7 @@ public final class RetainedStore {
         if (newTopic && index.size() >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
-        boolean overShare = limits.isExhausted(MemoryShare.RETAINED) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
+        boolean overShare = !limits.admits(MemoryShare.RETAINED, !newTopic && added <= UPDATE_GROWTH_BYTES_MAX);
         return overShare || bytes + added > limits.retainedBytesMax()
                 ? QuotaReason.RETAINED_BYTES
                 : memoryAccount.checkMessageQuota(added);

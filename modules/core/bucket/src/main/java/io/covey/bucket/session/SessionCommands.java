@@ -44,8 +44,7 @@ public final class SessionCommands {
         }
         long added = bytesAdded(durable, subscribe.subscriptions());
         boolean overShare = added > 0
-                && durable.excessBytesWith(added) > 0
-                && memoryAccount.limits().isExhausted(MemoryShare.SUBSCRIPTIONS);
+                && !memoryAccount.limits().admits(MemoryShare.SUBSCRIPTIONS, durable.excessBytesWith(added) == 0);
         QuotaReason quotaReason = overShare ? QuotaReason.NODE : memoryAccount.checkSessionQuota(added);
         if (quotaReason != null) {
             memoryAccount.countRejected();

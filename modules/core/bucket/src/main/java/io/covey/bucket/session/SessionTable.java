@@ -232,7 +232,8 @@ public final class SessionTable {
     private @Nullable Result checkQuota(Command.OpenSession open) {
         QuotaReason quotaReason = sessions.size() >= memoryAccount.limits().sessionsMax()
                 ? QuotaReason.SESSIONS
-                : memoryAccount.checkSessionQuota(SessionState.baseBytes(open.clientId(), open.will(), open.user()));
+                : memoryAccount.checkNewSessionQuota(
+                        SessionState.baseBytes(open.clientId(), open.will(), open.user()), open.expirySeconds() > 0);
         if (quotaReason == null) {
             return null;
         }

@@ -77,4 +77,42 @@ class MemoryShareTest {
 
         assertThat(retain("new", "x")).isNull();
     }
+
+    @Test
+    void onlyNewPersistentSessionsAreRejected() {
+        bucket.connect("established");
+        exhaust(MemoryShare.SESSIONS);
+
+        assertThat(open("abandoned", 60)).isEqualTo(new Result.QuotaExceeded(QuotaReason.NODE));
+        assertThat(open("established", 60)).isInstanceOf(Result.SessionOpened.class);
+        assertThat(open("transient", 0)).isInstanceOf(Result.SessionOpened.class);
+    }
+
+    @Test
+    void anEarlierFormatVersionAcceptsNewSessions() {
+        bucket.format = FormatVersion.MEMORY_ACCOUNT - 1;
+        exhaust(MemoryShare.SESSIONS);
+
+        assertThat(open("new", 60)).isInstanceOf(Result.SessionOpened.class);
+    }
+
+    @Test
+    void smallAdditionsAreRejectedWithTheLastShare() {
+        retain("status", "on");
+        long epoch = bucket.connect("device").epoch();
+        bucket.subscribe("device", epoch, "own", QoS.AT_LEAST_ONCE);
+        bucket.active = BucketLimits.DEFAULT.withExhaustedShares(0b1111);
+
+        assertThat(retain("status", "offline")).isEqualTo(QuotaReason.RETAINED_BYTES);
+        assertThat(retain("status", "no")).isNull();
+        assertThat(bucket.subscribe("device", epoch, "more", QoS.AT_LEAST_ONCE))
+                .isInstanceOf(Result.QuotaExceeded.class);
+        assertThat(bucket.subscribe("device", epoch, "own", QoS.AT_LEAST_ONCE))
+                .isInstanceOf(Result.SubscriptionsChanged.class);
+    }
+
+    private Result open(String clientId, long expirySeconds) {
+        return bucket.runQuietly(new Command.OpenSession(
+                clientId, bucket.sender, false, expirySeconds, 10, null, Command.OpenSession.IMMEDIATE));
+    }
 }

@@ -83,6 +83,8 @@ public final class StatusCommands {
                 printStopSafety(cluster);
                 printFormat(nodes);
                 nodes.forEach(StatusCommand::printPlugins);
+                nodes.forEach(node -> MemoryLines.of(node.name(), node.memory().memoryUsage())
+                        .forEach(line -> System.out.println(printable(line))));
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
                 nodes.forEach(StatusCommand::printMemoryWarning);
                 nodes.forEach(node -> printHiddenKeys(node.name(), node.hiddenKeys()));

@@ -67,6 +67,7 @@ public final class ClusterRoutes implements Routes {
     private final Health health;
     private final Drain drain;
     private final LoadHistory history;
+    private final MemoryReport memory;
     private final ConfigurationDigests digests;
     private final Supplier<ConfigurationState> configuration;
     private final Supplier<SpillUsage> spill;
@@ -118,6 +119,8 @@ public final class ClusterRoutes implements Routes {
         this.health = health;
         this.drain = drain;
         this.history = history;
+        this.memory = new MemoryReport(metrics.account(), broker);
+        history.afterEachSample(memory::poll);
         this.digests = digests;
         this.configuration = configuration;
         this.spill = spill;
@@ -159,7 +162,8 @@ public final class ClusterRoutes implements Routes {
                         Runtime.getRuntime().maxMemory(),
                         (long) meters.sum(Metric.BUCKETS_BYTES),
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES),
-                        failoverMemory(meters)),
+                        failoverMemory(meters),
+                        memory.describe(history.recentRejections())),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden);
@@ -177,6 +181,7 @@ public final class ClusterRoutes implements Routes {
         return new NodeCounts(
                 (long) meters.sum(Metric.CONNECTIONS),
                 (long) meters.sum(Metric.SESSIONS),
+                (long) Math.max(0, meters.sum(Metric.SESSIONS) - meters.sum(Metric.SESSIONS_CONNECTED)),
                 (long) meters.sum(Metric.QUEUE_MESSAGES),
                 (long) meters.sum(Metric.RETAINED_MESSAGES),
                 (long) (meters.sum(Metric.SUBSCRIPTIONS)

@@ -56,6 +56,7 @@ public final class DashboardFiles {
             "cluster/findings.js",
             "cluster/history.js",
             "cluster/listeners.js",
+            "cluster/memory.js",
             "cluster/node.js",
             "cluster/overview.js",
             "cluster/plugins.js",

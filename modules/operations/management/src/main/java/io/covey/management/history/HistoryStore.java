@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A round-robin database of the load of each node. It has three resolutions, which cover an hour, a day and a week, and
- * takes 86 kB per node. Times are seconds since the Unix epoch. Thread-safe.
+ * takes 156 kB per node. Times are seconds since the Unix epoch. Thread-safe.
  */
 final class HistoryStore {
     static final int POINTS = 720;

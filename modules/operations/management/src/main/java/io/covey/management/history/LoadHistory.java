@@ -2,7 +2,9 @@ package io.covey.management.history;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.covey.api.ClusterApi.NodeLoad;
+import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.LatencyWindow;
 import io.covey.observability.Meters;
@@ -11,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +36,10 @@ public final class LoadHistory {
     /** The totals of each drop reason at the samples of the last minute, oldest first. The node started with none. */
     private final Deque<Map<String, Long>> dropTotals = new ArrayDeque<>(List.of(Map.of()));
 
+    /** Like {@link #dropTotals}, for the publishes that were rejected for lack of space. */
+    private final Deque<Map<String, Long>> rejectionTotals = new ArrayDeque<>(List.of(Map.of()));
+
+    private Runnable afterSample = () -> {};
     private long sampledNanos = System.nanoTime();
     private double received;
     private double sent;
@@ -47,7 +54,15 @@ public final class LoadHistory {
         QUEUED("queueMessages"),
         ACKNOWLEDGE("acknowledgeMillisP99"),
         PROCESSOR("processorLoad"),
-        HEAP("heapBytes");
+        HEAP("heapBytes"),
+        MEMORY_SESSIONS("memory.sessions"),
+        MEMORY_SUBSCRIPTIONS("memory.subscriptions"),
+        MEMORY_RETAINED("memory.retained"),
+        MEMORY_DELAYED("memory.delayed"),
+        MEMORY_CONNECTIONS("memory.connections"),
+        MEMORY_QUEUES("memory.queues"),
+        MEMORY_BUFFERS("memory.buffers"),
+        MEMORY_INCOMING("memory.incoming");
 
         private final String field;
 
@@ -86,13 +101,26 @@ public final class LoadHistory {
         set(Series.ACKNOWLEDGE, acknowledgements.next(P99));
         set(Series.PROCESSOR, machine.getProcessCpuLoad());
         set(Series.HEAP, heapBytes());
+        for (MemoryKind kind : MemoryKind.values()) {
+            set(
+                    Series.valueOf("MEMORY_" + kind.name()),
+                    meters.sum(Metric.MEMORY_BYTES, labels -> labels.contains(kind.label())));
+        }
+        afterSample.run();
         return latest.clone();
     }
 
+    /** Sets an action that runs every few seconds. */
+    public void afterEachSample(Runnable action) {
+        afterSample = action;
+    }
+
     private void sampleDrops() {
+        rejectionTotals.addLast(rejectionTotals());
         dropTotals.addLast(dropTotals());
         if (dropTotals.size() > POINTS_PER_MINUTE + 1) {
             dropTotals.removeFirst();
+            rejectionTotals.removeFirst();
         }
     }
 
@@ -108,10 +136,27 @@ public final class LoadHistory {
 
     /** Returns the number of messages that this node has dropped in about the last minute, by reason. */
     public Map<String, Long> recentDrops() {
-        Map<String, Long> drops = dropTotals();
-        drops.replaceAll((reason, total) -> total - dropTotals.getFirst().getOrDefault(reason, 0L));
-        drops.values().removeIf(count -> count == 0);
-        return drops;
+        return since(dropTotals.getFirst(), dropTotals());
+    }
+
+    /** Like {@link #recentDrops}, for the publishes that were rejected for lack of space. */
+    public Map<String, Long> recentRejections() {
+        return since(rejectionTotals.getFirst(), rejectionTotals());
+    }
+
+    private Map<String, Long> rejectionTotals() {
+        Map<String, Long> totals = new TreeMap<>();
+        for (QuotaReason reason : EnumSet.complementOf(EnumSet.of(QuotaReason.TENANT, QuotaReason.UPGRADE))) {
+            String label = reason.name().toLowerCase(Locale.ROOT) + "_full";
+            totals.put(label, (long) meters.sum(Metric.PUBLISHES_REFUSED, labels -> labels.contains(label)));
+        }
+        return totals;
+    }
+
+    private static Map<String, Long> since(Map<String, Long> before, Map<String, Long> totals) {
+        totals.replaceAll((reason, total) -> total - before.getOrDefault(reason, 0L));
+        totals.values().removeIf(count -> count == 0);
+        return totals;
     }
 
     public static long heapBytes() {

@@ -52,6 +52,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that list a topic's subscribers, list and delete retained messages, and subscribe. */
@@ -188,6 +189,7 @@ public final class TopicRoutes implements Routes {
                     reply,
                     filter,
                     wanted(query.contains(), query.olderSeconds()),
+                    UnaryOperator.identity(),
                     after,
                     max,
                     page -> reply.send(new RetainedList(
@@ -252,42 +254,57 @@ public final class TopicRoutes implements Routes {
             Reply<?> reply,
             String filter,
             Predicate<Message> wanted,
+            UnaryOperator<Message> kept,
             @Nullable String after,
             int max,
             Consumer<QueryPage<Message>> done) {
         Context own = reply.context().vertx().getOrCreateContext();
-        broker.requireServing().listRetained(filter, wanted, after == null ? "" : after, max, new QueryCallback<>() {
-            @Override
-            public void found(QueryPage<Message> result) {
-                own.runOnContext(back -> done.accept(result));
-            }
+        broker.requireServing()
+                .listRetained(filter, wanted, kept, after == null ? "" : after, max, new QueryCallback<>() {
+                    @Override
+                    public void found(QueryPage<Message> result) {
+                        own.runOnContext(back -> done.accept(result));
+                    }
 
-            @Override
-            public void unavailable(String reason) {
-                own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
-            }
-        });
+                    @Override
+                    public void unavailable(String reason) {
+                        own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
+                    }
+                });
     }
 
     private void delete(RetainedDeletion query, Reply<RetainedDeleted> reply) {
         String filter = filter(query.filter());
         boolean dryRun = query.dryRun();
-        list(reply, filter, wanted(query.contains(), query.olderSeconds()), null, DELETED_MAX, page -> {
-            List<String> topics = page.first().stream().map(Message::topic).toList();
-            if (dryRun || topics.isEmpty()) {
-                respondDeleted(reply, topics, 0, page, dryRun);
-                return;
-            }
-            List<Publish> deletions = topics.stream()
-                    .map(topic -> new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 0, Properties.EMPTY, NOTHING))
-                    .toList();
-            publish(reply, deletions, outcome -> {
-                long deleted = outcome.results().values().stream()
-                        .filter(result -> !result.reason().isError())
-                        .count();
-                respondDeleted(reply, topics, (int) deleted, page, false);
-            });
-        });
+        list(
+                reply,
+                filter,
+                wanted(query.contains(), query.olderSeconds()),
+                TopicRoutes::topicOnly,
+                null,
+                DELETED_MAX,
+                page -> {
+                    List<String> topics =
+                            page.first().stream().map(Message::topic).toList();
+                    if (dryRun || topics.isEmpty()) {
+                        respondDeleted(reply, topics, 0, page, dryRun);
+                        return;
+                    }
+                    List<Publish> deletions = topics.stream()
+                            .map(topic ->
+                                    new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 0, Properties.EMPTY, NOTHING))
+                            .toList();
+                    publish(reply, deletions, outcome -> {
+                        long deleted = outcome.results().values().stream()
+                                .filter(result -> !result.reason().isError())
+                                .count();
+                        respondDeleted(reply, topics, (int) deleted, page, false);
+                    });
+                });
+    }
+
+    private static Message topicOnly(Message message) {
+        return new Message(message.topic(), NOTHING, message.qos(), true, Properties.EMPTY, 0, Message.NEVER);
     }
 
     private static void respondDeleted(

@@ -71,7 +71,8 @@ class HistoryStoreTest {
 
         assertThat(connections("a", end, DAY)).hasSize(720).containsOnly(1L);
         assertThat(connections("a", end, WEEK)).hasSize(672).containsOnly(1L);
-        assertThat(store.encode(node -> true, end, WEEK).length).isLessThan(86_400);
+        assertThat(store.encode(node -> true, end, WEEK).length)
+                .isLessThan(3 * HistoryStore.POINTS * (Long.BYTES + Float.BYTES * Series.values().length));
     }
 
     @Test

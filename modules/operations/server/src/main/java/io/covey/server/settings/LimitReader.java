@@ -185,6 +185,12 @@ public final class LimitReader {
                 : Math.min(Runtime.getRuntime().maxMemory() / 4, MemoryLayout.buffersBytesMax() / 2);
     }
 
+    /** Returns the ceiling for messages that wait for slow consumers: half of an explicit output limit. */
+    static long unreadLimit(Configuration configuration) {
+        long configured = configuration.get(MqttKeys.OUTPUT_BYTES);
+        return configured > 0 ? configured / 2 : Long.MAX_VALUE;
+    }
+
     private static long inputLimit(Configuration configuration) {
         long configured = configuration.get(MqttKeys.INPUT_BYTES);
         return configured > 0 ? configured : MemoryLayout.buffersBytesMax() / 4;

@@ -116,9 +116,8 @@ public record ServerSettings(
                 listeners,
                 LimitReader.connections(configuration),
                 LimitReader.clients(configuration),
-                // Half of the output limit is for queued QoS 0 messages that have not been encoded yet.
                 node(configuration)
-                        .withUnreadBytesMax(LimitReader.outputLimit(configuration) / 2 / loops)
+                        .withUnreadBytesMax(LimitReader.unreadLimit(configuration) / loops)
                         .withSubscriptionBytesMax(MemoryLimits.subscriptionBytes(configuration) / loops)
                         .with(new NodeSettings.QueueSettings(buckets.queueMessagesMax(), buckets.queueBytesMax())),
                 buckets,

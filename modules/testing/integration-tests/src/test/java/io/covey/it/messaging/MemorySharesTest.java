@@ -68,6 +68,6 @@ class MemorySharesTest {
         while (accepted < 2_000 && request.send(accepted) != QUOTA_EXCEEDED) {
             accepted++;
         }
-        assertThat(accepted).isBetween(50, 1_000);
+        assertThat(accepted).isBetween(20, 1_000);
     }
 }

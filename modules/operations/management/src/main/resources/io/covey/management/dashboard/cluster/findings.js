@@ -4,6 +4,7 @@ import {ClientLink, Said, address} from '../common/parts.js';
 import {html} from '../common/page.js';
 import {why} from '../clients/reasons.js';
 import {ofDrops} from './drop-findings.js';
+import {ofMemory} from './memory.js';
 
 const LATELY_MILLIS = 15 * 60_000;
 export const REFUSALS_MAX = 100;
@@ -256,7 +257,7 @@ function ofRefusals(refusals) {
 
 export function findings(nodes, refusals, bridges, sinks, validations) {
   const found = [...ofNodes(nodes.nodes), ...ofDisk(nodes.nodes), ...ofFailoverMemory(nodes.nodes), ...ofDrops(nodes.nodes, validations),
-    ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
+    ...nodes.nodes.flatMap(ofMemory), ...bridges.flatMap(ofBridge), ...sinks.flatMap(ofSink),
     ...(nodes.zones ?? []).flatMap(ofZone), ...nodes.differences.filter(isPlugin).map(ofPlugin),
     ...ofDifferences(nodes.differences.filter((difference) => !isPlugin(difference)))];
   const ready = nodes.nodes.filter((node) => node.state === 'ready').length;

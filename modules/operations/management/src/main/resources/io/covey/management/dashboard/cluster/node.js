@@ -5,12 +5,13 @@ import {bytes, duration, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Notice, Said, Title, address} from '../common/parts.js';
 import {Facts} from '../common/controls.js';
 import {ListenerCards} from './listeners.js';
+import {MemoryCard} from './memory.js';
 import {STATES} from './overview.js';
 import {Plugins} from './plugins.js';
 
 /**
  * @typedef {{name: string, state: keyof typeof STATES, reasons: string[], version?: string, commit: string, zone: string,
- *     queuesOnDisk?: {bytes: number, bytesMax: number}} & Record<Count, number>} Node
+ *     memoryUsage?: import('./memory.js').Usage, queuesOnDisk?: {bytes: number, bytesMax: number}} & Record<Count, number>} Node
  * @typedef {'uptimeSeconds' | 'processorLoad' | 'heapBytes' | 'heapBytesMax' | 'memoryBytes' | 'memoryBytesMax' | 'connections'
  *     | 'receivedPerSecond' | 'sentPerSecond' | 'partitions' | 'partitionsMoving' | 'sessions' | 'subscriptions'
  *     | 'queueMessages' | 'retainedMessages'} Count
@@ -49,6 +50,7 @@ function Details({node}) {
       [t('overview.sessionMemory'), usage(node.memoryBytes, node.memoryBytesMax)],
       [t('overview.queuesOnDisk'), node.queuesOnDisk && usage(node.queuesOnDisk.bytes, node.queuesOnDisk.bytesMax)],
     ]} /><//></div>
+    ${node.memoryUsage && html`<${MemoryCard} usage=${node.memoryUsage} />`}
     <${Plugins} nodes=${[node]} />
     <${ListenerCards} node=${node.name} />`;
 }

@@ -10,6 +10,7 @@ import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
 import {Plot} from '../common/plot.js';
 import {useHistory} from './history.js';
+import {KINDS} from './memory.js';
 import {Plugins} from './plugins.js';
 import {Rebalance} from './rebalance.js';
 
@@ -61,7 +62,7 @@ function Charts({history, chosen}) {
     const shown = history.nodes.has(chosen) ? [chosen] : [...history.nodes.keys()];
     const each = (name) => shown.map((node) => ({label: node, values: history.nodes.get(node)[name]}));
     const total = (name) => history.times.map((_, i) => {
-      const values = shown.map((node) => history.nodes.get(node)[name][i]).filter((value) => value !== null);
+      const values = shown.map((node) => history.nodes.get(node)[name]?.[i] ?? null).filter((value) => value !== null);
       return values.length > 0 ? values.reduce((one, other) => one + other) : null;
     });
     return [
@@ -73,10 +74,11 @@ function Charts({history, chosen}) {
       [t('overview.connections'), each('connections'), number],
       [t('overview.publishAcknowledgementLatency'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
       [t('overview.queuedMessages'), each('queueMessages'), number],
+      [t('memory.title'), Object.entries(KINDS).map(([kind, [label]]) => ({label, values: total(`memory.${kind}`)})), bytes, true],
     ];
   }, [history, chosen]);
-  return html`<div class="cards">${plots.map(([title, series, show]) => html`
-    <${Card} key=${title} title=${title}><${Plot} label=${title} times=${history.times} series=${series} show=${show} /><//>`)}</div>`;
+  return html`<div class="cards">${plots.map(([title, series, show, stacked]) => html`
+    <${Card} key=${title} title=${title}><${Plot} label=${title} times=${history.times} series=${series} show=${show} stacked=${stacked} /><//>`)}</div>`;
 }
 
 function Plots() {
@@ -121,6 +123,7 @@ export function Overview({mayChange, hasTenants}) {
     <${Answered} from=${nodes}>${(answer) => html`
       <div class="figures">
         <${Figure} name=${t('overview.connections')} value=${number(sum(answer.nodes, 'connections'))} href=${address('clients', {state: 'connected'})} />
+        <${Figure} name=${t('overview.offlineSessions')} value=${number(sum(answer.nodes, 'offlineSessions'))} href=${address('clients', {state: 'away'})} />
         <${Figure} name=${t('overview.incomingRate')} value=${number(sum(answer.nodes, 'receivedPerSecond'))} />
         <${Figure} name=${t('overview.outgoingRate')} value=${number(sum(answer.nodes, 'sentPerSecond'))} />
         <${Figure} name=${t('overview.queued')} value=${number(sum(answer.nodes, 'queueMessages'))} href=${address('clients', {queued: 'true'})} />

@@ -13,7 +13,12 @@ function colour(name) {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 }
 
-const LINES = ['--accent', '--info', '--warning', '--bad', '--good', '--faint'];
+const LINES = ['--accent', '--info', '--warning', '--bad', '--good', '--faint', '--violet', '--pink'];
+
+/** Returns the running totals of some series, so that each is drawn on top of the previous one. */
+function stack(all) {
+  return all.map((values, top) => values.map((value, i) => value === null ? null : all.slice(0, top + 1).reduce((sum, below) => sum + below[i], 0)));
+}
 
 /** Returns the indexes of the values between two gaps, which a line cannot show. */
 function isolated(self, index) {
@@ -23,13 +28,14 @@ function isolated(self, index) {
 
 /**
  * `series` are {label, values}; `times` are in seconds; `show` makes a text of a value.
- * With `samples`, the values may be fractional or negative, and only seconds apart.
+ * With `samples`, the values may be fractional or negative, and only seconds apart. With `stacked`, they add up.
  */
-export function Plot({label, times, series, show, samples = false, fromZero = !samples}) {
+export function Plot({label, times, series, show, samples = false, fromZero = !samples, stacked = false}) {
   const place = useRef(null);
   const plot = useRef(null);
   const names = series.map((one) => one.label).join('\n');
-  const data = [times, ...series.map((one) => one.values)];
+  const values = series.map((one) => one.values);
+  const data = [times, ...stacked ? stack(values) : values];
   useEffect(() => {
     const dark = matchMedia('(prefers-color-scheme: dark)');
     function draw() {
@@ -43,6 +49,7 @@ export function Plot({label, times, series, show, samples = false, fromZero = !s
         height: HEIGHT,
         cursor: {drag: {x: false, y: false}},
         padding: [8, 24, 0, 0],
+        bands: stacked ? series.slice(1).map((_, i) => ({series: [i + 2, i + 1]})) : [],
         scales: {y: !fromZero ? {} : {range: (self, low, high) => [0, Math.max(high ?? 0, 1) * 1.1]}},
         axes: [
           {...axis, incrs: samples ? [1, 2, 5, 10, 30, ...TICK_SECONDS] : TICK_SECONDS, space: 64, size: 30, values: (self, at, index, space, step) => at.map((second) => (step < DAY_SECONDS ? clock : day).format(second * 1000))},
@@ -53,10 +60,10 @@ export function Plot({label, times, series, show, samples = false, fromZero = !s
           ...series.map((one, i) => ({
             label: one.label,
             stroke: colour(LINES[i % LINES.length]),
-            fill: series.length === 1 && !samples ? `${colour(LINES[0])}18` : undefined,
-            width: 1.75,
+            fill: stacked ? `${colour(LINES[i % LINES.length])}b0` : series.length === 1 && !samples ? `${colour(LINES[0])}18` : undefined,
+            width: stacked ? 0 : 1.75,
             points: {show: false, filter: isolated, size: 4, fill: colour(LINES[i % LINES.length])},
-            value: (self, value) => value === null || value === undefined ? '' : show(value),
+            value: (self, value, index, at) => value === null || value === undefined ? '' : show(stacked && i > 0 ? value - self.data[i][at] : value),
           })),
         ],
       }, data, place.current);

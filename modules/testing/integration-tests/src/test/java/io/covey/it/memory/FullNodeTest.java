@@ -1,0 +1,68 @@
+package io.covey.it.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.it.BesideOthers;
+import io.covey.it.ConnectBytes;
+import io.covey.it.Mqtt;
+import io.covey.it.NodeMetrics;
+import io.covey.it.Packet;
+import io.covey.it.Waiting;
+import io.covey.it.Wire;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What clients and operators see of a full node. {@link MemoryFloodTest} has all floods. */
+@Timeout(240)
+@BesideOthers
+@NullMarked
+class FullNodeTest {
+    @Test
+    void aFullNodeKeepsServingAndNamesItsHolders() throws Exception {
+        try (SmallNode node = new SmallNode()) {
+            try (Flooder stalled = new Flooder(node, Flood.TRANSIENT_QUEUES, 40, 30_000);
+                    Flooder retained = new Flooder(node, Flood.RETAINED, 1, 30_000)) {
+                stalled.run();
+                node.checkMemory(stalled.toString());
+                node.checkHealthyClients();
+                Waiting.untilDone("holders are listed", () -> assertThat(node.status())
+                        .contains("Largest holders of buffers: flood-", "To reduce buffers"));
+                assertThat(node.process.log()).contains("this client held the most");
+
+                retained.run();
+                node.checkMemory(retained.toString());
+                node.checkHealthyClients();
+                assertThat(NodeMetrics.of(node.process).sum("mqtt_retained_bytes"))
+                        .isGreaterThan(0.48 * SmallNode.HEAP_BYTES);
+                announceNewDevice(node);
+            }
+            node.checkMemoryReturns();
+        }
+    }
+
+    private static void announceNewDevice(SmallNode node) throws Exception {
+        try (Wire device = node.open(Mqtt.V311)) {
+            assertThat(device.send(new ConnectBytes(Mqtt.V311, "flood-device")
+                                    .persistent()
+                                    .bytes())
+                            .next(Packet.CONNACK)
+                            .code())
+                    .isZero();
+            // The disconnected consumers have left a little space.
+            for (int i = 0; i < 40; i++) {
+                device.retain("padding/" + i, "x".repeat(30_000), 1);
+            }
+            device.subscribe("device/#", 1).retain("device/online", "yes", 1).receive("device/online", "yes");
+            device.publish("device/temperature", "21", 1).receive("device/temperature", "21");
+
+            assertThat(node.process.log()).contains("reason=retained_full");
+            Waiting.untilDone("holders are estimated", () -> assertThat(node.status())
+                    .contains(
+                            "rejects more of the kind 'retained'",
+                            "RETAINED/#",
+                            "Delete stale retained",
+                            "retained_bytes_full"));
+        }
+    }
+}
