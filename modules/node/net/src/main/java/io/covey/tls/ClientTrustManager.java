@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class ClientTrustManager extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTrustManager.class);
     private static final byte[] NOTHING = {};
+
+    /** The most bytes of CA names in a CertificateRequest, which must fit the handshake buffer of a small device. */
+    private static final int ISSUER_NAME_BYTES_MAX = 2_048;
 
     private final Path file;
     private final @Nullable Path listsFile;
@@ -252,8 +256,25 @@ public final class ClientTrustManager extends X509ExtendedTrustManager {
         throw new java.security.cert.CertificateException("this trust manager verifies only clients");
     }
 
+    /** Returns all CA and pinned certificates, including expired ones. */
+    public List<X509Certificate> certificates() {
+        return trusted.certificates();
+    }
+
+    /**
+     * Returns the certificates that a CertificateRequest names, or none if they are too many. A client may then offer any
+     * certificate (RFC 5246, 7.4.4), whereas a partial list would make it withhold a valid one.
+     */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return trusted.certificates().toArray(X509Certificate[]::new);
+        List<X509Certificate> all = certificates();
+        int bytes = 0;
+        for (X509Certificate each : all) {
+            bytes += Short.BYTES + each.getSubjectX500Principal().getEncoded().length;
+            if (bytes > ISSUER_NAME_BYTES_MAX) {
+                return new X509Certificate[0];
+            }
+        }
+        return all.toArray(X509Certificate[]::new);
     }
 }

@@ -1,13 +1,19 @@
 package io.covey.tls;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientAuthoritiesTest {
     @TempDir
@@ -60,5 +66,22 @@ class ClientAuthoritiesTest {
         assertThatExceptionOfType(CertificateException.class)
                 .isThrownBy(() -> ClientTrustManager.read(empty))
                 .withMessageContaining("no certificate");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "300, 0"})
+    void aCertificateRequestNamesAllCertificatesOrNone(int pinned, int named) throws Exception {
+        KeyPair keys = TestAuthority.newKeys("EC", 256);
+        List<X509Certificate> devices = new ArrayList<>();
+        for (int i = 0; i < pinned; i++) {
+            devices.add(known.sign("CN=device-" + i, keys));
+        }
+        ClientTrustManager trusted = ClientTrustManager.read(
+                Files.writeString(directory.resolve("ca.pem"), TestAuthority.pem(devices.toArray())));
+
+        assertThat(trusted.getAcceptedIssuers()).hasSize(named);
+        assertThat(trusted.certificates()).hasSize(pinned);
+        assertAccepted(trusted, devices.get(pinned - 1));
+        assertRefused(trusted, known.sign("CN=stranger", keys));
     }
 }

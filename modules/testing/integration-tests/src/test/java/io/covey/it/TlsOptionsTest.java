@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.testkit.LoopbackPorts;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +40,7 @@ class TlsOptionsTest {
         authority.sign("good", "/CN=good", "DNS:good");
         authority.sign("stolen", "/CN=stolen", "DNS:stolen");
         authority.revoke();
-        ports = LoopbackPorts.free(8);
+        ports = LoopbackPorts.free(9);
         List<String> settings = new ArrayList<>();
         for (String listener : List.of("several.", "checking.", "web.")) {
             String prefix = "listeners." + listener;
@@ -70,12 +72,33 @@ class TlsOptionsTest {
                     prefix + "client-ca-file=" + authority.file(pinned ? "edwards.crt" : "ca.crt"),
                     prefix + "tls-library=" + (pinned ? "auto" : "java")));
         }
+        settings.addAll(fleetListener());
         List<String> javaOptions = test.getTestClass().orElseThrow() == TlsOptionsTest.class
                 ? List.of()
                 : List.of("-Dio.netty.handler.ssl.noOpenSsl=true");
         node = NodeProcess.start(
                 "tls-options", ports[0], ports[1], NodeProcess.newData("tls-options"), settings, javaOptions);
         node.awaitReady();
+    }
+
+    /** Pins 1,000 devices. All but the first are copies under another name: a pinned signature is never checked. */
+    private static List<String> fleetListener() throws Exception {
+        authority.sign("device", "/O=A manufacturer of small devices/OU=Sensors/CN=device-1000", "DNS:device");
+        String base64 = Files.readString(directory.resolve("device.crt")).replaceAll("-----.*", "");
+        String der = new String(Base64.getMimeDecoder().decode(base64), StandardCharsets.ISO_8859_1);
+        StringBuilder pem = new StringBuilder();
+        for (int i = 1_000; i < 2_000; i++) {
+            byte[] renamed = der.replace("device-1000", "device-" + i).getBytes(StandardCharsets.ISO_8859_1);
+            pem.append("-----BEGIN CERTIFICATE-----\n")
+                    .append(Base64.getMimeEncoder().encodeToString(renamed))
+                    .append("\n-----END CERTIFICATE-----\n");
+        }
+        return List.of(
+                "listeners.fleet.type=tls",
+                "listeners.fleet.port=" + ports[8],
+                "listeners.fleet.certificate-file=" + authority.file("server.crt"),
+                "listeners.fleet.key-file=" + authority.file("server.key"),
+                "listeners.fleet.client-ca-file=" + Files.writeString(directory.resolve("fleet.pem"), pem));
     }
 
     @AfterAll
@@ -290,5 +313,33 @@ class TlsOptionsTest {
         }
         assertThat(node.get("/metrics"))
                 .containsPattern("covey_revocation_list_expiry_seconds\\{[^}]*listener=\"checking\"[^}]*} 1[0-9.E]+");
+    }
+
+    @Test
+    void aThousandPinnedCertificatesDoNotEnlargeTheHandshake() throws Exception {
+        String certificate = authority.file("device.crt");
+        String key = authority.file("device.key");
+        for (String version : List.of("-tls1_2", "-tls1_3")) {
+            assertThat(client(ports[8], version, "-cert", certificate, "-key", key))
+                    .containsPattern("handshake has read [12]?\\d{3} bytes")
+                    .doesNotContain("alert");
+        }
+        Authority.run(List.of(
+                "mosquitto_pub",
+                "-h",
+                "localhost",
+                "-p",
+                "" + ports[8],
+                "--cafile",
+                authority.file("ca.crt"),
+                "--cert",
+                certificate,
+                "--key",
+                key,
+                "-q",
+                "1",
+                "-t",
+                "fleet",
+                "-n"));
     }
 }

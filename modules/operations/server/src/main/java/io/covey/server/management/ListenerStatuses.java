@@ -50,7 +50,7 @@ final class ListenerStatuses {
                                 .toList()
                         : List.of(),
                 tls != null && tls.authorities() instanceof ClientTrustManager trusted
-                        ? List.of(trusted.getAcceptedIssuers())
+                        ? trusted.certificates()
                         : List.of());
     }
 

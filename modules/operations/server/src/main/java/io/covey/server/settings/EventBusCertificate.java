@@ -141,7 +141,7 @@ public final class EventBusCertificate {
             KeyStore identity = empty();
             identity.setKeyEntry("node", key, password.toCharArray(), chain);
             KeyStore trusted = empty();
-            X509Certificate[] issuers = trustManager.getAcceptedIssuers();
+            X509Certificate[] issuers = trustManager.certificates().toArray(X509Certificate[]::new);
             for (int i = 0; i < issuers.length; i++) {
                 trusted.setCertificateEntry("authority-" + i, issuers[i]);
             }
