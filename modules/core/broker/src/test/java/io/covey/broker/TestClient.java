@@ -236,6 +236,12 @@ public final class TestClient implements ClientConnection {
         packet(new Disconnect(ReasonCode.SUCCESS, Properties.EMPTY));
     }
 
+    /** Closes the connection while some packets are unprocessed. The test passes those afterwards. */
+    public void closeInput() {
+        isWritable = false;
+        time.turn(input::inputClosed);
+    }
+
     /** The network connection breaks. */
     public void breakConnection() {
         if (!closed) {

@@ -16,6 +16,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.AuthenticationStep;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.control.BucketCommands;
 import io.covey.control.ControlMessage;
 import io.covey.control.ControlPlane;
@@ -157,6 +158,18 @@ public final class TestCluster {
         public int stuck;
         public final List<String> stuckReports = new ArrayList<>();
         public final List<String> admitted = new ArrayList<>();
+        public final Map<PublishOutcome, Integer> outcomes = new EnumMap<>(PublishOutcome.class);
+        public int arrived;
+
+        @Override
+        public void publishesArrived(int count) {
+            arrived += count;
+        }
+
+        @Override
+        public void publishesEnded(PublishOutcome outcome, int count) {
+            outcomes.merge(outcome, count, Integer::sum);
+        }
 
         @Override
         public void admitted(MessageSource source, String publisher, Message message) {

@@ -17,6 +17,7 @@ import io.covey.connection.spi.OpenRequest;
 import io.covey.connection.spi.PacketOutput;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.PublishHandler;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.connection.spi.WillRejection;
 import io.covey.connection.subscribe.SubscriptionChange;
@@ -112,12 +113,19 @@ public final class Connection {
                 keepAlive.reset(nowMillis);
                 handle(packet, nowMillis);
             }
-            case CLOSED -> {}
+            case CLOSED -> discard(packet);
+        }
+    }
+
+    private void discard(ControlPacket packet) {
+        if (packet.type() == PacketType.PUBLISH) {
+            publishes.notPublished(PublishOutcome.DROPPED_CONNECTION_CLOSED);
         }
     }
 
     private void first(ControlPacket packet, long nowMillis) {
         if (packet.type() != PacketType.CONNECT) { // [MQTT-3.1.0-1]
+            discard(packet);
             violated(
                     new ProtocolViolation(ReasonCode.PROTOCOL_ERROR, "MQTT-3.1.0-1", "first packet must be CONNECT"),
                     null,
@@ -151,6 +159,7 @@ public final class Connection {
                 exchange.beforeConnAck(packet, phase == ConnectionPhase.OPENING, effects);
                 keepAlive.suspend();
             } catch (ProtocolViolation violation) {
+                discard(packet);
                 violated(violation, null, nowMillis);
             }
         }
@@ -204,9 +213,10 @@ public final class Connection {
 
     /** Closes the connection. All later inputs are ignored. */
     private void close() {
-        if (phase == ConnectionPhase.OPENING) {
-            pending().end();
-        } else {
+        if (pending != null) {
+            pending.end(this::discard);
+        }
+        if (phase != ConnectionPhase.OPENING) {
             pending = null;
         }
         phase = ConnectionPhase.CLOSED; // [MQTT-3.14.4-1..2] [MQTT-4.13.2-1] [MQTT311-4.8.0-1]
@@ -337,8 +347,8 @@ public final class Connection {
         session.sequencer.known(client.hinted(), nowMillis);
         session.requests.subscribeAutomatically(opened.subscriptions());
         ControlPacket packet = client.poll();
-        while (packet != null && phase == ConnectionPhase.CONNECTED) {
-            handle(packet, nowMillis);
+        while (packet != null) {
+            packet(packet, nowMillis);
             packet = client.poll();
         }
         if (phase == ConnectionPhase.CONNECTED) {
@@ -592,6 +602,12 @@ public final class Connection {
         if (phase == ConnectionPhase.CONNECTED) {
             keepAlive.extendFor(partialPacketBytes, nowMillis);
         }
+    }
+
+    /** Stops deliveries and the Keep Alive, because the client has closed. Its remaining packets follow. */
+    public void inputClosed(long nowMillis) {
+        gate.inputClosed();
+        writable(false, nowMillis);
     }
 
     /** Handles the loss of the network connection. */

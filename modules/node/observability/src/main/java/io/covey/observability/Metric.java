@@ -447,6 +447,20 @@ public enum Metric {
             Kind.COUNTER, "mqtt_wire_sent_bytes_total", "MQTT bytes sent, excluding TLS and WebSocket overhead", ""),
 
     MESSAGES_RECEIVED(Kind.COUNTER, "mqtt_messages_received_total", "PUBLISH packets accepted from clients", "", "qos"),
+    PUBLISH_PACKETS(
+            Kind.COUNTER,
+            "mqtt_publish_packets_total",
+            "complete PUBLISH packets read from clients, whatever their outcome",
+            "The difference from mqtt_publish_outcomes_total is the number of publishes in progress."),
+    PUBLISH_OUTCOMES(
+            Kind.COUNTER,
+            "mqtt_publish_outcomes_total",
+            "PUBLISH packets from clients, by outcome: routed, unmatched, rejected, dropped_duplicate,"
+                    + " dropped_bridge_loop, dropped_connection_closed or dropped_node_unavailable",
+            "`rejected`: mqtt_publishes_refused_total, mqtt_messages_dropped_total or the log has the reason."
+                    + " `dropped_connection_closed`: the node refused or closed the connection first; the log says"
+                    + " why. `dropped_node_unavailable`: the node lost its lease.",
+            "outcome"),
     MESSAGES_ADMITTED(
             Kind.COUNTER,
             "covey_messages_admitted_total",

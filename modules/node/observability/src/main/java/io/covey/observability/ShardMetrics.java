@@ -7,6 +7,7 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -56,7 +57,9 @@ final class ShardMetrics implements BrokerEvents {
     private static final int SHARED = 17;
     private static final int THROTTLED = 18;
     private static final int ADMITTED = 19;
-    private static final int CELLS_COUNT = ADMITTED + MessageSource.values().length;
+    private static final int ARRIVED = ADMITTED + MessageSource.values().length;
+    private static final int OUTCOMES = ARRIVED + 1;
+    private static final int CELLS_COUNT = OUTCOMES + PublishOutcome.values().length;
 
     /** Padding at both ends of the array, which prevents false sharing between event loops. */
     private static final int MARGIN = 8;
@@ -87,6 +90,14 @@ final class ShardMetrics implements BrokerEvents {
                     ADMITTED + source.ordinal(),
                     source.name().toLowerCase(Locale.ROOT));
         }
+        show(meters, Metric.PUBLISH_PACKETS, ARRIVED);
+        for (PublishOutcome outcome : PublishOutcome.values()) {
+            show(
+                    meters,
+                    Metric.PUBLISH_OUTCOMES,
+                    OUTCOMES + outcome.ordinal(),
+                    outcome.name().toLowerCase(Locale.ROOT));
+        }
         show(meters, Metric.BROADCASTS_THROTTLED, THROTTLED);
         show(meters, Metric.HINTS_LOST, LOST);
         show(meters, Metric.HINTS_RECONCILED, RECONCILED);
@@ -112,6 +123,25 @@ final class ShardMetrics implements BrokerEvents {
 
     private void set(int cell, long value) {
         cells.setOpaque(MARGIN + cell, value);
+    }
+
+    @Override
+    public void publishesArrived(int count) {
+        add(ARRIVED, count);
+    }
+
+    @Override
+    public void publishesEnded(PublishOutcome outcome, int count) {
+        add(OUTCOMES + outcome.ordinal(), count);
+    }
+
+    @Override
+    public void publishesAbandoned() {
+        long pending = cells.getPlain(MARGIN + ARRIVED);
+        for (PublishOutcome outcome : PublishOutcome.values()) {
+            pending -= cells.getPlain(MARGIN + OUTCOMES + outcome.ordinal());
+        }
+        add(OUTCOMES + PublishOutcome.DROPPED_NODE_UNAVAILABLE.ordinal(), pending);
     }
 
     @Override

@@ -74,6 +74,16 @@ final class ConnectedClients {
         }
 
         @Override
+        public void inputClosed() {
+            node.inputClosed();
+        }
+
+        @Override
+        public void discarded(int publishes) {
+            node.discarded(publishes);
+        }
+
+        @Override
         public void lost() {
             if (clientId != null) {
                 clients.remove(clientId, this);

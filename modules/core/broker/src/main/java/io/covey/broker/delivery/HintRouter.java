@@ -55,6 +55,11 @@ public final class HintRouter {
         }
     }
 
+    /** Sends the hints for other shards now, instead of at the end of the loop iteration. */
+    public void flush() {
+        hints.flush();
+    }
+
     /** Handles the hints from another shard. */
     public void hinted(ShardMessage.Hints arrived) {
         List<ShardMessage.Hints.Hint> all = arrived.hints();

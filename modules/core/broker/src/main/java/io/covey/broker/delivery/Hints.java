@@ -61,7 +61,7 @@ public final class Hints {
         }
     }
 
-    private void flush() {
+    void flush() {
         flushing = false;
         outgoing.forEach((shard, out) -> {
             if (!out.hints.isEmpty()) {

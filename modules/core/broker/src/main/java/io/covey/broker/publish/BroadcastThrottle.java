@@ -68,6 +68,15 @@ public final class BroadcastThrottle {
         }
     }
 
+    /** Resumes a publisher in a later task, once the responsive shards have caught up. */
+    void afterChannels(Runnable resume) {
+        channels.whenReceivedOrSilent(() -> loop.submit(() -> {
+            if (status.mayServe()) {
+                resume.run();
+            }
+        }));
+    }
+
     private Window open(String publisher) {
         Window window = windows.get(publisher);
         if (window == null) {

@@ -224,6 +224,22 @@ public final class FanOut {
         wills.finished(clientId, origin);
     }
 
+    /** Sends the pending hints, so that a message in a channel cannot overtake them. */
+    void flushHints() {
+        hints.flush();
+    }
+
+    /** Runs the callback later, once the responsive shards have all publications so far. */
+    void afterChannels(Runnable received) {
+        broadcasts.afterChannels(received);
+    }
+
+    /** Returns whether a QoS 0 message on this topic has receivers that bypass the buckets. */
+    boolean hasDirectReceivers(String topic) {
+        RouteCache.Destinations to = routes.destinations(topic, false);
+        return to.own() || !to.others().isEmpty() || !to.shared().isEmpty();
+    }
+
     /** Returns the partitions that receive a numbered publish on this topic. */
     int[] partitions(String topic) {
         return routes.destinations(topic, true).numbered().partitions();

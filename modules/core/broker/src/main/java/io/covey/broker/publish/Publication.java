@@ -42,6 +42,13 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     @Nullable
     Publication nextOfTopic;
 
+    // The neighbours in the list of MixedQosOrder.
+    @Nullable
+    Publication olderUnconfirmed;
+
+    @Nullable
+    Publication newerUnconfirmed;
+
     /** The tenant whose rates must still allow this publish, or null. */
     @Nullable
     LocalTenant uncharged;

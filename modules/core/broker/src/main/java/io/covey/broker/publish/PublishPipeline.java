@@ -20,12 +20,15 @@ import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * queue's length. Confined to the shard's event loop.
  *
  * <p>A publish waits until the wills of the client's earlier connections are published and all nodes know its earlier
- * subscriptions. A SUBSCRIBE or UNSUBSCRIBE waits for earlier publishes, but not for other requests.
+ * subscriptions. A SUBSCRIBE or UNSUBSCRIBE waits for earlier publishes, and for the retained
+ * messages of an earlier SUBSCRIBE with the same filter.
  *
  * <p>A publish is dispatched when its session's bucket has numbered it (QoS 2 of a persistent session), its topic's
  * bucket has stored it (RETAIN), and the lanes and the {@link BroadcastThrottle} have capacity.
@@ -67,6 +71,12 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private int requests;
     /** The steps that publishes wait for, or null if there are none. */
     private @Nullable OrderingBarrier before;
+
+    /** Null unless retained messages are being sent for a SUBSCRIBE. */
+    private @Nullable RetainedOrder retainedOrder;
+
+    /** Null until the first publish is dispatched. */
+    private @Nullable MixedQosOrder qosOrder;
 
     /** Whether SUBSCRIBEs and UNSUBSCRIBEs also wait for these steps. */
     private boolean alone;
@@ -116,13 +126,18 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         this.wills = wills;
     }
 
-    /** Starts a SUBSCRIBE or UNSUBSCRIBE once all earlier publishes have been dispatched. */
-    public void request(Runnable begin) {
-        if (waiting.isEmpty() && !alone) {
+    /**
+     * Starts a SUBSCRIBE or UNSUBSCRIBE once all earlier publishes have been dispatched.
+     *
+     * @param followsRetained whether an incomplete SUBSCRIBE has one of its filters
+     */
+    public void request(Runnable begin, BooleanSupplier followsRetained) {
+        QueuedPacket.Request request = new QueuedPacket.Request(begin, followsRetained);
+        if (waiting.isEmpty() && !blocks(request)) {
             begin.run();
         } else {
             requests++;
-            add(new QueuedPacket.Request(begin));
+            add(request);
         }
     }
 
@@ -136,6 +151,19 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         OrderingBarrier present = before == null ? new OrderingBarrier(clock, wheel, this::allActive) : before;
         before = present;
         return present.begin(millisMax);
+    }
+
+    /** Like {@link #holdBack}, but only for publishes on subscribed topics, and for requests with the same filter. */
+    public Runnable holdBackForRetained(int millisMax, Predicate<String> subscribed) {
+        if (retainedOrder == null) {
+            retainedOrder = new RetainedOrder(new OrderingBarrier(clock, wheel, this::retainedSent), subscribed);
+        }
+        return retainedOrder.barrier.begin(millisMax);
+    }
+
+    private void retainedSent() {
+        retainedOrder = null;
+        resume();
     }
 
     /** Like {@link #holdBack}, but also holds back SUBSCRIBEs and UNSUBSCRIBEs. */
@@ -170,10 +198,30 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     private void allActive() {
         before = null;
+        resume();
+    }
+
+    private void resume() {
         if (!waiting.isEmpty()) {
             clock.nowMillis();
             session.settle();
         }
+    }
+
+    /** Counts a PUBLISH packet that is about to be passed to the connection. */
+    public void arrived() {
+        responses.arrived(1);
+    }
+
+    /** Counts PUBLISH packets that were not decoded. */
+    public void discarded(int count) {
+        responses.arrived(count);
+        responses.ended(PublishOutcome.DROPPED_CONNECTION_CLOSED, count);
+    }
+
+    @Override
+    public void notPublished(PublishOutcome outcome) {
+        responses.ended(outcome, 1);
     }
 
     /** Queues a publish; the next {@link #run} may start it. */
@@ -236,7 +284,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             next = waiting.peek();
         }
         starting = false;
-        if (ahead != null && before == null && !behindWills) {
+        if (ahead != null && before == null && retainedOrder == null && !behindWills) {
             ahead.go();
         }
     }
@@ -263,8 +311,19 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         }
     }
 
+    private boolean blocks(QueuedPacket.Request request) {
+        if (before != null && request.followsRetained().getAsBoolean()) {
+            before.await();
+            return true;
+        }
+        // [MQTT-3.8.4-4] A live copy that arrived during the SUBSCRIBE would replace the retained one.
+        return alone
+                || (qosOrder != null && qosOrder.hasUnconfirmedRetained())
+                || (retainedOrder != null && retainedOrder.blocks(request));
+    }
+
     private boolean begin(QueuedPacket.Request request) {
-        if (alone) {
+        if (blocks(request)) {
             return false;
         }
         remove(request);
@@ -280,6 +339,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             return false;
         }
         if (publication.numbering || publication.retaining || throttled) {
+            return false;
+        }
+        if (retainedOrder != null && retainedOrder.blocks(publication)) {
             return false;
         }
         if (behindWills && wills.blocks(session, publication.message.topic())) {
@@ -308,6 +370,13 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     /** Sends the publish at the head of the queue to its receivers. Returns false if it has to wait. */
     private boolean dispatch(Publication publication) {
+        if (qosOrder == null) {
+            qosOrder = new MixedQosOrder(fanOut, session);
+        }
+        MixedQosOrder order = qosOrder;
+        if (order.blocks(publication.message)) {
+            return false;
+        }
         BackPressureSource blocked = fanOut.blocked(publication.message);
         if (blocked != null) {
             connection.pause(blocked);
@@ -324,6 +393,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         certificates.store(publication);
         BackPressureSource congested = fanOut.startCounted(publication, clock.lastMillis());
         channelled |= publication.channelled;
+        order.dispatched(publication);
         if (congested != null) {
             connection.pause(congested);
         }
@@ -422,7 +492,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                 session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
         publication.resent = number.repeated();
         clock.nowMillis();
-        run();
+        session.settle();
     }
 
     @Override
@@ -440,7 +510,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                     .lost(DropReport.of(session.clientId(), DropReport.Cause.RETAINED_FULL, 0, publication.message));
         }
         clock.nowMillis();
-        run();
+        session.settle();
     }
 
     @Override
@@ -454,6 +524,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     @Override
     public void finished(Publication publication) {
+        if (qosOrder != null) {
+            qosOrder.finished(publication);
+        }
         responses.finished(publication);
     }
 
@@ -497,7 +570,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     private void dropWaiting() {
         for (QueuedPacket turn : waiting) {
             if (turn instanceof Publication publication) {
-                responses.discard(publication);
+                responses.discard(publication, PublishOutcome.DROPPED_CONNECTION_CLOSED);
             } else {
                 requests--;
             }

@@ -9,6 +9,7 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -34,13 +35,41 @@ final class PublishResponses {
         this.wire = wire;
     }
 
+    /** Counts PUBLISH packets for the metrics. Each must be passed to {@link #ended} later. */
+    void arrived(int count) {
+        if (wire.source() == MessageSource.CLIENT) {
+            session.events().publishesArrived(count);
+            if (status.isOver()) {
+                session.events().publishesEnded(PublishOutcome.DROPPED_NODE_UNAVAILABLE, count);
+            }
+        }
+    }
+
+    /** Counts an outcome. A shard that has stopped has already counted all its packets. */
+    void ended(PublishOutcome outcome, int count) {
+        if (wire.source() == MessageSource.CLIENT && !status.isOver()) {
+            session.events().publishesEnded(outcome, count);
+        }
+    }
+
+    private static PublishOutcome outcome(Publication publication, ReasonCode reason) {
+        if (reason.isError()) {
+            return PublishOutcome.REJECTED;
+        }
+        if (publication.returned) {
+            return PublishOutcome.DROPPED_BRIDGE_LOOP;
+        }
+        return reason == ReasonCode.SUCCESS ? PublishOutcome.ROUTED : PublishOutcome.UNMATCHED;
+    }
+
     /** Counts a publish until it is finished or discarded. */
     void expect(Publication publication) {
         connection.countInFlight(publication.message, true);
         pending++;
     }
 
-    void discard(Publication publication) {
+    void discard(Publication publication, PublishOutcome outcome) {
+        ended(outcome, 1);
         connection.countInFlight(publication.message, false);
         pending--;
     }
@@ -113,7 +142,7 @@ final class PublishResponses {
         if (tracer != null) {
             tracer.done(session.name(), publication.message, reason);
         }
-        discard(publication);
+        discard(publication, outcome(publication, reason));
         if (publication.violation == null) {
             if (refused == QuotaReason.TENANT && session.isOpen()) {
                 connection.explainRejection(publication.token, "the tenant has reached its quota of stored bytes");

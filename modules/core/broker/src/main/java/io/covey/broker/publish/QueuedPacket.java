@@ -1,7 +1,13 @@
 package io.covey.broker.publish;
 
+import java.util.function.BooleanSupplier;
+
 /** A PUBLISH, SUBSCRIBE or UNSUBSCRIBE in a connection's {@link PublishPipeline}. */
 sealed interface QueuedPacket permits Publication, QueuedPacket.Request {
-    /** A SUBSCRIBE or UNSUBSCRIBE that is queued behind publishes. */
-    record Request(Runnable begin) implements QueuedPacket {}
+    /**
+     * A SUBSCRIBE or UNSUBSCRIBE that is queued.
+     *
+     * @param followsRetained whether it must wait for the retained messages of earlier SUBSCRIBEs
+     */
+    record Request(Runnable begin, BooleanSupplier followsRetained) implements QueuedPacket {}
 }

@@ -95,6 +95,11 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     }
 
     @Override
+    public boolean hasLeft() {
+        return output.isInputClosed();
+    }
+
+    @Override
     public void subscribed(int packetId, List<ReasonCode> reasons) {
         session.protocol().subscribed(packetId, reasons, clock.lastMillis());
         session.settle();

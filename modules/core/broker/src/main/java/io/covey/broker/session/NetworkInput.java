@@ -6,6 +6,7 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientInput;
 import io.covey.broker.spi.Tracer;
 import io.covey.connection.Connection;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.ReasonCode;
@@ -13,6 +14,8 @@ import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.Publish;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * [lease required to serve]. Confined to the shard's event loop.
  */
 public final class NetworkInput implements ClientInput {
+    /** How long the client's next connection waits for the packets of a closed one. Below common CONNACK timeouts. */
+    private static final int SUCCESSOR_MILLIS_MAX = 5_000;
+
     private final ShardConnection session;
     private final ShardClock clock;
     private final TimerWheel wheel;
@@ -28,6 +34,13 @@ public final class NetworkInput implements ClientInput {
     private final ClientReceiver receiver;
     private final TimerWheel.Timer tick = new TimerWheel.Timer(this::tick);
     private long publishesReceived;
+
+    /** Whether the client has closed, and its next connection must wait for the remaining packets. */
+    private boolean delaysSuccessor;
+
+    private @Nullable Successors successors;
+
+    private record Successors(List<Runnable> waiting, TimerWheel.Timer timeout) {}
 
     public NetworkInput(
             ShardConnection session,
@@ -46,14 +59,16 @@ public final class NetworkInput implements ClientInput {
 
     @Override
     public void packet(ControlPacket packet) {
+        if (packet instanceof Publish) {
+            publishesReceived++;
+            session.pipeline().arrived();
+        }
         if (status.mayServe()) {
             Tracer tracer = session.tracer();
             if (tracer != null && session.isOpen()) {
                 tracer.packetReceived(session.name(), packet);
             }
-            if (packet instanceof Publish) {
-                publishesReceived++;
-            }
+
             long now = clock.nowMillis();
             if (packet instanceof PubAck || packet instanceof PubRec) {
                 session.memory().acknowledged(now);
@@ -62,6 +77,49 @@ public final class NetworkInput implements ClientInput {
             receiver.subscriptions.canSendNow(); // the packet may have been an acknowledgement
             receiver.memberships.pump();
             session.settle();
+        } else if (packet instanceof Publish) {
+            session.pipeline().notPublished(PublishOutcome.DROPPED_NODE_UNAVAILABLE);
+        }
+    }
+
+    @Override
+    public void discarded(int publishes) {
+        session.pipeline().discarded(publishes);
+    }
+
+    @Override
+    public void inputClosed() {
+        delaysSuccessor = true;
+        output.inputClosed();
+        if (status.mayServe()) {
+            session.protocol().inputClosed(clock.nowMillis());
+            receiver.subscriptions.canSendNow();
+            session.settle();
+        }
+    }
+
+    /** See {@link ShardConnection#deferUntilInputEnds}. */
+    boolean deferUntilEnd(Runnable takeover) {
+        if (!delaysSuccessor) {
+            return false;
+        }
+        if (successors == null) {
+            successors = new Successors(new ArrayList<>(1), new TimerWheel.Timer(this::releaseSuccessors));
+            wheel.atLatest(successors.timeout, clock.nowMillis() + SUCCESSOR_MILLIS_MAX);
+        }
+        successors.waiting.add(takeover);
+        return true;
+    }
+
+    private void releaseSuccessors() {
+        Successors released = successors;
+        delaysSuccessor = false;
+        successors = null;
+        if (released != null) {
+            wheel.clear(released.timeout);
+            if (status.mayServe()) {
+                released.waiting.forEach(Runnable::run);
+            }
         }
     }
 
@@ -90,6 +148,7 @@ public final class NetworkInput implements ClientInput {
         output.lost();
         session.lost(status.mayServe());
         stopTimer();
+        releaseSuccessors();
     }
 
     private void tick() {

@@ -205,6 +205,12 @@ public final class SessionOpener {
             loop.atEndOfTurn(() -> refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID));
             return;
         }
+        if (ownership.deferUntilInputEnds(request.clientId(), () -> beginIfWanted(request))) {
+            if (untilMillis == Long.MAX_VALUE) {
+                answerWithin(MILLIS_MAX);
+            }
+            return;
+        }
         boolean serves = status.takesClients();
         if (!serves || client.lane().isFull() || lanes.isFull()) {
             ReasonCode reason = serves ? ReasonCode.SERVER_BUSY : ReasonCode.SERVER_UNAVAILABLE;
@@ -221,6 +227,12 @@ public final class SessionOpener {
             open(request);
         } else {
             openWithinQuota(request, tenant);
+        }
+    }
+
+    private void beginIfWanted(OpenRequest request) {
+        if (connection.wantsSession()) {
+            begin(request);
         }
     }
 

@@ -62,6 +62,7 @@ final class SessionQueue implements QueueConsumer {
     @Override
     public void hinted(long sequence, Delivery delivery) {
         if (client.isOpen()) {
+            subscriptions.releaseHeldBefore(delivery);
             subscriptions.delivered(delivery.message());
             client.protocol().hinted(sequence, delivery, clock.nowMillis());
             memberships.pump();
@@ -120,6 +121,12 @@ final class SessionQueue implements QueueConsumer {
     }
 
     private void handed(List<QueueEntry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            Delivery delivery = entries.get(i).delivery();
+            if (!delivery.retain()) {
+                subscriptions.releaseHeldBefore(delivery);
+            }
+        }
         client.protocol().dispatched(entries, clock.nowMillis());
         memberships.pump();
         client.settle();

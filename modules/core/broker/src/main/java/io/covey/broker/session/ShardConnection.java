@@ -139,6 +139,10 @@ public final class ShardConnection
         return connection;
     }
 
+    PublishPipeline pipeline() {
+        return pipeline;
+    }
+
     SessionOpener opening() {
         return opening;
     }
@@ -302,7 +306,15 @@ public final class ShardConnection
     }
 
     @Override
+    public boolean deferUntilInputEnds(Runnable takeover) {
+        return input.deferUntilEnd(takeover);
+    }
+
+    @Override
     public void kicked(long upToEpoch) {
+        if (upToEpoch >= Math.max(epoch, 0) && deferUntilInputEnds(() -> kicked(upToEpoch))) {
+            return;
+        }
         opening.kicked(upToEpoch);
         if (!opening.isKicked(epoch)) {
             return;

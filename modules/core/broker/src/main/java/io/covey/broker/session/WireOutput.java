@@ -33,6 +33,7 @@ public final class WireOutput implements PacketOutput {
     private boolean pausedForMemory;
     private boolean reads = true;
     private boolean closed;
+    private boolean inputClosed;
     private boolean hasTenant;
     private long publishesSent;
 
@@ -148,6 +149,15 @@ public final class WireOutput implements PacketOutput {
     /** Records that the network connection has closed. */
     void lost() {
         closed = true;
+    }
+
+    /** Records that the client has closed, while some of its packets are unprocessed. */
+    void inputClosed() {
+        inputClosed = true;
+    }
+
+    boolean isInputClosed() {
+        return inputClosed;
     }
 
     boolean isClosed() {

@@ -3,6 +3,7 @@ package io.covey.broker.spi;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -27,6 +28,15 @@ public interface BrokerEvents {
      * @param detail a short reason or the empty string; for a subscription, its Topic Filter
      */
     void rejected(ClientName client, ConnectionEvent event, ReasonCode reason, String detail);
+
+    /** Reports complete PUBLISH packets from a client. {@link #publishesEnded} follows for each. */
+    void publishesArrived(int count);
+
+    /** Reports the outcome of PUBLISH packets from a client. */
+    void publishesEnded(PublishOutcome outcome, int count);
+
+    /** Reports that the shard has stopped, and that no outcome follows for the packets that lack one. */
+    void publishesAbandoned();
 
     /** A PUBLISH was accepted for routing. */
     void publishReceived(String clientId, Message message);

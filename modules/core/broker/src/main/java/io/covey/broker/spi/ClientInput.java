@@ -21,6 +21,15 @@ public interface ClientInput {
     /** {@link ClientConnection#isWritable} changed. */
     void writable(boolean writable);
 
+    /**
+     * Reports that the client has closed the connection while some of its packets are unprocessed. They follow, and
+     * then {@link #lost}. The connection is not writable from now on.
+     */
+    default void inputClosed() {}
+
+    /** Reports complete PUBLISH packets that were not decoded, because the server has closed the connection. */
+    default void discarded(int publishes) {}
+
     /** Reports that either side has closed the network connection. Called exactly once, last. */
     void lost();
 }

@@ -3,6 +3,7 @@ package io.covey.broker.spi;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -26,6 +27,15 @@ public class NoOpEvents implements NodeEvents, BrokerEvents {
 
     @Override
     public void publishReceived(String clientId, Message message) {}
+
+    @Override
+    public void publishesArrived(int count) {}
+
+    @Override
+    public void publishesEnded(PublishOutcome outcome, int count) {}
+
+    @Override
+    public void publishesAbandoned() {}
 
     @Override
     public void admitted(MessageSource source, String publisher, Message message) {}

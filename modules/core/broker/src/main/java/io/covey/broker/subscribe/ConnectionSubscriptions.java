@@ -9,9 +9,12 @@ import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * the shard's event loop.
  */
 public final class ConnectionSubscriptions {
+    /** With more subscriptions than this, every topic counts as matching one. */
+    private static final int MATCHED_FILTERS_MAX = 1_024;
+
     private final SubscribingClient connection;
     private final EventLoop loop;
     private final ShardSubscriptions table;
@@ -67,8 +73,17 @@ public final class ConnectionSubscriptions {
         return table.subscriptions(connection);
     }
 
+    /** Returns whether a message on this topic may match one of the connection's subscriptions. */
+    boolean mayReceive(String topic) {
+        List<Subscription> all = list();
+        return all.size() > MATCHED_FILTERS_MAX
+                || all.stream().anyMatch(each -> TopicFilters.matches(TopicFilters.plainFilter(each.filter()), topic));
+    }
+
     public void subscribe(int packetId, List<Subscription> wanted) {
-        pipeline.request(() -> begin(packetId, wanted));
+        pipeline.request(
+                () -> begin(packetId, wanted),
+                () -> isSubscribing(wanted.stream().map(Subscription::filter).toList()));
     }
 
     private void begin(int packetId, List<Subscription> wanted) {
@@ -98,7 +113,12 @@ public final class ConnectionSubscriptions {
     }
 
     public void unsubscribe(int packetId, List<String> filters) {
-        pipeline.request(() -> beginWithout(packetId, filters));
+        pipeline.request(() -> beginWithout(packetId, filters), () -> isSubscribing(filters));
+    }
+
+    private boolean isSubscribing(List<String> filters) {
+        Set<String> wanted = new HashSet<>(filters);
+        return flows.stream().anyMatch(flow -> flow.hasAny(wanted));
     }
 
     private void beginWithout(int packetId, List<String> filters) { // [MQTT-3.10.4-2..3]
@@ -182,6 +202,13 @@ public final class ConnectionSubscriptions {
             releaseHeld();
         }
         return true;
+    }
+
+    /** Sends the held messages if a live message from the session's queue would overtake one on its topic. */
+    public void releaseHeldBefore(Delivery queued) { // [message ordering]
+        if (held != null && held.contains(queued.message().topic())) {
+            releaseHeld();
+        }
     }
 
     private void releaseHeld() {

@@ -3,7 +3,9 @@ package io.covey.broker.subscribe;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +22,7 @@ final class HeldLiveMessages {
     private final List<Delivery> deliveries = new ArrayList<>();
     private final EventLoop.Cancellable searchTimer;
     private final EventLoop.Cancellable sendTimer;
+    private final Set<String> topics = new HashSet<>();
     private long bytes;
 
     /** @param timedOut runs after the timeouts of {@link RetainedBarrier}, unless {@link #release} is called first */
@@ -35,8 +38,13 @@ final class HeldLiveMessages {
     /** Adds a message. Returns false if no further one fits. */
     boolean add(Delivery delivery) {
         deliveries.add(delivery);
+        topics.add(delivery.message().topic());
         bytes += delivery.message().sizeBytes();
         return deliveries.size() < MESSAGES_MAX && bytes < BYTES_MAX;
+    }
+
+    boolean contains(String topic) {
+        return topics.contains(topic);
     }
 
     /** Passes on all messages, in order. */

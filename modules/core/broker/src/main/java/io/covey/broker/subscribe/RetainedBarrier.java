@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds back a client's publishes until it has been sent the retained messages of an earlier SUBSCRIBE
+ * Holds back a client's publishes to itself until it has been sent the retained messages of an earlier SUBSCRIBE
  * [per-client ordering]. Programs publish a marker to themselves, and take its arrival as the end of the stored state.
  * Confined to the shard's event loop.
  */
@@ -18,14 +18,16 @@ final class RetainedBarrier {
     static final int SEND_MILLIS_MAX = 5_000;
 
     private final PublishPipeline pipeline;
+    private final ConnectionSubscriptions subscriptions;
     private final List<Runnable> steps = new ArrayList<>(2);
 
-    RetainedBarrier(PublishPipeline pipeline) {
+    RetainedBarrier(PublishPipeline pipeline, ConnectionSubscriptions subscriptions) {
+        this.subscriptions = subscriptions;
         this.pipeline = pipeline;
     }
 
     void searching() {
-        steps.add(pipeline.holdBack(SEARCH_MILLIS_MAX));
+        steps.add(pipeline.holdBackForRetained(SEARCH_MILLIS_MAX, subscriptions::mayReceive));
     }
 
     /** Returns whether retained messages are being sent. */
@@ -36,7 +38,7 @@ final class RetainedBarrier {
     /** Extends the timeout, once. */
     void found() {
         if (steps.size() == 1) {
-            steps.add(pipeline.holdBack(SEND_MILLIS_MAX));
+            steps.add(pipeline.holdBackForRetained(SEND_MILLIS_MAX, subscriptions::mayReceive));
         }
     }
 

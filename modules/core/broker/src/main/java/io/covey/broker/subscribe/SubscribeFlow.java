@@ -101,7 +101,7 @@ final class SubscribeFlow {
         this.memberships = memberships;
         this.connection = connection;
         this.pipeline = pipeline;
-        this.barrier = new RetainedBarrier(pipeline);
+        this.barrier = new RetainedBarrier(pipeline, owner);
         this.search = new RetainedSearch(limits, retainedReads, systemTopics, connection, barrier, this::answer);
         this.arrivalsBefore = owner.arrivals();
         this.packetId = packetId;
@@ -238,6 +238,11 @@ final class SubscribeFlow {
         search.releaseMemory();
     }
 
+    /** Returns whether this SUBSCRIBE has one of the filters. */
+    boolean hasAny(Set<String> filters) {
+        return requested.stream().anyMatch(each -> filters.contains(each.filter()));
+    }
+
     void letOvertake() {
         overtaken = true;
     }
@@ -346,6 +351,10 @@ final class SubscribeFlow {
      */
     void deliverDirectly() {
         if (search.isReading() || enqueuing || !answered) {
+            return;
+        }
+        if (connection.hasLeft()) {
+            owner.done(this);
             return;
         }
         while (search.size() > 0 && connection.session().isOpen()) {

@@ -34,4 +34,7 @@ public interface SubscribingClient extends Receiver {
 
     /** Delivers the messages that the bucket has dispatched in response to enqueued retained messages. */
     void enqueued(Result result);
+
+    /** Returns whether the client has closed the connection, and only its remaining packets are processed. */
+    boolean hasLeft();
 }

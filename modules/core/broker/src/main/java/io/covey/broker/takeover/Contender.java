@@ -26,4 +26,10 @@ public interface Contender extends SessionHandle {
      * earlier ones, it reports only after they have closed.
      */
     void kicked(long upToEpoch);
+
+    /**
+     * Defers a takeover, with a timeout, if the client has closed this connection and its last packets are still being
+     * processed [per-client ordering]. Otherwise returns false.
+     */
+    boolean deferUntilInputEnds(Runnable takeover);
 }

@@ -41,6 +41,20 @@ public final class SessionOwnership<C extends Contender> {
         this.requests = new TakeoverRequests(clock, link, registry, takeovers);
     }
 
+    /** Calls {@link Contender#deferUntilInputEnds} on this shard's connections of a client id, until one defers. */
+    public boolean deferUntilInputEnds(String clientId, Runnable takeover) {
+        C current = registry.current(clientId);
+        if (current != null && current.deferUntilInputEnds(takeover)) {
+            return true;
+        }
+        for (C connection : registry.unsettled(clientId)) {
+            if (!connection.isEnding() && connection.deferUntilInputEnds(takeover)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Records that a connection requests its session. Returns its position among all such requests, from 1. */
     public long requesting(C connection) {
         registry.unsettled(connection);

@@ -9,6 +9,8 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
+import io.covey.protocol.packet.UnsubAck;
+import io.covey.protocol.packet.Unsubscribe;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -156,5 +158,34 @@ class RetainedBarrierTest {
         cluster.time.pass(100);
 
         assertThat(other.payloads()).containsExactly("marker");
+    }
+
+    @Test
+    void anUnrelatedPublishDoesNotWaitForASlowReader() {
+        retain(50);
+        TestClient reader = node.client(0);
+        reader.receiveMaximum = 1;
+        reader.acknowledges = false;
+        reader.connect("reader", true, 0).subscribe("state/#", QoS.AT_LEAST_ONCE);
+
+        int packetId = reader.publish("elsewhere", "x", QoS.AT_LEAST_ONCE, true);
+        cluster.time.pass(10);
+
+        assertThat(reader.pubAcks()).containsExactly(packetId);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AT_MOST_ONCE, 0", "AT_LEAST_ONCE, 0", "AT_MOST_ONCE, 60", "AT_LEAST_ONCE, 60"})
+    void anUnsubscribeFollowsTheRetainedMessages(QoS qos, int expirySeconds) {
+        retain(50);
+        TestClient reader = node.client(0).connect("reader", true, expirySeconds);
+
+        reader.packets(
+                new Subscribe(1, Properties.EMPTY, List.of(new SubscriptionRequest("state/#", qos, false, false, 0))),
+                new Unsubscribe(2, Properties.EMPTY, List.of("state/#")));
+        cluster.time.pass(100);
+
+        assertThat(reader.payloads()).hasSize(50);
+        assertThat(reader.got).last().isInstanceOf(UnsubAck.class);
     }
 }

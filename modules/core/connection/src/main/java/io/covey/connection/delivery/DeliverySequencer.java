@@ -18,6 +18,7 @@ public final class DeliverySequencer extends Resequencer<QueueEntry> {
         super(nextSequence, AHEAD_MAX);
         this.effects = effects;
         this.deliveries = deliveries;
+        deliveries.follow(this);
     }
 
     /** Fetches the messages up to this sequence, whose hints arrived before the session was open. */

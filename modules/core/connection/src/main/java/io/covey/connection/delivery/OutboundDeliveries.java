@@ -20,6 +20,7 @@ import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,9 @@ public final class OutboundDeliveries {
 
     /** Null unless the client is a member of a group. */
     private @Nullable LentDeliveries lent;
+
+    /** The source of a persistent session's messages; null for a transient session. */
+    private @Nullable DeliverySequencer sequencer;
 
     private boolean writable = true;
     /** The highest sequence that was sent or skipped. */
@@ -85,6 +89,10 @@ public final class OutboundDeliveries {
     /** Returns the client's permissions. */
     public Permissions permissions() {
         return checks.permissions;
+    }
+
+    void follow(DeliverySequencer source) {
+        sequencer = persistent ? source : null;
     }
 
     public int inFlight() {
@@ -195,10 +203,13 @@ public final class OutboundDeliveries {
     /** Sends the next message of a persistent session, or queues it until the window has space. */
     void next(long sequence, Delivery delivery, long nowMillis) {
         window.add(sequence);
-        if (waiting() == 0 && hasWindowSpace() && hasPacketId(sequence)) {
+        if (waiting() == 0 && unread == null && hasWindowSpace() && hasPacketId(sequence)) {
             send(sequence, delivery, false, nowMillis);
         } else {
             waitingMessages().add(new QueueEntry(sequence, delivery, QueueEntry.State.HANDED, false));
+            if (unread != null) {
+                sendWaiting(nowMillis);
+            }
         }
     }
 
@@ -210,8 +221,8 @@ public final class OutboundDeliveries {
             resendPubRel(entry.sequence());
         } else {
             waitingMessages().add(entry);
-            sendWaiting(nowMillis);
         }
+        sendWaiting(nowMillis);
     }
 
     /** Delivers a message to a transient session, or a QoS 0 message to any session. */
@@ -276,23 +287,45 @@ public final class OutboundDeliveries {
         return returned;
     }
 
+    /** Sends a QoS 0 message, after the messages of the queue whose hints have overtaken others [message ordering]. */
     private void deliverAtMostOnce(Delivery delivery, long nowMillis) {
-        if (!writable) {
-            unread = unread == null ? new SlowConsumerBuffer(effects, settings, parameters.clientId()) : unread;
-            unread.add(delivery);
-        } else if (isToBeSent(delivery, nowMillis)) {
+        if (writable && unread == null && (sequencer == null || !sequencer.isBehind())) {
+            sendAtMostOnce(delivery, nowMillis);
+            return;
+        }
+        SlowConsumerBuffer buffer =
+                unread == null ? new SlowConsumerBuffer(effects, settings, parameters.clientId()) : unread;
+        unread = buffer;
+        long position =
+                sequencer != null ? sequencer.knownBelow() : waitingMessages().nextPosition();
+        while (!buffer.tryAdd(delivery, position)) {
+            if (!writable) {
+                buffer.add(delivery, position);
+                return;
+            }
+            Delivery oldest = buffer.poll(); // it overtakes, because a client that reads must not lose it
+            if (oldest == null) {
+                unread = null;
+                sendAtMostOnce(delivery, nowMillis);
+                return;
+            }
+            sendAtMostOnce(oldest, nowMillis);
+        }
+    }
+
+    private void sendAtMostOnce(Delivery delivery, long nowMillis) {
+        if (isToBeSent(delivery, nowMillis)) {
             output.sendPublish(delivery, 0, false, alias(delivery)); // [MQTT-4.3.1-1] [MQTT-3.3.1-2]
         }
     }
 
-    private void sendUnread(long nowMillis) {
-        while (writable && unread != null) {
-            Delivery next = unread.poll();
-            if (next == null) {
-                unread = null;
-            } else {
-                deliverAtMostOnce(next, nowMillis);
-            }
+    /** Sends the buffered QoS 0 messages that are older than the QoS 1 or 2 message at this position. */
+    private void sendUnread(long position, long nowMillis) {
+        while (writable && unread != null && unread.hasOlderThan(position)) {
+            sendAtMostOnce(Objects.requireNonNull(unread.poll()), nowMillis);
+        }
+        if (unread != null && unread.size() == 0) {
+            unread = null;
         }
     }
 
@@ -312,12 +345,19 @@ public final class OutboundDeliveries {
         return persistent && waiting() > 0 ? QueueEntry.packetId(firstWaitingSequence()) : 0;
     }
 
+    /** Sends QoS 1 and 2 first, so that a stream of QoS 0 cannot starve them, but keeps the order on each topic. */
     void sendWaiting(long nowMillis) {
         WaitingMessages entries = waiting;
         while (entries != null
                 && entries.size() > 0
                 && hasWindowSpace()
                 && hasPacketId(entries.first().sequence())) {
+            if (unread != null && unread.mayContain(entries.first().message().topic())) {
+                sendUnread(entries.firstPosition(), nowMillis);
+                if (!writable) {
+                    return;
+                }
+            }
             QueueEntry entry = entries.removeFirst();
             SharedDeliveryCallback receipt = entries.legacy.take(entry);
             if (receipt != null) {
@@ -327,6 +367,9 @@ public final class OutboundDeliveries {
             } else {
                 send(entry.sequence(), entry.delivery(), entry.dup(), nowMillis);
             }
+        }
+        if (unread != null) {
+            sendUnread(sequencer == null ? Long.MAX_VALUE : sequencer.nextSequence(), nowMillis);
         }
     }
 
@@ -479,7 +522,6 @@ public final class OutboundDeliveries {
     /** Handles a change in the socket's writability. */
     public void writable(boolean now, long nowMillis) {
         writable = now;
-        sendWaiting(nowMillis); // QoS 1 and 2 go first, so that a stream of QoS 0 cannot starve them
-        sendUnread(nowMillis);
+        sendWaiting(nowMillis);
     }
 }

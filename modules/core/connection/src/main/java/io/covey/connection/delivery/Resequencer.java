@@ -55,6 +55,11 @@ public abstract class Resequencer<T> {
         return next;
     }
 
+    /** Returns the first sequence that is not known to exist. */
+    final long knownBelow() {
+        return Math.max(next, knownBelow);
+    }
+
     /** Returns whether an item is known to exist and has not arrived. */
     public final boolean isBehind() {
         return next < knownBelow;

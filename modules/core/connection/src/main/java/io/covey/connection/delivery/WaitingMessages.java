@@ -35,6 +35,7 @@ public final class WaitingMessages {
     private final String clientId;
     private ArrayDeque<QueueEntry> entries = new ArrayDeque<>();
     private long transientBytes;
+    private long transientsAdded;
 
     /** The entries that a group's bucket accounts for. Null before the first. */
     private @Nullable Set<QueueEntry> uncharged;
@@ -56,6 +57,16 @@ public final class WaitingMessages {
 
     int size() {
         return entries.size();
+    }
+
+    /** Returns the position of the first entry: its sequence, or its number among a transient session's entries. */
+    long firstPosition() {
+        return first().sequence() == NOT_NUMBERED ? transientsAdded - size() : first().sequence();
+    }
+
+    /** Returns the position that a transient session's next entry gets. */
+    long nextPosition() {
+        return transientsAdded;
     }
 
     QueueEntry first() {
@@ -95,6 +106,7 @@ public final class WaitingMessages {
             return null;
         }
         entries.add(entry);
+        transientsAdded++;
         transientBytes += delivery.message().sizeBytes();
         return entry;
     }

@@ -17,6 +17,7 @@ import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +146,10 @@ public final class PendingConnect {
     }
 
     /** Discards the buffered packets when the connection closes. */
-    public void end() {
+    public void end(Consumer<ControlPacket> discarded) {
+        for (ControlPacket packet = poll(); packet != null; packet = poll()) {
+            discarded.accept(packet);
+        }
         backlog.clear();
     }
 

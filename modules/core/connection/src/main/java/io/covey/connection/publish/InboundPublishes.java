@@ -6,6 +6,7 @@ import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.spi.PublishHandler;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.connection.subscribe.SubscriptionRequests;
 import io.covey.connection.transport.ClientOutput;
 import io.covey.connection.transport.ReadingGate;
@@ -127,6 +128,18 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
 
     /** Handles an incoming PUBLISH. */
     public void publish(Publish packet, long nowMillis) {
+        long newestToken = pending.newestToken();
+        try {
+            process(packet, nowMillis);
+        } finally {
+            if (pending.newestToken() == newestToken) {
+                publishes.notPublished(
+                        isDuplicate(packet) ? PublishOutcome.DROPPED_DUPLICATE : PublishOutcome.REJECTED);
+            }
+        }
+    }
+
+    private void process(Publish packet, long nowMillis) {
         int aliasBytes = aliases.bytes();
         String topic = aliases.topic(packet);
         if (aliases.bytes() != aliasBytes) {

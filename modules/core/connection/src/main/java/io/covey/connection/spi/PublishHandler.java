@@ -33,4 +33,7 @@ public interface PublishHandler {
     default @Nullable WillRejection validateWill(String clientId, Message will) {
         return null;
     }
+
+    /** Reports a PUBLISH that the connection does not pass on. */
+    default void notPublished(PublishOutcome outcome) {}
 }

@@ -15,6 +15,7 @@ public final class ReadingGate {
 
     private final PacketOutput output;
     private int reasons;
+    private boolean inputClosed;
 
     public ReadingGate(PacketOutput output) {
         this.output = output;
@@ -22,11 +23,20 @@ public final class ReadingGate {
 
     /** Adds a reason not to read. */
     public void hold(int reason) {
+        if (inputClosed && reason == OUTPUT) {
+            return;
+        }
         boolean wasOpen = reasons == 0;
         reasons |= reason;
         if (wasOpen) {
             output.reading(false);
         }
+    }
+
+    /** Stops waiting for the client to read, because it has closed the connection. */
+    public void inputClosed() {
+        inputClosed = true;
+        release(OUTPUT);
     }
 
     /** Removes a reason not to read. */
@@ -41,6 +51,6 @@ public final class ReadingGate {
 
     /** Returns whether reading is paused because the broker is slow, in which case the keep-alive must not expire. */
     public boolean isHeldByBroker() {
-        return (reasons & ~OUTPUT) != 0;
+        return inputClosed || (reasons & ~OUTPUT) != 0;
     }
 }

@@ -6,6 +6,7 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
+import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.time.EventQueue;
@@ -52,6 +53,9 @@ public final class SimulatedSocket implements ClientConnection {
     private boolean clientClosed;
     private boolean lostReported;
     private boolean full;
+    private boolean inputClosed;
+    private boolean answered;
+    private int packetsRead;
     private long toServerMicros;
     private long toClientMicros;
 
@@ -108,7 +112,26 @@ public final class SimulatedSocket implements ClientConnection {
     private void drain() {
         ClientInput attached = input;
         while (attached != null && reading && !serverClosed && !unread.isEmpty()) {
+            packetsRead++;
             attached.packet(unread.remove());
+        }
+        if (inputClosed && !hasUnprocessedInput()) {
+            reportLost();
+        }
+    }
+
+    private boolean hasUnprocessedInput() {
+        return !serverClosed && (!unread.isEmpty() || (packetsRead > 1 && !answered));
+    }
+
+    /** Handles the client's close. As on a real listener, its remaining packets are processed first. */
+    private void endInput() {
+        if (input != null && hasUnprocessedInput()) {
+            inputClosed = true;
+            full = true;
+            input.inputClosed();
+        } else {
+            reportLost();
         }
     }
 
@@ -129,7 +152,7 @@ public final class SimulatedSocket implements ClientConnection {
         }
         clientClosed = true;
         toServerMicros = Math.max(toServerMicros, events.nowMicros() + events.between(20, 800));
-        events.after(toServerMicros - events.nowMicros(), process, this::reportLost);
+        events.after(toServerMicros - events.nowMicros(), process, this::endInput);
     }
 
     private void reportLost() {
@@ -156,6 +179,10 @@ public final class SimulatedSocket implements ClientConnection {
     public void send(ControlPacket packet) {
         if (serverClosed) {
             return;
+        }
+        answered |= packet instanceof ConnAck;
+        if (inputClosed) {
+            events.after(1, process, this::drain);
         }
         watch.fromServer(this, packet);
         toClientMicros = Math.max(toClientMicros, events.nowMicros() + events.between(20, 800));
