@@ -151,7 +151,7 @@ final class PipelineInitializer {
             gate.refused(settings.name(), ConnectionGate.Refusal.BUSY);
             mqtt.refuseAsBusy();
         }
-        channel.closeFuture().addListener(closed -> {
+        MqttChannel.whenFinished(channel, () -> {
             connections.decrementAndGet();
             gate.left(mqtt.isHalfOpen());
         });

@@ -9,8 +9,10 @@ import io.covey.protocol.packet.ControlPacket;
 import io.covey.wire.channel.ConnectionAcceptor;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /** The broker's side of the wire: records what comes in and lets a test, or a script, answer. */
@@ -62,6 +64,9 @@ public final class FakeBroker implements ConnectionAcceptor {
         final Thread thread = Thread.currentThread();
         public final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
+        public final CountDownLatch inputClosed = new CountDownLatch(1);
+        public final AtomicInteger discarded = new AtomicInteger();
+
         Client(int shard, ClientConnection wire) {
             this.shard = shard;
             this.wire = wire;
@@ -86,6 +91,16 @@ public final class FakeBroker implements ConnectionAcceptor {
         @Override
         public void lost() {
             event("lost");
+        }
+
+        @Override
+        public void inputClosed() {
+            inputClosed.countDown();
+        }
+
+        @Override
+        public void discarded(int publishes) {
+            discarded.addAndGet(publishes);
         }
 
         private void event(Object event) {

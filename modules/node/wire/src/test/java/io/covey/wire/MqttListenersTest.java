@@ -4,7 +4,10 @@ import static io.covey.wire.TestClient.connectPacket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.PingReq;
 import io.covey.testkit.LoopbackPorts;
@@ -206,6 +209,7 @@ class MqttListenersTest {
             Future<Void> closed = fixture.listeners.close(Duration.ofSeconds(60));
             client.send(connectPacket(ProtocolVersion.V5));
             assertThat(accepted.event()).isInstanceOf(Connect.class);
+            accepted.run(() -> accepted.wire.send(new ConnAck(false, ReasonCode.SUCCESS, Properties.EMPTY)));
             awaitRefusal(port);
             client.send(new PingReq());
             assertThat(accepted.event()).isEqualTo(new PingReq());

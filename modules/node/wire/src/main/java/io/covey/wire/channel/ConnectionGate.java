@@ -366,7 +366,7 @@ public final class ConnectionGate {
         long key = AddressLimiter.key(client.getAddress());
         Refusal refusal = counted.enter(key, nanos.getAsLong());
         if (refusal == null) {
-            connection.closeFuture().addListener(closed -> counted.left(key));
+            MqttChannel.whenFinished(connection, () -> counted.left(key));
             return true;
         }
         observer.refusedBeforeMqtt(

@@ -30,8 +30,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.ssl.SslHandler;
@@ -43,6 +45,7 @@ import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +59,9 @@ import org.slf4j.LoggerFactory;
  * OPEN, VIOLATED -- close() -->     CLOSING    flushes, ends the output, drops input until the client closes too or time is up
  * any       -- channel inactive --> LOST
  * </pre>
+ *
+ * <p>When the client closes or resets the connection, the phase stays OPEN until its packets are processed, even if
+ * the socket has closed. {@link InputDrain} limits that time.
  */
 public final class MqttChannel extends ChannelInboundHandlerAdapter implements ClientConnection, DeferredFlush {
     /** The name of this handler in the pipeline. */
@@ -112,7 +118,19 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /** Whether the channel is queued in {@link CloseThrottle}. */
     private boolean leaving;
 
-    private long discardedBytes;
+    /** Null until input is discarded. */
+    private @Nullable DiscardedInput discarded;
+
+    /** Null unless packets were unprocessed when the client closed. */
+    private @Nullable InputDrain drain;
+
+    /** Whether output is discarded, because a write has failed, or the client has closed and does not read. */
+    private boolean outputLost;
+
+    /** Whether the broker has packets that it processes only after CONNACK. */
+    private boolean pipelined;
+
+    private boolean inactive;
 
     private @Nullable ScheduledFuture<?> closeTimeout;
     private Phase phase = Phase.OPEN;
@@ -191,6 +209,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         if (!channel.isActive() || phase != Phase.OPEN) {
             return;
         }
+        channel.config().setAutoClose(false); // a failed write must not discard the unread input
         try {
             input = acceptor.connect(loop.shard(), this);
         } catch (RuntimeException | Error internalError) {
@@ -211,11 +230,32 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             decode();
             holdUntilAnswered();
         } else {
-            discardedBytes += ((ByteBuf) bytes).readableBytes();
+            discardInput();
+            discard((ByteBuf) bytes);
             ((ByteBuf) bytes).release();
-            if (discardedBytes >= DISCARDED_BYTES_MAX && !version().isV5()) {
+            if (!discardsMore()) {
                 updateAutoRead();
             }
+        }
+    }
+
+    private boolean discardsMore() {
+        return version().isV5() || discarded == null || discarded.bytes() < DISCARDED_BYTES_MAX;
+    }
+
+    /** Releases the undecoded input of a connection that is no longer open. A running decode does so when it ends. */
+    private void discardInput() {
+        if (!decoding && receiveBuffer.holdsMemory()) {
+            receiveBuffer.release(this::discard);
+        }
+        countUnfinished();
+    }
+
+    private void discard(ByteBuf bytes) {
+        discarded = discarded == null ? new DiscardedInput() : discarded;
+        int publishes = discarded.skip(bytes);
+        if (publishes > 0 && input != null && !halfOpen) { // without a first packet, it may be another protocol
+            input.discarded(publishes);
         }
     }
 
@@ -233,6 +273,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     private void answered() {
         answered = true;
         connectInspector = null;
+        if (inputClosed) {
+            loop.submit(this::decodeRest);
+        }
         if (heldUntilAnswered) {
             heldUntilAnswered = false;
             updateAutoRead();
@@ -262,6 +305,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                 loop.traffic().packetReceived();
                 disconnectReceived =
                         packet.type() == PacketType.DISCONNECT && settings.type() == ListenerSettings.Type.TCP;
+                pipelined |= !answered && !halfOpen && packet.type() != PacketType.AUTH;
                 ControlPacket named = halfOpen ? first(packet) : packet;
                 if (named != null) {
                     client.packet(named);
@@ -280,7 +324,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             updateAutoRead();
         }
         if (phase != Phase.OPEN) {
-            receiveBuffer.release();
+            discardInput();
         } else if (!mayRead()) {
             receiveBuffer.compact();
         }
@@ -349,7 +393,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     /** Updates the accounting of partially received packets. Call this after every read and on close. */
     public void countUnfinished() {
         int before = unfinishedBytes;
-        int held = throttled ? receiveBuffer.bytes() : receiveBuffer.heldBytes();
+        int held = throttled || drain != null ? receiveBuffer.bytes() : receiveBuffer.heldBytes();
         int now = phase == Phase.OPEN ? PartialPacketTracker.counted(frameBytes + held) : 0;
         if (now != before) {
             unfinishedBytes = now;
@@ -362,17 +406,28 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
      * oldest.
      */
     void endUnfinished() {
+        endAtLimit(
+                drain == null
+                        ? new ProtocolViolation(
+                                ReasonCode.QUOTA_EXCEEDED, "MQTT 5.0, 3.14.2.1", ProtocolViolation.SLOW_PACKET)
+                        : InputDrain.exceeded("mqtt.input-bytes"));
+    }
+
+    private void endAtLimit(ProtocolViolation cause) {
+        if (phase != Phase.OPEN) {
+            countUnfinished();
+            return;
+        }
         phase = Phase.VIOLATED;
-        receiveBuffer.release();
-        countUnfinished();
+        discardInput();
         ClientInput client = input;
         if (client == null) {
             CloseThrottle.closeNow(channel);
         } else {
-            client.violated(
-                    new ProtocolViolation(
-                            ReasonCode.QUOTA_EXCEEDED, "MQTT 5.0, 3.14.2.1", ProtocolViolation.SLOW_PACKET),
-                    decoder.version());
+            client.violated(cause, decoder.version());
+        }
+        if (drain != null) {
+            close();
         }
     }
 
@@ -416,7 +471,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     private boolean mayRead() {
         return phase == Phase.OPEN
                 && readingWanted
-                && !backPressured
+                && (!backPressured || drain != null)
                 && !heldUntilAnswered
                 && !tooFast
                 && !throttled
@@ -434,7 +489,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     void updateAutoRead() {
         // Once the channel is no longer open, it keeps reading and discards the bytes, to detect when the client
         // closes.
-        boolean on = phase == Phase.OPEN ? mayRead() : version().isV5() || discardedBytes < DISCARDED_BYTES_MAX;
+        boolean on = phase == Phase.OPEN ? mayRead() : discardsMore();
         if (!inputClosed && channel.config().isAutoRead() != on) { // epoll cannot resume reading after EOF
             channel.config().setAutoRead(on);
         }
@@ -447,7 +502,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     public void send(ControlPacket packet) {
         if (maySend()) {
             ConnectInspector answering = packet.type() == PacketType.CONNACK ? connectInspector : null;
-            if (gate.reportsTemporaryErrors() || !TemporaryErrors.isOne(packet)) {
+            if (hasOutput() && (gate.reportsTemporaryErrors() || !TemporaryErrors.isOne(packet))) {
                 sendBuffer.add(answering == null ? packet : answering.answered((ConnAck) packet), version());
                 sent();
             }
@@ -460,13 +515,19 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
 
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
-        if (maySend()) {
+        if (maySend() && hasOutput()) {
             sendBuffer.add(delivery, packetId, dup, topicAlias, version());
             if (packetId != 0) {
                 overloadPause.delivered();
             }
             sent();
         }
+    }
+
+    /** Returns whether packets are written. A client that has closed gets responses only while it reads them. */
+    private boolean hasOutput() {
+        outputLost |= drain != null && !channel.isWritable();
+        return !outputLost;
     }
 
     private boolean maySend() {
@@ -517,7 +578,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
 
     private void reportWritable(boolean writable) {
         ClientInput client = input;
-        if (client != null && maySend()) {
+        if (client != null && maySend() && drain == null) {
             reportedWritable = writable;
             client.writable(writable);
         }
@@ -564,10 +625,11 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
             return;
         }
         phase = Phase.CLOSING;
-        if (!decoding) {
-            receiveBuffer.release();
+        discardInput();
+        if (outputLost) {
+            leave();
+            return;
         }
-        countUnfinished();
         updateAutoRead();
         sendBuffer.write();
         Object last =
@@ -589,6 +651,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
      */
     private void endOutput() {
         if (!disconnectReceived
+                && !inputClosed
                 && channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
             duplex.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -600,7 +663,11 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     private void leave() {
         if (!leaving) {
             leaving = true;
-            loop.closeThrottle().leave(channel);
+            if (inactive) {
+                loop.submit(this::lost);
+            } else {
+                loop.closeThrottle().leave(channel);
+            }
         }
     }
 
@@ -608,6 +675,8 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             clientClosed();
+        } else if (event == ChannelOutputShutdownEvent.INSTANCE && phase == Phase.OPEN) {
+            socketFailed();
         } else {
             context.fireUserEventTriggered(event);
         }
@@ -626,33 +695,93 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         closeWhenDecoded();
     }
 
-    /** Closes the connection, unless the broker has paused it with packets left, as during a burst of broadcasts. */
+    /** Stops writing after a reset. The bytes that arrived before it can still be read, until the input ends. */
+    private void socketFailed() {
+        if (!outputLost) {
+            outputLost = true;
+            loop.submit(this::closeWhenDecoded);
+        }
+    }
+
+    private boolean hasUnprocessedInput() {
+        return phase == Phase.OPEN && input != null && (receiveBuffer.hasArrived() || (pipelined && !answered));
+    }
+
+    /** Closes the connection of a client that has left, unless some of its packets still wait. */
     private void closeWhenDecoded() {
-        // If reading has just resumed, decodeRest is about to run.
-        if (phase == Phase.OPEN && answered && receiveBuffer.hasArrived() && (!readingWanted || mayRead())) {
+        if (hasUnprocessedInput() || (phase == Phase.OPEN && !inputClosed)) {
+            beginDrain();
             return;
         }
         if (maySend()) {
             phase = Phase.CLOSING;
-            countUnfinished();
+            discardInput();
+            if (!outputLost) {
+                sendBuffer.flush();
+            }
         }
         leave();
     }
 
+    private void beginDrain() {
+        if (drain != null) {
+            return;
+        }
+        drain = new InputDrain(loop, gate, () -> endAtLimit(InputDrain.exceeded(InputDrain.SECONDS_MAX + " s")));
+        reportedWritable = false;
+        Objects.requireNonNull(input).inputClosed();
+        updateAutoRead();
+        countUnfinished();
+        if (unfinishedBytes > 0 && gate.isInputAboveMax()) {
+            endUnfinished();
+        }
+    }
+
+    /** Runs a task when a socket has closed and its input is processed, so that it counts towards limits until then. */
+    public static void whenFinished(Channel socket, Runnable task) {
+        socket.closeFuture().addListener(closed -> {
+            if (socket.pipeline().get(NAME) instanceof MqttChannel mqtt && mqtt.hasUnprocessedInput()) {
+                mqtt.loop.submit(() -> mqtt.afterDrain(task)); // the socket may close within a call of the broker
+            } else {
+                task.run();
+            }
+        });
+    }
+
+    private void afterDrain(Runnable task) {
+        if (hasUnprocessedInput()) {
+            beginDrain();
+            Objects.requireNonNull(drain).whenFinished(task);
+        } else {
+            task.run();
+        }
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        inactive = true;
+        inputClosed = true;
+        outputLost = true;
+        decodePaused();
+        if (hasUnprocessedInput()) {
+            beginDrain();
+        } else {
+            lost();
+        }
+    }
+
+    private void lost() {
         if (phase == Phase.LOST) {
             return;
         }
-        decodePaused();
         phase = Phase.LOST;
-        countUnfinished();
+        discardInput();
+        if (drain != null) {
+            drain.finish();
+        }
         ScheduledFuture<?> timeout = closeTimeout;
         if (timeout != null) {
             timeout.cancel(false);
-        }
-        if (!decoding) {
-            receiveBuffer.release();
         }
         sendBuffer.release();
         ClientInput client = input;
@@ -672,7 +801,9 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
      */
     @Override
     public void failed(Throwable cause) {
-        if (cause instanceof IOException || cause instanceof DecoderException) {
+        if (cause instanceof IOException
+                || cause instanceof DecoderException
+                || cause instanceof PrematureChannelClosureException) {
             LOG.debug(
                     "connection failed; listener={} remote={} cause={}", listener(), remoteAddress(), cause.toString());
         } else {
@@ -682,10 +813,16 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                     remoteAddress(),
                     cause);
         }
+        if (cause instanceof IOException && phase == Phase.OPEN && input != null) {
+            socketFailed();
+            if (cause instanceof SSLException) { // no further record can be read
+                CloseThrottle.closeNow(channel);
+            }
+            return;
+        }
         if (maySend()) {
             phase = Phase.CLOSING;
-            countUnfinished();
-            receiveBuffer.release();
+            discardInput();
             sendBuffer.release();
         }
         leave();

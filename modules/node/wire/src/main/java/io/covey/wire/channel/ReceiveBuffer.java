@@ -1,10 +1,12 @@
 package io.covey.wire.channel;
 
+import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.packet.ControlPacket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +138,7 @@ public final class ReceiveBuffer {
         if (bytes == null || undecoded == null) {
             return null;
         }
-        ControlPacket packet = decoder.decode(undecoded);
+        ControlPacket packet = decodeOrRewind(undecoded);
         if (packet == null) {
             hold(undecoded);
             releaseArrived();
@@ -144,6 +146,18 @@ public final class ReceiveBuffer {
             releaseArrived();
         }
         return packet;
+    }
+
+    /** Leaves a malformed packet in the buffer, so that {@link #release(Consumer)} starts at a packet boundary. */
+    private @Nullable ControlPacket decodeOrRewind(ByteBuffer undecoded) {
+        int start = undecoded.position();
+        int end = undecoded.limit();
+        try {
+            return decoder.decode(undecoded);
+        } catch (ProtocolViolation malformed) {
+            undecoded.limit(end).position(start);
+            throw malformed;
+        }
     }
 
     private void hold(ByteBuffer incomplete) {
@@ -208,6 +222,18 @@ public final class ReceiveBuffer {
 
     boolean holdsMemory() {
         return held != null || arrived != null;
+    }
+
+    /** Passes all undecoded bytes to a reader, in order, and then discards them. */
+    void release(Consumer<ByteBuf> reader) {
+        if (held != null) {
+            reader.accept(held);
+        }
+        if (arrived != null) {
+            skipDecoded(arrived);
+            reader.accept(arrived);
+        }
+        release();
     }
 
     /** Discards all buffered bytes. */

@@ -9,9 +9,10 @@ import io.covey.wire.settings.ForwardedHeader;
 import io.covey.wire.settings.ListenerSettings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Netty. Any other request gets an HTTP error with an explanation, and the connection is closed. The connection is also
  * closed if no request arrives in time.
  */
-public final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
+public final class WebSocketUpgrade extends ChannelDuplexHandler {
     /**
      * The only path that Netty's upgrade handler accepts, as configured by vertx-mqtt. It also rejects a query string.
      */
@@ -44,6 +45,17 @@ public final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     private static final long TIMEOUT_MILLIS = 10_000;
     private static final Set<String> SUB_PROTOCOLS =
             Set.copyOf(List.of(MqttServerOptions.MQTT_SUBPROTOCOL_CSV_LIST.split(", ")));
+
+    /** Netty writes these names in lower case, and some embedded clients compare them literally. */
+    private static final List<String> HEADER_NAMES = List.of(
+            "Upgrade",
+            "Connection",
+            "Sec-WebSocket-Accept",
+            "Sec-WebSocket-Protocol",
+            "Sec-WebSocket-Extensions",
+            "Sec-WebSocket-Version",
+            "Content-Type",
+            "Content-Length");
 
     private final ListenerSettings settings;
     private final ConnectionGate gate;
@@ -98,6 +110,24 @@ public final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         ReferenceCountUtil.release(message);
     }
 
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller has the promise
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (message instanceof FullHttpResponse response) {
+            capitalize(response);
+        }
+        context.write(message, promise);
+    }
+
+    private static void capitalize(FullHttpResponse response) {
+        if (response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
+            response.headers().set(HttpHeaderNames.CONNECTION, "Upgrade");
+        }
+        for (String name : HEADER_NAMES) {
+            response.headers().set(name, response.headers().getAll(name));
+        }
+    }
+
     /** Adopts the address that a proxy has forwarded. Returns false if that address has reached a limit. */
     private boolean admit(InetSocketAddress client) {
         mqtt.applyProxyHeader(new ProxyProtocolDecoder.Origin(client, null));
@@ -114,6 +144,7 @@ public final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
         if (refusal.status().equals(HttpResponseStatus.UPGRADE_REQUIRED)) {
             response.headers().set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
         }
+        capitalize(response);
         return response;
     }
 

@@ -2,7 +2,10 @@ package io.covey.wire.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Publish;
@@ -51,6 +54,7 @@ class OverloadThrottleTest {
         FakeBroker slow = new FakeBroker((client, packet) -> {
             LockSupport.parkNanos(5_000_000);
             if (handled.incrementAndGet() == 1) {
+                client.wire.send(new ConnAck(false, ReasonCode.SUCCESS, Properties.EMPTY));
                 client.run(() -> handledBeforeTask.complete(handled.get()));
             }
         });

@@ -374,4 +374,16 @@ public class WebSocketTest {
 
         assertThat(server.event()).isEqualTo("lost");
     }
+
+    @Test
+    void responseHeadersHaveTheirCustomaryCapitals() throws Exception {
+        assertThat(upgrade("/mqtt", "mqtt").lines())
+                .containsExactlyInAnyOrder(
+                        "HTTP/1.1 101 Switching Protocols",
+                        "Upgrade: websocket",
+                        "Connection: Upgrade",
+                        "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=",
+                        "Sec-WebSocket-Protocol: mqtt",
+                        "");
+    }
 }
