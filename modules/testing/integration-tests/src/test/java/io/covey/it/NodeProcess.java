@@ -245,7 +245,7 @@ public final class NodeProcess {
     }
 
     /** Whether the node says that a client id has no connection in the cluster: the last one's end has been recorded. */
-    boolean isAway(String clientId) {
+    public boolean isAway(String clientId) {
         String said = get("/api/v1/sessions/" + clientId).replace(" ", "");
         return said.contains("\"connected\":false") || said.contains("nosessionforthisclientid");
     }

@@ -30,6 +30,8 @@ public final class SoakPublisher extends RoamingClient {
     private final Map<Integer, InFlight> inFlight = new LinkedHashMap<>();
     private @Nullable Wire open;
     private int lastId;
+    private long sentPublishes;
+    private int disconnects;
     private volatile long acknowledgedNanos = System.nanoTime();
     private volatile boolean paused;
     private volatile boolean flooding;
@@ -49,6 +51,7 @@ public final class SoakPublisher extends RoamingClient {
             lastId = lastId % 65_535 + 1;
             inFlight.put(lastId, message);
             byte[] packet = encode(lastId, message, false);
+            sentPublishes++;
             sentBytes.merge(stream, (long) packet.length, Long::sum);
             try {
                 send(open, packet);
@@ -87,6 +90,7 @@ public final class SoakPublisher extends RoamingClient {
 
     @Override
     public synchronized void disconnected() {
+        disconnects++;
         open = null;
     }
 
@@ -125,6 +129,15 @@ public final class SoakPublisher extends RoamingClient {
     synchronized void forgetSession() {
         inFlight.clear();
         startCleanOnce();
+    }
+
+    /** Returns the number of messages that were sent, without resends. */
+    synchronized long sentPublishes() {
+        return sentPublishes;
+    }
+
+    synchronized int disconnects() {
+        return disconnects;
     }
 
     void setPaused(boolean paused) {

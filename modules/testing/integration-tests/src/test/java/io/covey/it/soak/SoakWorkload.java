@@ -18,6 +18,7 @@ final class SoakWorkload {
 
     static final String BRIDGE = "bridge";
     static final String BRIDGE_IN = "bridge-in";
+    static final String REMOTE_PUBLISHER = "in-publisher";
 
     private static final List<Integer> RECEIVE_MAXIMUMS = List.of(1, 2, 20, 1_000);
     private static final int BULK_PUBLISHERS = 4;
@@ -215,7 +216,7 @@ final class SoakWorkload {
                 new LedgerReceiver(BRIDGE, far.clientId, LedgerReceiver.Guarantee.ORDERED, far::isReady), outgoing);
 
         List<MessageStream> incoming = bothQos("in");
-        SoakPublisher publisher = new SoakPublisher("in-publisher", incoming, remote, ledger);
+        SoakPublisher publisher = new SoakPublisher(REMOTE_PUBLISHER, incoming, remote, ledger);
         clients.add(publisher, 5);
         clients.bridged.add(publisher);
         SoakConsumer near = consumer(BRIDGE_IN, new SoakConsumer.Profile(BRIDGE_IN, "in/#", Mqtt.V5, 0));
