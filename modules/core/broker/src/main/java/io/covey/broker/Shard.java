@@ -296,6 +296,7 @@ final class Shard implements ShardLifecycle {
         scatterGather.close();
         wheel.close();
         events.subscriptions(0, 0);
+        events.publishesAbandoned();
     }
 
     /** Resends all requests that a departed node may have lost, after a membership change. */
