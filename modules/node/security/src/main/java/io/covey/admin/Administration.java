@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -237,14 +236,13 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         return CompletableFuture.supplyAsync(
                         () -> {
                             trySync();
-                            String problem = problem();
-                            return userRecords.held().refreshed().handle((done, failure) -> {
-                                revokeIfDue();
-                                return failure != null && problem.isEmpty() ? UserLookup.UNAVAILABLE : problem;
-                            });
+                            return problem();
                         },
                         thread)
-                .thenCompose(Function.identity());
+                .thenCompose(problem -> userRecords.held().refreshed().handle((done, failure) -> {
+                    revokeIfDue();
+                    return failure != null && problem.isEmpty() ? UserLookup.UNAVAILABLE : problem;
+                }));
     }
 
     /**

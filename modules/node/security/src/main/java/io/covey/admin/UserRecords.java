@@ -156,7 +156,7 @@ final class UserRecords {
     void write(List<Change> changes) {
         Predicate<Change> isSpread = change -> change.kind() == RecordKind.USER && isSpreadable(change.key());
         List<Change> ofSpread = changes.stream().filter(isSpread).toList();
-        boolean beginsSpreading = formatVersion.getAsInt() >= (FormatVersion.NEWEST + 1)
+        boolean beginsSpreading = formatVersion.getAsInt() >= FormatVersion.SPREAD_USERS
                 && store.records(RecordKind.USER).size() + ofSpread.size() > CACHED_MAX;
         if (ofSpread.isEmpty() || !(isSpreading() || beginsSpreading)) {
             store.write(changes);

@@ -10,6 +10,7 @@ import io.covey.auth.AuthSettings;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.WillAcl;
 import io.covey.auth.hash.PasswordHash;
+import io.covey.auth.hash.ScramHash;
 import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.UserLookup;
 import io.covey.auth.provider.VerifiedPasswordCache;
@@ -28,9 +29,11 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +52,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Two nodes share five real buckets, which have more users than the nodes cache. */
 class SpreadUsersTest implements RecordTransport, Administration.Node {
@@ -66,7 +70,7 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             .open(AccessRules.open(configuration, DenialListener.NONE), new VerifiedPasswordCache(), reader);
     private final AtomicInteger finds = new AtomicInteger();
     private final AtomicInteger scans = new AtomicInteger();
-    private volatile int format = (FormatVersion.NEWEST + 1);
+    private volatile int format = FormatVersion.SPREAD_USERS;
     private volatile boolean failsAfterWrite;
 
     @Override
@@ -213,12 +217,12 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
 
     @Test
     void nothingIsSpreadWhileOlderNodesMayBePresent() {
-        format = (FormatVersion.NEWEST + 1) - 1;
+        format = FormatVersion.SPREAD_USERS - 1;
         spread();
         assertThat(connect("d7").reason()).isEqualTo(ReasonCode.SUCCESS);
         assertThat(finds).hasValue(0);
 
-        format = (FormatVersion.NEWEST + 1);
+        format = FormatVersion.SPREAD_USERS;
         CompletableFuture<?> earlier = reader.hold("new");
         put("new", "allow x");
         sync();
@@ -266,5 +270,35 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
         sync();
         assertThat(credential.revocation()).contains("rules have changed");
         assertThat(connect("unknown").reason()).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    }
+
+    @Test
+    void scramChallengesWithTheSaltOfASpreadUser() {
+        spread();
+        ScramHash hash = ScramHash.of(PASSWORD);
+        change(users -> users.put("a,b", hash.text(), new Users.Profile(null, null, null), NO_FILE));
+        sync();
+        CompletableFuture<AuthenticationStep> step = new CompletableFuture<>();
+        chain.enhanced(
+                        new Connect(ProtocolVersion.V5, false, true, 0, Properties.EMPTY, "c", null, null, null),
+                        "SCRAM-SHA-256",
+                        new Peer("127.0.0.1:1", "tcp", null, null))
+                .begin("n,,n=a=2Cb,r=nonce".getBytes(StandardCharsets.UTF_8), step::complete);
+
+        assertThat(step.join().data())
+                .asString(StandardCharsets.UTF_8)
+                .contains(Base64.getEncoder().encodeToString(hash.salt()));
+    }
+
+    @Test
+    @Timeout(60)
+    void aUserLeavesTheCacheWithItsLastReference() throws InterruptedException {
+        spread();
+        WeakReference<Object> held = new WeakReference<>(reader.hold("d7").join());
+        while (held.get() != null) {
+            System.gc();
+            Thread.sleep(10);
+        }
+        assertThat(connect("d7").reason()).isEqualTo(ReasonCode.SUCCESS);
     }
 }

@@ -96,6 +96,9 @@ public final class FormatVersion {
     /** New sessions are rejected before messages, and no kind of data has a fixed share of a bucket. */
     public static final int MEMORY_ACCOUNT = 13;
 
+    /** Users can be spread over all partitions, from which nodes read them on demand. */
+    public static final int SPREAD_USERS = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

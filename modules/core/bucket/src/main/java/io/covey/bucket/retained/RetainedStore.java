@@ -120,7 +120,11 @@ public final class RetainedStore {
     private @Nullable QuotaReason quotaReason(String topic, boolean newTopic, long added) {
         if (RetainedKind.of(topic)
                 == RetainedKind.ADMIN_RECORD) { // an operator must be able to ban the client that has filled the bucket
-            return admin.bytes() + added > AdminRecords.BYTES_MAX ? QuotaReason.RETAINED_BYTES : null;
+            if (!admin.hasCapacity(topic, added)) {
+                return QuotaReason.RETAINED_BYTES;
+            }
+            boolean needsMemory = AdminRecords.isSpread(topic) && (newTopic || added > UPDATE_GROWTH_BYTES_MAX);
+            return needsMemory ? memoryAccount.checkPreparedSessionQuota(0) : null;
         }
         BucketLimits limits = memoryAccount.limits();
         if (newTopic && index.size() >= limits.retainedMessagesMax()) {

@@ -3,6 +3,7 @@ package io.covey.bucket.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
@@ -116,5 +117,16 @@ class AdminRecordsTest {
                         .map(i -> Partitions.ofTopic(AdminRecords.SPREAD_PREFIX + i, 31))
                         .distinct())
                 .hasSize(31);
+    }
+
+    @Test
+    void aFullNodeRejectsNewSpreadUsersButStillChangesAndDeletesThem() {
+        String user = AdminRecords.SPREAD_PREFIX + "a";
+        assertThat(store(user, 100)).isNull();
+        bucket.room = MemoryPressure.NOTHING;
+        assertThat(store(user + "2", 100)).isEqualTo(QuotaReason.NODE);
+        assertThat(store(user, 200)).isNull();
+        assertThat(store(user, 0)).isNull();
+        assertThat(store(A, 100)).isNull();
     }
 }

@@ -6,7 +6,10 @@ final class ProgressBar implements AutoCloseable {
 
     private final String activity;
     private final long total;
+
+    @SuppressWarnings("SystemConsoleNull") // the console only decides the format
     private final boolean isTerminal = System.console() != null;
+
     private long shownTenths = -1;
 
     ProgressBar(String activity, long total) {
