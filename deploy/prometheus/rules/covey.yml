@@ -230,7 +230,16 @@ groups:
           severity: warning
         annotations:
           summary: "Sessions and queues use {{ $value | humanizePercentage }} of the memory limit on {{ or $labels.pod $labels.instance }}"
-          description: "At the limit, publishes are rejected with reason node_full. The usual cause is offline subscribers. Otherwise add nodes or memory."
+          description: "At the limit, new long-lived data is rejected. `covey status` shows what holds the memory. Delete it, or add nodes or memory."
+
+      - alert: CoveyMemoryFull
+        expr: covey_memory_rejecting{job="covey"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} rejects new long-lived data"
+          description: "The label kind says which. `covey status` names the largest holders and the remedy."
 
       - alert: CoveyMemoryLowForFailover
         expr: covey_buckets_failover_bytes{job="covey"} / covey_buckets_limit_bytes{job="covey"} > 1

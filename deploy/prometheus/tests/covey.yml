@@ -695,6 +695,21 @@ tests:
           - labels: 'ALERTS{alertname="CoveyMemoryNearlyUsed", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: CoveyMemoryFull
+    interval: 1m
+    input_series:
+      - series: 'covey_memory_rejecting{job="covey",instance="a:8080",kind="sessions"}'
+        values: '0x5 1x5'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing"}'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing"}'
+        eval_time: 9m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing", instance="a:8080", job="covey", kind="sessions", severity="critical"}'
+            value: 1
+
   - name: CoveyMemoryLowForFailover
     interval: 1m
     input_series:

@@ -103,7 +103,7 @@ public final class ClientMemory {
     /** Adjusts the size of the topics that have an alias. */
     public void addAliases(int added) {
         if (open) {
-            long charged = Math.max(ORDINARY_BYTES, aliasBytes + added) - Math.max(ORDINARY_BYTES, aliasBytes);
+            int charged = Math.max(ORDINARY_BYTES, aliasBytes + added) - Math.max(ORDINARY_BYTES, aliasBytes);
             aliasBytes += added;
             bufferBytes += charged;
             shard.addBuffered(charged);

@@ -153,10 +153,11 @@ public final class ShardMemory {
         long now = clock.nowMillis();
         for (ClientMemory client : largestFirst(each -> each.weight(now))) {
             if (bufferBytes <= equalPart || excessBytes() <= -margin) {
-                return;
+                break;
             }
             client.disconnect();
         }
+        watched.removeIf(ClientMemory::unwatchIfIdle); // a closed connection may still reference messages
     }
 
     /** Disconnects stalled persistent sessions, whose messages can then spill. They lose nothing. */

@@ -1,6 +1,6 @@
 package io.covey.cli.operator;
 
-import io.covey.api.MemoryUsage;
+import io.covey.api.ClusterApi.MemoryUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.covey.management.cluster;
 
-import io.covey.api.MemoryUsage;
+import io.covey.api.ClusterApi.MemoryUsage;
 import io.covey.broker.Node;
 import io.covey.broker.memory.MemoryHolder;
 import io.covey.broker.memory.MemoryKind;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("memory")
 class FloodCoverageTest {
     private static final Pattern MAIN = Pattern.compile(
-            ".*/modules/(core/(broker|connection)|features/[^/]+|node/wire|operations/management)/src/main/.*java");
+            ".*/modules/(core/(broker|connection)|features/[^/]+|node/wire|operations/management)/src/main/.*\\.java");
     private static final Pattern FIELD = Pattern.compile(
             "(?m)^ {4}(private|final) [^(=;{]*(Deque|List|Map|Set|Queue)<[^=;(]*\\b"
                     + "(\\w*Message|Delivery|QueueEntry|Publication|\\w*Packet|Publish|SourceRecord|QueuedRow|Command|ByteBuf)[>,][^(;=]*[;=]");

@@ -51,7 +51,8 @@ final class Flooder implements AutoCloseable {
         };
         int items = (int) Math.min(ITEMS_MAX, VOLUME_BYTES / itemBytes);
         // The kernel buffers a few MB for each socket, so thousands of them would leave nothing to the node.
-        this.clients = Math.min(flood == Flood.UNREAD_OUTPUT ? 10 : items, clients);
+        // A consumer needs several messages, because the first is in flight.
+        this.clients = Math.min(flood == Flood.UNREAD_OUTPUT ? 10 : items / 4, clients);
         this.itemsPerClient = Math.min(flood == Flood.PENDING_PUBLISHES ? 10 : items, items / this.clients);
         this.publisher = Objects.requireNonNull(connect(client(-1)));
     }

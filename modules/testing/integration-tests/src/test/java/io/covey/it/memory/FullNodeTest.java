@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.it.BesideOthers;
 import io.covey.it.ConnectBytes;
+import io.covey.it.DashboardBrowser;
+import io.covey.it.ExternalTools;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeMetrics;
 import io.covey.it.Packet;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +66,28 @@ class FullNodeTest {
                             "RETAINED/#",
                             "Delete stale retained",
                             "retained_bytes_full"));
+        }
+    }
+
+    @Test
+    @Tag("integrations")
+    void theDashboardShowsWhoHoldsTheMemory() throws Exception {
+        ExternalTools.require("chromium", "chromedriver");
+        try (SmallNode node = new SmallNode();
+                Flooder sessions = new Flooder(node, Flood.ABANDONED_SESSIONS, 1, 16)) {
+            sessions.run();
+            node.checkMemory(sessions.toString());
+            node.checkHealthyClients();
+            try (DashboardBrowser browser = DashboardBrowser.open(node.process.managementPort(), "en-US")) {
+                browser.go("overview");
+                browser.awaitText("Offline sessions");
+                browser.awaitText("is full, and rejects more: Sessions");
+                browser.awaitText("flood-ABANDONED_SESSIONS-*");
+                browser.find(".plot[aria-label='Memory by kind'] canvas");
+                browser.go("node");
+                browser.awaitText("Delete abandoned sessions");
+                assertThat(browser.complaints()).isEmpty();
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ import io.covey.it.Prop;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.testkit.LoopbackPorts;
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -42,11 +43,12 @@ final class SmallNode implements AutoCloseable {
     private static final String PADDING = "x".repeat(30_000);
 
     final NodeProcess process;
-    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<Closeable> opened = new ArrayList<>();
     private final MBeanServerConnection beans;
     private final Wire publisher;
     private final Wire reader;
 
+    @SuppressWarnings("BanJNDI") // connects only to the process that this test has started
     SmallNode() throws Exception {
         int[] ports = LoopbackPorts.free(2);
         process = NodeProcess.startBy(
@@ -159,7 +161,10 @@ final class SmallNode implements AutoCloseable {
                             .isZero();
                     assertThat(accountedBytes()).isLessThan(MIB);
                 });
-        checkMemory("afterwards");
+        // Timers and routes release some of it a little later.
+        Waiting.atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> checkMemory("afterwards"));
     }
 
     String status() {
@@ -168,13 +173,13 @@ final class SmallNode implements AutoCloseable {
     }
 
     @Override
-    public void close() throws Exception {
+    public void close() throws IOException {
         try {
-            for (AutoCloseable each : opened) {
+            for (Closeable each : opened) {
                 each.close();
             }
         } finally {
-            process.kill();
+            process.signalKill();
         }
     }
 }
