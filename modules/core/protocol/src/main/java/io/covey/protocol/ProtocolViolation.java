@@ -16,6 +16,9 @@ public final class ProtocolViolation extends RuntimeException {
     /** The message when a large packet arrives so slowly that its buffered part must be discarded. */
     public static final String SLOW_PACKET = "timed out receiving a large packet";
 
+    /** The message when the last packets of a closed connection are dropped at a limit of time or memory. */
+    public static final String UNPROCESSED_INPUT = "dropped the unprocessed input of a closed connection";
+
     private final ReasonCode reason;
     private final String clause;
 

@@ -74,6 +74,9 @@ public enum ClientMessage {
             "the client sent a packet that is too large",
             "Raise mqtt.max-packet-size, or mqtt.max-connect-size for CONNECT"),
     SLOW_PACKET("a large packet arrived too slowly while the input buffers were full", "Raise mqtt.input-bytes"),
+    UNPROCESSED_INPUT(
+            "dropped the last packets of a closed connection, after 30 s or for lack of memory",
+            "Make the client wait for a PUBACK before it closes, or raise its rate limit or mqtt.input-bytes"),
     UNSUPPORTED_VERSION("the protocol version is not supported", "Use MQTT 3.1, 3.1.1 or 5.0"),
     UNEXPECTED_TLS(
             "the client sent TLS to a plaintext listener",

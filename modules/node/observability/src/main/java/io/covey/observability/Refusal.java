@@ -108,6 +108,7 @@ record Refusal(String why, String remedy) {
             case ProtocolViolation.TLS -> ClientMessage.UNEXPECTED_TLS.refusal();
             case ProtocolViolation.HTTP -> ClientMessage.UNEXPECTED_HTTP.refusal();
             case ProtocolViolation.SLOW_PACKET -> ClientMessage.SLOW_PACKET.refusal();
+            case ProtocolViolation.UNPROCESSED_INPUT -> ClientMessage.UNPROCESSED_INPUT.refusal();
             default -> ClientMessage.PROTOCOL_VIOLATION.refusal(detail);
         };
     }

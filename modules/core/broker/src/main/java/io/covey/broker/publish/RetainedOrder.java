@@ -23,12 +23,16 @@ final class RetainedOrder {
     /** Returns whether the first queued packet has to wait. */
     boolean blocks(QueuedPacket first) {
         barrier.await();
-        if (first != blocked
-                && (first instanceof Publication publication
-                        ? subscribed.test(publication.message.topic())
-                        : ((QueuedPacket.Request) first).followsRetained().getAsBoolean())) {
+        if (first != blocked && dependsOnRetained(first)) {
             blocked = first;
         }
         return first == blocked;
+    }
+
+    private boolean dependsOnRetained(QueuedPacket packet) {
+        if (packet instanceof Publication publication) {
+            return subscribed.test(publication.message.topic());
+        }
+        return ((QueuedPacket.Request) packet).followsRetained().getAsBoolean();
     }
 }

@@ -30,11 +30,9 @@ final class InputDrain {
     }
 
     /** Returns the cause, for the log, of dropping the remaining packets at a limit. */
-    static ProtocolViolation exceeded(String limit) {
+    static ProtocolViolation exceeded() {
         return new ProtocolViolation(
-                ReasonCode.QUOTA_EXCEEDED,
-                "MQTT 5.0, 3.14.2.1",
-                "dropped the unprocessed input of a closed connection at the limit of " + limit);
+                ReasonCode.QUOTA_EXCEEDED, "MQTT 5.0, 3.14.2.1", ProtocolViolation.UNPROCESSED_INPUT);
     }
 
     void whenFinished(Runnable task) {

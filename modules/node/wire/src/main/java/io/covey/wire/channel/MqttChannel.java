@@ -410,7 +410,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
                 drain == null
                         ? new ProtocolViolation(
                                 ReasonCode.QUOTA_EXCEEDED, "MQTT 5.0, 3.14.2.1", ProtocolViolation.SLOW_PACKET)
-                        : InputDrain.exceeded("mqtt.input-bytes"));
+                        : InputDrain.exceeded());
     }
 
     private void endAtLimit(ProtocolViolation cause) {
@@ -727,7 +727,7 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
         if (drain != null) {
             return;
         }
-        drain = new InputDrain(loop, gate, () -> endAtLimit(InputDrain.exceeded(InputDrain.SECONDS_MAX + " s")));
+        drain = new InputDrain(loop, gate, () -> endAtLimit(InputDrain.exceeded()));
         reportedWritable = false;
         Objects.requireNonNull(input).inputClosed();
         updateAutoRead();

@@ -115,10 +115,17 @@ class InputDrainTest {
     private static FakeBroker.Client connect(WireFixture fixture, TestClient client, boolean web, Pause pause)
             throws Exception {
         if (web) {
-            client.send(("GET /mqtt HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                            + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
-                            + "Sec-WebSocket-Protocol: mqtt\r\n\r\n")
-                    .getBytes(UTF_8));
+            String upgrade = String.join(
+                    "\r\n",
+                    "GET /mqtt HTTP/1.1",
+                    "Host: localhost",
+                    "Upgrade: websocket",
+                    "Connection: Upgrade",
+                    "Sec-WebSocket-Version: 13",
+                    "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
+                    "Sec-WebSocket-Protocol: mqtt",
+                    "\r\n");
+            client.send(upgrade.getBytes(UTF_8));
         }
         FakeBroker.Client server = fixture.broker.accepted();
         client.send(framed(web, connectPacket(ProtocolVersion.V5)));
@@ -213,9 +220,9 @@ class InputDrainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000000, 30 s", "1000, mqtt.input-bytes"})
+    @CsvSource({"1000000, 30", "1000, -3600"})
     @EnabledOnOs(OS.LINUX)
-    void inputBeyondALimitIsCountedAndReported(long bytesMax, String limit) throws Exception {
+    void inputBeyondALimitIsCountedAndReported(long bytesMax, int skippedSeconds) throws Exception {
         ConnectionGate gate =
                 gate(ConnectionGate.Limits.builder().inputBytesMax(bytesMax).build(), NO);
         try (WireFixture fixture = fixture(gate, false);
@@ -225,9 +232,9 @@ class InputDrainTest {
             client.socket.shutdownOutput();
             server.inputClosed.await();
 
-            skippedNanos.set(TimeUnit.SECONDS.toNanos(InputDrain.SECONDS_MAX));
+            skippedNanos.set(TimeUnit.SECONDS.toNanos(skippedSeconds));
 
-            assertThat((ProtocolViolation) server.event()).hasMessageContaining(limit);
+            assertThat((ProtocolViolation) server.event()).hasMessageContaining(ProtocolViolation.UNPROCESSED_INPUT);
             assertThat(server.event()).isEqualTo("lost");
             assertThat(server.discarded).hasValue(COUNT);
             assertThat(gate.inputBytes()).isZero();

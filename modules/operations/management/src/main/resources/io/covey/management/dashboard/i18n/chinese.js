@@ -904,6 +904,10 @@ const messages = {
 
   'remedy.slow_packet': '请增大 mqtt.input-bytes',
 
+  'cause.unprocessed_input': '连接关闭后超过 30 秒或内存不足，已丢弃其尚未处理的报文',
+
+  'remedy.unprocessed_input': '请让客户端收到 PUBACK 后再关闭连接，或提高其速率限制或 mqtt.input-bytes',
+
   'cause.unsupported_version': '不支持该协议版本',
 
   'remedy.unsupported_version': '请使用 MQTT 3.1、3.1.1 或 5.0',

@@ -905,6 +905,10 @@ const messages = {
 
   'remedy.slow_packet': 'Raise mqtt.input-bytes',
 
+  'cause.unprocessed_input': 'dropped the last packets of a closed connection, after 30 s or for lack of memory',
+
+  'remedy.unprocessed_input': 'Make the client wait for a PUBACK before it closes, or raise its rate limit or mqtt.input-bytes',
+
   'cause.unsupported_version': 'the protocol version is not supported',
 
   'remedy.unsupported_version': 'Use MQTT 3.1, 3.1.1 or 5.0',
