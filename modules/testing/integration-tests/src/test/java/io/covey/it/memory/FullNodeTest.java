@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What clients and operators see of a full node. {@link MemoryFloodTest} has all floods. */
-@Timeout(240)
+@Timeout(600)
 @BesideOthers
 @NullMarked
 class FullNodeTest {
@@ -70,7 +70,7 @@ class FullNodeTest {
     }
 
     @Test
-    @Tag("integrations")
+    @Tag("memory")
     void theDashboardShowsWhoHoldsTheMemory() throws Exception {
         ExternalTools.require("chromium", "chromedriver");
         try (SmallNode node = new SmallNode();

@@ -113,7 +113,7 @@ function ofFailoverMemory(nodes) {
 
 function ofNodes(nodes) {
   const inState = (state) => nodes.filter((node) => node.state === state);
-  const nearMemoryLimit = nodes.filter((node) => node.memoryBytesMax > 0
+  const nearMemoryLimit = nodes.filter((node) => node.memoryBytesMax > 0 && !node.memoryUsage?.kinds.some((kind) => kind.rejected)
     && (node.memoryBytes - (node.failoverMemory?.reserveBytes ?? 0)) / node.memoryBytesMax > FULL);
   return [
     ...once('gone', inState('gone'), (subject) => ({kind: 'bad', title: t('findings.nodeDown', subject),
@@ -126,7 +126,7 @@ function ofNodes(nodes) {
       title: t('findings.nodeUnderReplicated', {...subject, n: total(affected, (node) => node.partitionsMoving)}),
       text: t('findings.doNotStop')})),
     ...once('memory', nearMemoryLimit, (subject) => ({kind: 'bad', title: t('findings.nodeNearMemory', subject),
-      text: t('findings.oldestMessagesOffline'), link: t('findings.clientsQueuedMessages'), href: address('clients', {queued: 'true'})})),
+      text: t('findings.oldestMessagesOffline'), link: t('memory.title'), href: address('node', {id: nearMemoryLimit[0].name})})),
   ];
 }
 

@@ -289,7 +289,7 @@ const messages = {
   'findings.largestQueues': '最大的队列：',
   'findings.nodeDown': '{count|节点|多个节点} {name} 已宕机',
   'findings.nodeDraining': '{count|节点|多个节点} {name} 正在疏散',
-  'findings.nodeNearMemory': '{count|节点|多个节点} {name} 的队列内存即将用尽',
+  'findings.nodeNearMemory': '{count|节点|多个节点} {name} 的内存即将用尽',
   'findings.nodeNotReady': '{count|节点|多个节点} {name} 未就绪',
   'findings.nodeUnderReplicated': '{count|节点|多个节点} {name} 有 {n} 个分区副本不足',
   'findings.oldestMessagesOffline': '新数据即将被拒绝，无法转移到磁盘的队列会被驱逐。',

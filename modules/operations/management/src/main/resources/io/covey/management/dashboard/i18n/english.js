@@ -290,7 +290,7 @@ const messages = {
   'findings.largestQueues': 'Largest queues:',
   'findings.nodeDown': '{count|Node|Nodes} {name} {count|is|are} down',
   'findings.nodeDraining': '{count|Node|Nodes} {name} {count|is|are} draining',
-  'findings.nodeNearMemory': '{count|Node|Nodes} {name} {count|is near its|are near their} memory limit for queues',
+  'findings.nodeNearMemory': '{count|Node|Nodes} {name} {count|is near its|are near their} memory limit',
   'findings.nodeNotReady': '{count|Node|Nodes} {name} {count|is|are} not ready',
   'findings.nodeUnderReplicated': '{count|Node|Nodes} {name} {count|has|have} {n} under-replicated {n|partition|partitions}',
   'findings.oldestMessagesOffline': 'New data will be rejected soon, and queues that cannot spill are evicted.',
