@@ -148,7 +148,7 @@ class RuleRouterTest {
 
     @Test
     void fullDeadLettersDoNotKeepAMessageAtQos0FromOtherSinks() {
-        hot.monitor().deadLetterLimit.update(2, 1);
+        hot.monitor().deadLetterLimit.update(2, true);
         assertThat(publish("c", "not JSON")).isNull();
         assertThat(bodies()).containsExactly("not JSON");
         assertThat(hot.monitor().status(hot.settings()).counters().dropped()).isEqualTo(1);

@@ -162,6 +162,8 @@ class NodeAccountTest {
         }
         clients.stream().filter(client -> !client.closed).forEach(TestClient::breakConnection);
         cluster.time.pass(10_000);
+        cluster.tick(); // expires the persistent sessions, whose routes count too
+        cluster.time.pass(100);
 
         assertThat(MemoryKind.values())
                 .allSatisfy(
