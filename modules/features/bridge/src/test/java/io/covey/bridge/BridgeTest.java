@@ -102,7 +102,7 @@ class BridgeTest {
                 1 << 20,
                 new LoopDetector(settings, List.of(settings)),
                 recorded,
-                () -> Long.MAX_VALUE);
+                (name, bytes) -> false);
         Bridge bridge = new Bridge(settings, new Credentials("$bridge/attic", "$bridge/attic", new byte[] {1}), around);
         bridge.start();
         loop.pass(0);
