@@ -197,6 +197,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             meters.register(Metric.MEMORY_REJECTING, () -> ofNode.rejects(kind) ? 1 : 0, kind.label());
         }
         meters.register(Metric.MEMORY_LIMIT_BYTES, ofNode::bytesMax);
+        meters.register(Metric.MEMORY_DISCONNECTS, ofNode::disconnects);
         meters.register(Metric.CONSUMERS_SILENT, ofNode::silentConsumers);
     }
 
@@ -559,6 +560,11 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     private static String refusalLabel(ReasonCode reason, @Nullable QuotaReason quota) {
         return lower(quota == null ? reason.name() : quota.name() + (quota == QuotaReason.UPGRADE ? "" : "_FULL"));
+    }
+
+    /** Returns how many messages were dropped for a reason since the process started. */
+    public long dropped(DropReason reason) {
+        return drops[reason.ordinal()].sum();
     }
 
     /** Counts dropped messages. */

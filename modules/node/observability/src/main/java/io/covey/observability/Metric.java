@@ -486,7 +486,8 @@ public enum Metric {
                     + " `storage.max-size`, or cut by a lowered queue limit; `covey sessions` lists the offline sessions."
                     + " `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
                     + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
-                    + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges.",
+                    + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges."
+                    + " `session_closed`: a clean session was disconnected to free memory.",
             "reason"),
     PUBLISHES_REFUSED(
             Kind.COUNTER,
@@ -772,6 +773,7 @@ public enum Metric {
             "1 while the memory account rejects more of a long-lived kind",
             "`covey status` names the remedy.",
             "kind"),
+    MEMORY_DISCONNECTS(Kind.COUNTER, "covey_memory_disconnects_total", "consumers disconnected to free memory", ""),
     CONSUMERS_SILENT(
             Kind.GAUGE,
             "covey_consumers_silent",

@@ -29,6 +29,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Connect;
+import io.vertx.core.json.JsonObject;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -300,5 +301,18 @@ class SpreadUsersTest implements RecordTransport, Administration.Node {
             Thread.sleep(10);
         }
         assertThat(connect("d7").reason()).isEqualTo(ReasonCode.SUCCESS);
+    }
+
+    @Test
+    void pruningMoreThan250000UsersDeletesNone() {
+        spread();
+        int total = 250_002;
+        for (int i = UserRecords.CACHED_MAX + 1; i < total; i++) {
+            write(
+                    List.of(SpreadUsers.recordOf(Change.put(RecordKind.USER, "d" + i, new JsonObject()), 0)),
+                    stored -> {});
+        }
+        assertThatThrownBy(() -> importFleet(1, true)).hasMessageContaining("would delete more than 250000 users");
+        assertThat(reader.users().count()).isEqualTo(total);
     }
 }

@@ -330,7 +330,9 @@ public final class ClusterApi {
                             "the publishes rejected for lack of space in the last minute, by the reason of mqtt_publishes_refused_total")
                     Map<String, Long> recentRejections,
             @Doc("the connected consumers that have acknowledged nothing for 2 minutes") long silentConsumers,
-            @Doc("the client ids of up to three of them") List<String> silentClientIds) {
+            @Doc("the client ids of up to three of them") List<String> silentClientIds,
+            @Doc("the consumers disconnected to free memory since the node started") long disconnects,
+            @Doc("the QoS 1 and 2 messages that their clean sessions lost") long droppedByDisconnects) {
 
         /** An element of {@link MemoryUsage#kinds}. */
         public record MemoryOfKind(

@@ -210,6 +210,7 @@ public final class ClientMemory {
 
     void disconnect() {
         if (open) {
+            shard.account().countDisconnect();
             client.closeForMemory();
         }
     }

@@ -5,8 +5,10 @@ import java.util.Locale;
 
 /** What a node's memory is used for. The lower-case names are metric labels and appear in the REST API. */
 public enum MemoryKind {
-    SESSIONS("Delete abandoned sessions with `covey sessions`, or lower mqtt.session.expiry.max"),
-    SUBSCRIPTIONS("Use wildcards, or set mqtt.subscriptions-per-client"),
+    SESSIONS("Delete abandoned sessions with `covey sessions`, or lower mqtt.session.expiry.max."
+            + " Stored users also count as sessions: see `covey users list`"),
+    SUBSCRIPTIONS(
+            "Delete abandoned sessions with `covey sessions`, use wildcards, or set mqtt.subscriptions-per-client"),
     RETAINED("Delete stale retained messages, or set mqtt.retained.bytes"),
     DELAYED("Cancel delayed messages with `covey delayed`"),
     CONNECTIONS("Add a node, or set mqtt.connections"),

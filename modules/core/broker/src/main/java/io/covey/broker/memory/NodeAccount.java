@@ -1,6 +1,7 @@
 package io.covey.broker.memory;
 
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -22,6 +23,7 @@ public final class NodeAccount {
     private final long limit;
     private final long bytesMax;
     private final StoredMemory stored;
+    private final LongAdder disconnects = new LongAdder();
     private volatile List<ShardMemory> shards = List.of();
     private volatile LongSupplier sourceBytes = () -> 0;
     private volatile LongSupplier routeBytes = () -> 0;
@@ -134,6 +136,15 @@ public final class NodeAccount {
     /** Returns what the other kinds leave to buffers. */
     long bufferBytesMax() {
         return Math.max(workingBytes(), bytesMax - bytes() + bytes(MemoryKind.BUFFERS));
+    }
+
+    void countDisconnect() {
+        disconnects.increment();
+    }
+
+    /** Returns how many clients the node has disconnected to free memory. */
+    public long disconnects() {
+        return disconnects.sum();
     }
 
     StoredMemory stored() {

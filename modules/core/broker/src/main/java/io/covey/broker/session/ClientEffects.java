@@ -199,7 +199,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void reportLoss(DropReport drop) {
-        client.events().lost(drop);
+        client.reportLoss(drop);
         eventReports.dropped(client, drop);
     }
 

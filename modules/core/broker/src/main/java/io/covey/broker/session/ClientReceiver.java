@@ -131,7 +131,7 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
         if (session.isOpen()) {
             session.protocol().deliver(delivery, clock.nowMillis());
         } else if (delivery.qos() != QoS.AT_MOST_ONCE) {
-            session.events().lost(DropReport.of(clientId(), DropReport.Cause.SESSION_CLOSED, 0, delivery.message()));
+            session.reportLoss(DropReport.of(clientId(), DropReport.Cause.SESSION_CLOSED, 0, delivery.message()));
         }
     }
 

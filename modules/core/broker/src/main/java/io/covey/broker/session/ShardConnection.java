@@ -15,12 +15,14 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
+import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.takeover.Contender;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
+import io.covey.bucket.model.DropReport;
 import io.covey.connection.Connection;
 import io.covey.connection.delivery.OutboundDeliveries;
 import io.covey.connection.spi.DisconnectInfo;
@@ -65,6 +67,7 @@ public final class ShardConnection
     private String clientId = "";
     private boolean persistent;
     private boolean hasWill;
+    private boolean closedForMemory;
     private int receiveMaximum;
     private int partition;
     private long epoch = -1;
@@ -244,8 +247,17 @@ public final class ShardConnection
 
     @Override
     public void closeForMemory() {
+        closedForMemory = true;
         opening.explainRefusal("the node's memory is full, and this client held the most");
         shutDown(ReasonCode.QUOTA_EXCEEDED);
+    }
+
+    /** Logs dropped messages, and counts those that {@link #closeForMemory} has cost. */
+    void reportLoss(DropReport drop) {
+        events.lost(drop);
+        if (closedForMemory && drop.cause() == DropReport.Cause.SESSION_CLOSED) {
+            events.dropped(DropReason.SESSION_CLOSED, (int) drop.count());
+        }
     }
 
     // Opening.

@@ -44,7 +44,9 @@ public enum DropReason {
     /** A message failed validation, and has no publisher that could be notified. */
     INVALID,
     /** A will or a QoS 0 message exceeded a quota of its tenant. */
-    TENANT_QUOTA;
+    TENANT_QUOTA,
+    /** A transient session ended, because a full node disconnected its client. Other disconnects are only logged. */
+    SESSION_CLOSED;
 
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     public static DropReason of(QuotaReason quotaReason) {

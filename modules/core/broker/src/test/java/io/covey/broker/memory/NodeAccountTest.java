@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.spi.DropReason;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;
@@ -119,6 +120,9 @@ class NodeAccountTest {
         assertThat(busy.closed).isFalse();
         assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax());
         assertThat(account.largestClients(MemoryKind.BUFFERS).get(0).name()).isEqualTo("busy");
+        assertThat(account.disconnects()).isPositive();
+        busy.disconnect(); // its losses are not due to memory
+        assertThat(node.events.dropped).containsEntry(DropReason.SESSION_CLOSED, 3 * (int) account.disconnects());
     }
 
     @Test
@@ -137,6 +141,8 @@ class NodeAccountTest {
         heldByDeliveries = true;
         cluster.time.pass(2_000);
         assertThat(silent.closed).isTrue();
+        assertThat(account.disconnects()).isOne();
+        assertThat(node.events.dropped).isEmpty();
         assertThat(account.silentConsumers()).isZero();
         assertThat(node.client().connect("silent", false, 600).payloads()).hasSize(1);
     }

@@ -24,8 +24,11 @@ class AdminRecordsTest {
             new TestBucket(new BucketLimits(100, 1 << 20, 100_000, 128).withCounts(100, 2, 50_000));
 
     private QuotaReason store(String topic, int bytes) {
-        Message message =
-                new Message(topic, new byte[bytes], QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
+        return store(topic, new byte[bytes]);
+    }
+
+    private QuotaReason store(String topic, byte[] payload) {
+        Message message = new Message(topic, payload, QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 0, Message.NEVER);
         return bucket.<Result.RetainedStored>runQuietly(new Command.StoreRetained(message, null))
                 .refused();
     }
@@ -128,5 +131,16 @@ class AdminRecordsTest {
         assertThat(store(user, 200)).isNull();
         assertThat(store(user, 0)).isNull();
         assertThat(store(A, 100)).isNull();
+    }
+
+    @Test
+    void aPartitionHoldsAtMost256MibOfSpreadUsers() {
+        byte[] shared = new byte[(1 << 20) - 1_000];
+        for (int i = 0; i < 256; i++) {
+            assertThat(store(AdminRecords.SPREAD_PREFIX + i, shared)).isNull();
+        }
+        assertThat(store(AdminRecords.SPREAD_PREFIX + "next", shared)).isNotNull();
+        assertThat(store(AdminRecords.SPREAD_PREFIX + 0, 0)).isNull();
+        assertThat(store(AdminRecords.SPREAD_PREFIX + "next", shared)).isNull();
     }
 }

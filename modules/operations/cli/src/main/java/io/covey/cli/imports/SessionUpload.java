@@ -61,7 +61,7 @@ public final class SessionUpload {
                     dryRun
                             ? cause
                             : cause.replace("; no session was created", "") + "; the import stopped at line "
-                                    + part.firstLine() + ", after creating " + before.created()
+                                    + part.firstLine() + ", after creating at least " + before.created()
                                     + " sessions; it is safe to run again");
         }
     }

@@ -81,9 +81,10 @@ public final class UserUpload {
                     throw new ConfigurationException(
                             dryRun
                                     ? cause
-                                    : cause.replace(NOT_IMPORTED, "") + "; the import stopped at line "
-                                            + part.firstLine() + ", after " + total.imported()
-                                            + " users; it is safe to run again");
+                                    : cause.replace(NOT_IMPORTED, "") + "; the import stopped in lines "
+                                            + part.firstLine() + " to " + part.lastLine()
+                                            + ", which may be partly stored, in addition to the " + total.imported()
+                                            + " users before them; it is safe to run again");
                 }
                 accepted.accept(part.text());
                 progress.update(part.lastLine());

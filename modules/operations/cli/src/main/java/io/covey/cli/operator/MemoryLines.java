@@ -1,11 +1,11 @@
 package io.covey.cli.operator;
 
 import io.covey.api.ClusterApi.MemoryUsage;
+import io.covey.api.ClusterApi.NodeMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The lines of {@code covey status} that show who holds a node's memory. */
 final class MemoryLines {
@@ -17,10 +17,13 @@ final class MemoryLines {
     /** A kind that takes this fraction of the account is shown with its holders and remedy. */
     private static final int LARGE_DIVISOR = 2;
 
+    /** Below this use of the account, a node that rejects nothing needs no remedy. */
+    private static final double NEARLY_FULL = 0.75;
+
     private MemoryLines() {}
 
-    /** @param usage null for a node that has not reported it */
-    static List<String> of(String node, @Nullable MemoryUsage usage) {
+    static List<String> of(String node, NodeMemory memory) {
+        MemoryUsage usage = memory.memoryUsage();
         if (usage == null) {
             return List.of();
         }
@@ -31,6 +34,12 @@ final class MemoryLines {
                 .collect(Collectors.joining(", "));
         lines.add("Memory of " + node + ": " + mib(usage.bytes()) + " of " + mib(usage.bytesMax()) + " MiB"
                 + (kinds.isEmpty() ? "" : " (" + kinds + ")"));
+        Long storedBytesMax = memory.memoryBytesMax();
+        if (storedBytesMax != null && usage.kinds().stream().anyMatch(MemoryUsage.MemoryOfKind::rejected)) {
+            lines.add("  mqtt.memory-limit allows " + mib(storedBytesMax) + " MiB of stored data.");
+        }
+        boolean isShort = usage.bytes() >= NEARLY_FULL * usage.bytesMax()
+                || !usage.recentRejections().isEmpty();
         for (MemoryUsage.MemoryOfKind kind : usage.kinds()) {
             if (kind.rejected()) {
                 lines.add("Warning: " + node + " is full, and rejects more of the kind '" + kind.kind() + "'.");
@@ -41,9 +50,18 @@ final class MemoryLines {
                                 .map(each -> each.name() + " (" + mib(each.bytes()) + " MiB)")
                                 .collect(Collectors.joining(", ")));
             }
-            if (kind.rejected() || kind.bytes() > usage.bytesMax() / LARGE_DIVISOR) {
+            if (kind.rejected() || (isShort && kind.bytes() > usage.bytesMax() / LARGE_DIVISOR)) {
                 lines.add("  To reduce " + kind.kind() + ": " + kind.remedy() + ".");
             }
+        }
+        addAffectedClients(node, usage, lines);
+        return lines;
+    }
+
+    private static void addAffectedClients(String node, MemoryUsage usage, List<String> lines) {
+        if (usage.disconnects() > 0) {
+            lines.add("  Since its start, " + node + " has disconnected " + usage.disconnects()
+                    + " consumers to free memory, and dropped " + usage.droppedByDisconnects() + " of their messages.");
         }
         usage.recentRejections()
                 .forEach((reason, count) -> lines.add("Warning: " + node + " has rejected " + count
@@ -53,7 +71,6 @@ final class MemoryLines {
                     + " have acknowledged nothing for minutes: " + String.join(", ", usage.silentClientIds())
                     + ". See `covey explain`.");
         }
-        return lines;
     }
 
     private static String mib(long bytes) {

@@ -83,7 +83,7 @@ public final class StatusCommands {
                 printStopSafety(cluster);
                 printFormat(nodes);
                 nodes.forEach(StatusCommand::printPlugins);
-                nodes.forEach(node -> MemoryLines.of(node.name(), node.memory().memoryUsage())
+                nodes.forEach(node -> MemoryLines.of(node.name(), node.memory())
                         .forEach(line -> System.out.println(printable(line))));
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
                 nodes.forEach(StatusCommand::printMemoryWarning);

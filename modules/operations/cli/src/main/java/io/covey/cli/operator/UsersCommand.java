@@ -219,11 +219,21 @@ public final class UsersCommand extends AdminCommand {
             ApiResponse<UsersImported> response = new ApiResponse<>(result, ApiJson.toJson(result));
             if (!json()) {
                 response.value().changes().forEach(change -> System.out.println(printable(describe(change, dryRun))));
+                long unlisted = differences(result.users())
+                        + differences(result.roles())
+                        - result.changes().size();
+                if (unlisted > 0) {
+                    System.out.println("... and " + unlisted + " more, which are not listed");
+                }
             }
             return report(response, response.value().status(), describe(response.value()));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + TextFile.reason(e));
         }
+    }
+
+    private static long differences(ImportTally tally) {
+        return tally.created() + tally.changed() + tally.deleted();
     }
 
     private static String describe(ImportChange change, boolean isDryRun) {

@@ -11,7 +11,14 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,9 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OperatorOutputTest {
     /** Runs a command and returns its output, with NODE for the node's URL. Quotes in the body are apostrophes. */
     private static String run(String command, int status, String body, int exitStatus) throws IOException {
+        return run(command, uri -> status, body, exitStatus);
+    }
+
+    private static String run(String command, ToIntFunction<URI> status, String body, int exitStatus)
+            throws IOException {
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.createContext("/", exchange -> {
-            exchange.sendResponseHeaders(status, 0);
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(status.applyAsInt(exchange.getRequestURI()), 0);
             exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
             exchange.close();
         });
@@ -237,5 +250,26 @@ class OperatorOutputTest {
         String body = "{'total': 253, 'deadLetters': [{'kind': 'message', 'payload': '/w==', 'encoding': 'base64'}]}";
 
         assertThat(run("sinks a --dead-letters", 200, body, 0)).contains("oldest 1 of 253", "message", "base64:/w==");
+    }
+
+    @Test
+    void anImportCountsTheChangesThatItDoesNotList(@TempDir Path directory) throws IOException {
+        String command =
+                "users import --prune " + Files.writeString(directory.resolve("u.csv"), "user,password\na,b\n");
+        String body = "{'stored': true, 'users': {'deleted': 9}, 'changes': [{'kind': 'user', 'change': 'deleted'}]}";
+        assertThat(run(command, 200, body, 0)).contains("and 8 more, which are not listed");
+        assertThat(run(command, 200, body.replace('9', '1'), 0)).doesNotContain("not listed");
+    }
+
+    @Test
+    void aStoppedImportSaysThatItsLastPartMayBeStored(@TempDir Path directory) throws IOException {
+        String rows = IntStream.range(0, 10_500).mapToObj(i -> "\nu" + i + ",p").collect(Collectors.joining());
+        Path file = Files.writeString(directory.resolve("u.csv"), "user,password" + rows);
+        assertThat(run(
+                        "users import " + file,
+                        uri -> uri.toString().contains("dryRun=true") ? 200 : 400,
+                        "{'error': 'full'}",
+                        2))
+                .contains("stopped in lines 1 to ", "may be partly stored, in addition to the 0 users before them");
     }
 }

@@ -18,6 +18,7 @@ import io.covey.api.Missing;
 import io.covey.api.binding.ApiJson;
 import io.covey.api.binding.OmitIfNull;
 import io.covey.broker.Node;
+import io.covey.broker.spi.DropReason;
 import io.covey.control.NodeState;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiRouter;
@@ -163,7 +164,7 @@ public final class ClusterRoutes implements Routes {
                         (long) meters.sum(Metric.BUCKETS_BYTES),
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES),
                         failoverMemory(meters),
-                        memory.describe(history.recentRejections())),
+                        memory.describe(history.recentRejections(), metrics.dropped(DropReason.SESSION_CLOSED))),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden);

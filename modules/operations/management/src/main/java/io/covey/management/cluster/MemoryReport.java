@@ -44,7 +44,7 @@ final class MemoryReport {
         this.broker = broker;
     }
 
-    MemoryUsage describe(Map<String, Long> recentRejections) {
+    MemoryUsage describe(Map<String, Long> recentRejections, long droppedByDisconnects) {
         List<MemoryUsage.MemoryOfKind> kinds = Stream.of(MemoryKind.values())
                 .map(this::describe)
                 .sorted(Comparator.comparingLong(MemoryUsage.MemoryOfKind::bytes)
@@ -56,7 +56,9 @@ final class MemoryReport {
                 kinds,
                 recentRejections,
                 account.silentConsumers(),
-                account.silentClientIds());
+                account.silentClientIds(),
+                account.disconnects(),
+                droppedByDisconnects);
     }
 
     private MemoryUsage.MemoryOfKind describe(MemoryKind kind) {
@@ -69,6 +71,7 @@ final class MemoryReport {
                 rejected,
                 kind.remedy(),
                 holders.stream()
+                        .filter(each -> each.bytes() > 0)
                         .map(each -> new MemoryUsage.LargeHolder(each.name(), each.bytes()))
                         .toList());
     }

@@ -87,6 +87,9 @@ final class ClientDiagnostics {
     /** The messages that the cluster has dropped in the last minute, by reason. */
     final Map<String, Long> recentDrops = new TreeMap<>();
 
+    /** The kinds of state that full nodes reject, by node name. */
+    final Map<String, List<String>> rejectedKinds = new TreeMap<>();
+
     boolean receiversKnown;
 
     /** The payload to validate, or null. */

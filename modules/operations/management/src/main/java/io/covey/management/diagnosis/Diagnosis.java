@@ -43,6 +43,7 @@ final class Diagnosis {
     /** Runs the diagnosis and returns the API response. */
     Explanation explain() {
         DropFindings.addTenantQuotas(facts, findings);
+        DropFindings.addFullNodes(facts, findings);
         if (facts.payload != null) {
             return explainPublisher();
         }
@@ -269,6 +270,8 @@ final class Diagnosis {
         if (facts.topic == null && live != null && session.subscriptions().isEmpty()) {
             addRefusedSubscription();
             add(Finding.NOT_SUBSCRIBED);
+        } else if (facts.topic == null && !facts.rejectedKinds.isEmpty()) {
+            addRefusedSubscription();
         }
     }
 

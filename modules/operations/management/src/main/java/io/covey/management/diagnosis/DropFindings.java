@@ -47,6 +47,12 @@ public final class DropFindings {
         }
     }
 
+    /** Adds every full node, since any of them may hold the partition of a session or a topic. */
+    static void addFullNodes(ClientDiagnostics facts, Findings findings) {
+        facts.rejectedKinds.forEach(
+                (node, kinds) -> findings.add(Finding.MEMORY_FULL, "node", node, "kinds", String.join(", ", kinds)));
+    }
+
     public static Cause causeOf(DropReason reason) {
         return switch (reason) {
             case QUEUE_FULL ->
@@ -92,6 +98,10 @@ public final class DropFindings {
                         "the limits of retained messages were reached",
                         "Delete stale retained messages, or raise the limit that the log names");
             case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
+            case SESSION_CLOSED ->
+                new Cause(
+                        "a full node disconnected clients with clean sessions",
+                        "Make the clients consume faster, or use persistent sessions");
             case OUTBOX_FULL ->
                 new Cause(
                         "too many wills were pending",

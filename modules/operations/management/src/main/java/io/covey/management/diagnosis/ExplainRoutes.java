@@ -5,6 +5,7 @@ import io.covey.api.DiagnosisApi.Explanation;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.Node;
+import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.operator.TopicDiagnostics;
@@ -95,11 +96,13 @@ public final class ExplainRoutes implements Routes {
             @Nullable String receiveForbidden,
             boolean published,
             List<String> alike,
+            Map<String, List<String>> rejectedKinds,
             ClientHistory.@Nullable Discard discard) {
         static Clues of(
                 int takeovers,
                 ClientHistory.@Nullable Discard discard,
                 Map<String, Long> recentDrops,
+                Map<String, List<String>> rejectedKinds,
                 List<TopicDiagnostics> shards) {
             Optional<TopicDiagnostics> connection =
                     shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
@@ -116,6 +119,7 @@ public final class ExplainRoutes implements Routes {
                     shards.stream()
                             .flatMap(each -> each.publishedAlike().stream())
                             .toList(),
+                    rejectedKinds,
                     discard);
         }
     }
@@ -395,6 +399,7 @@ public final class ExplainRoutes implements Routes {
             if (discard != null && (facts.discard == null || discard.ageMillis() < facts.discard.ageMillis())) {
                 facts.discard = discard;
             }
+            facts.rejectedKinds.putAll(clue.rejectedKinds());
             facts.published |= clue.published();
             facts.publishedAlike.addAll(clue.alike());
         }
@@ -455,7 +460,7 @@ public final class ExplainRoutes implements Routes {
         List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
         if (asked.topic() == null || node == null) {
-            answer.accept(Clues.of(takeovers, discard, load.recentDrops(), shards));
+            answer.accept(Clues.of(takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
             return;
         }
         Context own = vertx.getOrCreateContext();
@@ -465,8 +470,17 @@ public final class ExplainRoutes implements Routes {
                 clue -> own.runOnContext(back -> {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
-                        answer.accept(Clues.of(takeovers, discard, load.recentDrops(), shards));
+                        answer.accept(Clues.of(takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
                     }
                 }));
+    }
+
+    /** Returns what this node rejects for lack of memory under its name, or an empty map. */
+    private Map<String, List<String>> rejectedKinds() {
+        List<String> kinds = MemoryKind.STATE.stream()
+                .filter(metrics.account()::rejects)
+                .map(MemoryKind::label)
+                .toList();
+        return kinds.isEmpty() ? Map.of() : Map.of(clusterRpc.nodeName(), kinds);
     }
 }

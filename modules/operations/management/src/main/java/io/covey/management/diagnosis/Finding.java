@@ -320,6 +320,9 @@ public enum Finding {
     CLEAN_START_EARLIER(
             Result.INFO,
             "At {at}, a Clean Start of {client} discarded an earlier session and {dropped} queued messages."),
+    MEMORY_FULL(
+            Result.INFO,
+            "The memory of {node} is full, so it rejects more of these kinds: {kinds}. covey status names the remedy."),
     RECENT_DROPS(
             Result.INFO,
             "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "

@@ -32,6 +32,9 @@ class FullNodeTest {
                 Waiting.untilDone("holders are listed", () -> assertThat(node.status())
                         .contains("Largest holders of buffers: flood-", "To reduce buffers"));
                 assertThat(node.process.log()).contains("this client held the most");
+                assertThat(NodeMetrics.of(node.process).sum("covey_memory_disconnects_total"))
+                        .isPositive();
+                assertThat(node.status()).containsPattern("to free memory, and dropped [1-9]");
 
                 retained.run();
                 node.checkMemory(retained.toString());
@@ -66,6 +69,8 @@ class FullNodeTest {
                             "RETAINED/#",
                             "Delete stale retained",
                             "retained_bytes_full"));
+            assertThat(node.process.get("/api/v1/explain?client=offline&topic=t"))
+                    .containsPattern("rejects more of these kinds: [a-z, ]*retained");
         }
     }
 
