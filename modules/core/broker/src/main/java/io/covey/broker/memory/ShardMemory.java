@@ -23,6 +23,9 @@ public final class ShardMemory {
 
     private static final int SWEEP_MICROS = 1_000_000;
 
+    /** Stored data can fill a small heap between two sweeps, so large buffers are checked at this interval. */
+    private static final int RECHECK_MICROS = 10_000;
+
     private final EventLoop loop;
     private final ShardClock clock;
     private final ShardStatus status;
@@ -33,6 +36,7 @@ public final class ShardMemory {
 
     private NodeAccount account = NodeAccount.unlimited();
     private boolean sweeping;
+    private boolean rechecking;
     private long bufferBytes;
     private long incomingBytes;
 
@@ -122,6 +126,7 @@ public final class ShardMemory {
             return;
         }
         sharedBufferBytes = bufferBytes & -STEP_BYTES;
+        scheduleRecheck();
         if (added > 0 && dropAtBytes == Long.MAX_VALUE && excessBytes() > 0) {
             // No connection may close during a delivery.
             dropAtBytes = bufferBytes + account.workingBytes();
@@ -132,6 +137,21 @@ public final class ShardMemory {
                     account.shards().forEach(shard -> shard.loop.submit(shard::relieve));
                 }
             });
+        }
+    }
+
+    private void scheduleRecheck() {
+        if (!rechecking && bufferBytes * account.shards().size() > account.workingBytes()) {
+            rechecking = true;
+            loop.schedule(RECHECK_MICROS, this::recheck);
+        }
+    }
+
+    private void recheck() {
+        rechecking = false;
+        if (!status.isOver()) {
+            relieve();
+            scheduleRecheck();
         }
     }
 

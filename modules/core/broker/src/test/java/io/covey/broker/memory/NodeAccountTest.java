@@ -175,4 +175,17 @@ class NodeAccountTest {
                 .allSatisfy(
                         kind -> assertThat(account.bytes(kind)).as("%s", kind).isZero());
     }
+
+    @Test
+    void buffersShrinkPromptlyWhenStoredDataGrows() {
+        for (int i = 0; i < 40; i++) {
+            stalled(i % 2, "c" + i, 0, i + "/#");
+            publish("" + i, 3, 50_000, QOS, false);
+        }
+        for (int step = 1; step <= 8; step++) {
+            stored.put(MemoryKind.RETAINED, step * LIMIT / 8);
+            cluster.time.pass(20);
+            assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax());
+        }
+    }
 }
