@@ -236,7 +236,7 @@ groups:
         expr: covey_memory_rejecting{job="covey"} == 1
         for: 1m
         labels:
-          severity: critical
+          severity: page
         annotations:
           summary: "{{ or $labels.pod $labels.instance }} rejects new long-lived data"
           description: "The label kind says which. `covey status` names the largest holders and the remedy."
