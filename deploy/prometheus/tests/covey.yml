@@ -707,7 +707,7 @@ tests:
       - expr: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing"}'
         eval_time: 9m
         exp_samples:
-          - labels: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing", instance="a:8080", job="covey", kind="sessions", severity="critical"}'
+          - labels: 'ALERTS{alertname="CoveyMemoryFull", alertstate="firing", instance="a:8080", job="covey", kind="sessions", severity="page"}'
             value: 1
 
   - name: CoveyMemoryLowForFailover
