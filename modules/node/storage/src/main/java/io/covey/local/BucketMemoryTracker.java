@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +195,11 @@ public final class BucketMemoryTracker {
 
     public NodeAccount account() {
         return memory.account();
+    }
+
+    /** Adds the spilled messages that are not written yet to the account. The supplier must not block. */
+    void measureChunks(LongSupplier bytes) {
+        memory.measureChunks(bytes);
     }
 
     public DeliveryMemory delivery() {

@@ -28,6 +28,9 @@ public final class QueueSpill implements AutoCloseable {
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
     private static final int BACKUP_TOLERANCE = 2;
 
+    /** A spill copies its messages, so a bucket that waits for the disk stops at this fraction of the node's account. */
+    private static final int SPILL_DIVISOR = 8;
+
     private static final Logger LOG = LoggerFactory.getLogger(QueueSpill.class);
 
     private final SpillSettings settings;
@@ -89,6 +92,7 @@ public final class QueueSpill implements AutoCloseable {
         budget = new DiskBudget(limit, host::layout);
         share = new ReplicaShare(partitionCount, host, load);
         load.reportTo(share);
+        load.measureChunks(store::unwrittenBytes);
         maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load, share);
         copier = new ChunkCopier(store, partitions, reader, settings, host);
         reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());
@@ -164,7 +168,9 @@ public final class QueueSpill implements AutoCloseable {
      * catch up. That slows publishers down instead of rejecting their messages.
      */
     public boolean mustPostpone(int partition, Bucket bucket, Batch batch) {
-        if (!settings.enabled() || !load.isShort(partition) || !isActive() || store.isFailing()) {
+        boolean isShort = load.isShort(partition)
+                || bucket.spilled().spillableBytes() > load.account().limit() / SPILL_DIVISOR;
+        if (!settings.enabled() || !isShort || !isActive() || store.isFailing()) {
             return false;
         }
         boolean waitsForDisk = store.isCongested(1) || policy.needed(partition, bucket) != null;

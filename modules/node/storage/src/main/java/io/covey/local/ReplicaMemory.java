@@ -4,6 +4,7 @@ import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.memory.StoredMemory;
 import io.covey.bucket.model.BucketLimits;
+import java.util.function.LongSupplier;
 
 /** Presents the node's replicas to its account, and derives what they may accept from it. Thread-safe. */
 final class ReplicaMemory implements StoredMemory {
@@ -12,6 +13,7 @@ final class ReplicaMemory implements StoredMemory {
     private final long bytesMax;
     private final NodeAccount account;
     private final RejectionLog log = new RejectionLog();
+    private volatile LongSupplier chunkBytes = () -> 0;
 
     /** @param bytesMax {@code mqtt.memory-limit}. One below half of the heap limits only the replicas */
     ReplicaMemory(BucketMemoryTracker replicas, StateSizes state, long bytesMax, long heapBytes) {
@@ -19,6 +21,10 @@ final class ReplicaMemory implements StoredMemory {
         this.state = state;
         this.bytesMax = bytesMax;
         this.account = new NodeAccount(Math.max(bytesMax, heapBytes / 2), FailoverReserve.ceilingOf(heapBytes), this);
+    }
+
+    void measureChunks(LongSupplier bytes) {
+        chunkBytes = bytes;
     }
 
     NodeAccount account() {
@@ -67,7 +73,11 @@ final class ReplicaMemory implements StoredMemory {
 
     @Override
     public long bytes(MemoryKind kind) {
-        return kind == MemoryKind.QUEUES ? Math.max(0, replicas.bytes() - state.bytes()) : state.bytes(kind);
+        return kind == MemoryKind.QUEUES ? queueBytes() + chunkBytes.getAsLong() : state.bytes(kind);
+    }
+
+    private long queueBytes() {
+        return Math.max(0, replicas.bytes() - state.bytes());
     }
 
     @Override
@@ -86,7 +96,7 @@ final class ReplicaMemory implements StoredMemory {
                 && Math.min(
                                 replicas.inFlightBytes(),
                                 Math.min(replicas.bytes(), replicas.reserve().unspillableBytes()) - state.bytes())
-                        > bytes(MemoryKind.QUEUES) / 2;
+                        > queueBytes() / 2;
     }
 
     @Override

@@ -195,11 +195,16 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
      * @param factor how many times the normal limit of unwritten chunks is tolerated
      */
     public boolean isCongested(int factor) {
+        return unwrittenBytes() / factor >= unwrittenBytesMax;
+    }
+
+    /** Returns the size of the chunks that wait in memory for the disk. */
+    public long unwrittenBytes() {
         long bytes = 0;
         for (PartitionChunks partition : partitions) {
             bytes += partition.unwrittenBytes();
         }
-        return bytes / factor >= unwrittenBytesMax;
+        return bytes;
     }
 
     @Override
