@@ -210,7 +210,7 @@ public final class ClientMemory {
 
     void disconnect() {
         if (open) {
-            shard.account().countDisconnect();
+            shard.countDisconnect();
             client.closeForMemory();
         }
     }

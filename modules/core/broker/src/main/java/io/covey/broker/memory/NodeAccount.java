@@ -1,7 +1,6 @@
 package io.covey.broker.memory;
 
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -23,7 +22,6 @@ public final class NodeAccount {
     private final long limit;
     private final long bytesMax;
     private final StoredMemory stored;
-    private final LongAdder disconnects = new LongAdder();
     private volatile List<ShardMemory> shards = List.of();
     private volatile LongSupplier sourceBytes = () -> 0;
     private volatile LongSupplier routeBytes = () -> 0;
@@ -138,13 +136,9 @@ public final class NodeAccount {
         return Math.max(workingBytes(), bytesMax - bytes() + bytes(MemoryKind.BUFFERS));
     }
 
-    void countDisconnect() {
-        disconnects.increment();
-    }
-
-    /** Returns how many clients the node has disconnected to free memory. */
+    /** Returns how many clients this incarnation of the node has disconnected to free memory. */
     public long disconnects() {
-        return disconnects.sum();
+        return shards.stream().mapToLong(ShardMemory::disconnects).sum();
     }
 
     StoredMemory stored() {

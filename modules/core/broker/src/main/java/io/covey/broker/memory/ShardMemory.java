@@ -47,6 +47,7 @@ public final class ShardMemory {
     private volatile long sharedIncomingBytes;
     private volatile long subscriptionBytes;
     private volatile int connections;
+    private volatile long disconnects;
     private volatile Survey survey = new Survey(List.of(), 0, List.of());
 
     /** The result of a sweep. */
@@ -95,6 +96,15 @@ public final class ShardMemory {
     @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
     void addSubscriptions(long added) {
         subscriptionBytes = subscriptionBytes + added;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
+    void countDisconnect() {
+        disconnects = disconnects + 1;
+    }
+
+    long disconnects() {
+        return disconnects;
     }
 
     void addIncoming(long added) {
