@@ -118,7 +118,7 @@ public final class BucketState {
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
-        tenants = new TenantMaintenance(memoryAccount.tenants(), sessions, groups, retained, delayed, eviction);
+        tenants = new TenantMaintenance(memoryAccount, sessions, groups, retained, delayed, eviction);
     }
 
     /** Adopts the owner's limits and decisions for the next batch, so that all replicas apply it identically. */

@@ -181,7 +181,8 @@ final class DiskBudget {
      */
     List<Victim> victims(long bytes, long allowedBytes, List<Queue> all) {
         // Sinks and dead letters have budgets of their own, which are below the limit.
-        List<Queue> queues = all.stream().filter(Queue::isEvictable).toList();
+        List<Queue> queues =
+                withoutShared(all.stream().filter(Queue::isEvictable).toList());
         long excess = Math.min(allowedBytes, bytes - bytesMax() / 100 * EVICT_TO_PERCENT);
         // The queues without a tenant together count as one tenant.
         Collection<List<Queue>> tenants = queues.stream()
@@ -196,6 +197,13 @@ final class DiskBudget {
                 .flatMap(own -> victimsAmong(own, storedBytes(own) - share).stream())
                 .limit(VICTIMS_MAX)
                 .toList();
+    }
+
+    /** Spares the queues that tenants share, as long as admission keeps them from filling the disk. */
+    private List<Queue> withoutShared(List<Queue> queues) {
+        List<Queue> own =
+                queues.stream().filter(queue -> !queue.summary.servesTenants()).toList();
+        return own.isEmpty() || FairShare.isShort(storedBytes(queues) - storedBytes(own), bytesMax()) ? queues : own;
     }
 
     private static long storedBytes(List<Queue> queues) {

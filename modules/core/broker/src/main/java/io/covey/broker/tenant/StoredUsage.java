@@ -31,7 +31,8 @@ final class StoredUsage {
 
     StoredUsage(Lanes lanes) {
         this.lanes = lanes;
-        this.partitions = new ArrayList<>(Collections.nCopies(lanes.count(), new Result.TenantUsages(0, List.of())));
+        this.partitions =
+                new ArrayList<>(Collections.nCopies(lanes.count(), new Result.TenantUsages(0, List.of(), List.of())));
         this.reading = new boolean[lanes.count()];
     }
 

@@ -8,6 +8,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -91,6 +92,9 @@ public final class ResultCodec {
     }
 
     private static int tagOf(Result result) {
+        if (result instanceof Result.TenantUsages usages && !usages.shared().isEmpty()) {
+            return ResultType.USAGES_WITH_SHARED_TAG;
+        }
         if (result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0) {
             return ResultType.STORED_WITH_SHAPES_TAG;
         }
@@ -127,7 +131,11 @@ public final class ResultCodec {
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
             case RECONCILED -> readReconciled(in, tag == ResultType.RECONCILED_WITH_WAITS_TAG);
-            case TENANT_USAGES -> new Result.TenantUsages(in.i64(), ListCodec.read(in, TenantUsage::read));
+            case TENANT_USAGES ->
+                new Result.TenantUsages(
+                        in.i64(),
+                        ListCodec.read(in, TenantUsage::read),
+                        tag == ResultType.USAGES_WITH_SHARED_TAG ? ListCodec.read(in, SharedBacklog::read) : List.of());
             case WILL_PAGE -> new Result.WillPage(ListCodec.read(in, OutboxEntry::read), in.varLong());
             case PENDING_SESSIONS -> new Result.PendingSessions(ListCodec.read(in, ByteReader::string), in.varInt());
             case TICK_RESULT -> new Result.TickResult(ListCodec.read(in, OutboxEntry::read));
@@ -264,6 +272,9 @@ public final class ResultCodec {
 
     private static ByteWriter writeTenants(ByteWriter out, Result.TenantUsages usages) {
         ListCodec.write(usages.tenants(), TenantUsage::write, out.i64(usages.digest()));
+        if (!usages.shared().isEmpty()) {
+            ListCodec.write(usages.shared(), SharedBacklog::write, out);
+        }
         return out;
     }
 

@@ -2,6 +2,7 @@ package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -15,6 +16,7 @@ import java.util.List;
  * @param size the size of all these messages
  * @param next the message that follows them
  * @param rewrite whether the kept messages are written to disk again, instead of staying in memory
+ * @param tenants all these messages by tenant, if the run counts them
  */
 public record QueuePart(
         QueueName queue,
@@ -24,7 +26,24 @@ public record QueuePart(
         List<SpilledEntry> kept,
         RunSize size,
         RunFront next,
-        boolean rewrite) {
+        boolean rewrite,
+        TenantSizes tenants) {
+    private static final int REWRITE = 1;
+    private static final int WITH_TENANTS = 2;
+
+    /** Creates a part of a run that does not count its messages by tenant. */
+    public QueuePart(
+            QueueName queue,
+            RunId run,
+            long from,
+            List<Drop> drops,
+            List<SpilledEntry> kept,
+            RunSize size,
+            RunFront next,
+            boolean rewrite) {
+        this(queue, run, from, drops, kept, size, next, rewrite, TenantSizes.NONE);
+    }
+
     /** Why spilled messages are dropped. The ordinals are serialized, so do not reorder the constants. */
     public enum Reason {
         MESSAGE_EXPIRED(DropReport.Cause.MESSAGE_EXPIRED),
@@ -78,18 +97,22 @@ public record QueuePart(
         ListCodec.write(part.kept, (to, entry) -> entry.write(to), out);
         part.size.write(out);
         part.next.write(out);
-        out.bool(part.rewrite);
+        out.u8((part.rewrite ? REWRITE : 0) | (part.tenants.isEmpty() ? 0 : WITH_TENANTS));
+        if (!part.tenants.isEmpty()) {
+            part.tenants.write(out);
+        }
     }
 
     public static QueuePart read(ByteReader in) {
-        return new QueuePart(
-                QueueName.read(in),
-                RunId.read(in),
-                in.varLong(),
-                ListCodec.read(in, Drop::read),
-                ListCodec.read(in, SpilledEntry::read),
-                RunSize.read(in),
-                RunFront.read(in),
-                in.bool());
+        QueueName queue = QueueName.read(in);
+        RunId run = RunId.read(in);
+        long from = in.varLong();
+        List<Drop> drops = ListCodec.read(in, Drop::read);
+        List<SpilledEntry> kept = ListCodec.read(in, SpilledEntry::read);
+        RunSize size = RunSize.read(in);
+        RunFront next = RunFront.read(in);
+        int flags = in.u8();
+        TenantSizes tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
+        return new QueuePart(queue, run, from, drops, kept, size, next, (flags & REWRITE) != 0, tenants);
     }
 }

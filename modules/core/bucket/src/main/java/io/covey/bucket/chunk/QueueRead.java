@@ -2,6 +2,7 @@ package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.PayloadReader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param rewrite see {@link QueuePart#rewrite}
  * @param limits the queue's own limits, which may shorten the lifetime of its messages
  * @param nowMillis the bucket's time
+ * @param tenants the whole run by tenant, if it counts them
  */
 public record QueueRead(
         QueueName queue,
@@ -26,7 +28,21 @@ public record QueueRead(
         long keepBytes,
         boolean rewrite,
         QueueLimits limits,
-        long nowMillis) {
+        long nowMillis,
+        TenantSizes tenants) {
+    /** Creates a read of a run that does not count its messages by tenant. */
+    public QueueRead(
+            QueueName queue,
+            ChunkRange range,
+            RunSize size,
+            Excess excess,
+            long keepBytes,
+            boolean rewrite,
+            QueueLimits limits,
+            long nowMillis) {
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, TenantSizes.NONE);
+    }
+
     /** How many messages and bytes to drop at least, and the limit that requires it. */
     public record Excess(long messages, long bytes, QueuePart.Reason reason, long limit) {
         public static final Excess NONE = new Excess(0, 0, QueuePart.Reason.EVICTED, 0);

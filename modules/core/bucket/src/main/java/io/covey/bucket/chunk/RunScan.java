@@ -1,8 +1,10 @@
 package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
 import io.covey.protocol.PayloadReader;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,6 +24,7 @@ final class RunScan {
     private final Supplier<PayloadReader> payloads;
     private final Map<QueuePart.Reason, QueuePart.Drop> drops = new EnumMap<>(QueuePart.Reason.class);
     private final List<SpilledEntry> kept = new ArrayList<>();
+    private final TenantSizes tenants = new TenantSizes();
     private RunSize size = RunSize.ZERO;
     private long dropped;
     private long keptBytes;
@@ -38,6 +41,7 @@ final class RunScan {
         long messages = read.range().to() - read.range().from();
         if (excess.messages() >= messages
                 || excess.bytes() > 0 && excess.bytes() >= read.size().queueBytes()) {
+            tenants.addAll(read.tenants(), 1);
             return dropUnread(excess.reason(), excess.limit(), messages, read.size());
         }
         RunCursor cursor = new RunCursor(read.range(), source, readBytes(), payloads);
@@ -48,6 +52,9 @@ final class RunScan {
         long publishedAtMillis = 0;
         while (entry != null && size.queueBytes() < SCANNED_BYTES_MAX && take(entry)) {
             size = size.plus(entry.message(), entry.queueBytes(), cursor.diskBytes());
+            if (!read.tenants().isEmpty()) {
+                tenants.add(Namespace.tenantOf(entry.message().topic()), 1, entry.queueBytes());
+            }
             publishedAtMillis = entry.message().publishedAtMillis();
             entry = cursor.next();
         }
@@ -138,6 +145,14 @@ final class RunScan {
     private QueuePart part(RunFront next) {
         ChunkRange range = read.range();
         return new QueuePart(
-                read.queue(), range.run(), range.from(), List.copyOf(drops.values()), kept, size, next, read.rewrite());
+                read.queue(),
+                range.run(),
+                range.from(),
+                List.copyOf(drops.values()),
+                kept,
+                size,
+                next,
+                read.rewrite(),
+                tenants);
     }
 }

@@ -31,6 +31,11 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return new DeduplicationId("c:" + clientId, incarnation, number, floor);
     }
 
+    /** Returns whether this is the result of {@link #ofClient}. */
+    public boolean isOfClient() {
+        return source.startsWith("c:");
+    }
+
     /** Returns the origin of an outbox entry of a partition. */
     public static DeduplicationId ofOutbox(int partition, OutboxEntry entry) {
         return ofOutbox(partition, entry.number(), entry.lowest());

@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -434,7 +435,8 @@ public sealed interface Result {
     }
 
     /** The result of {@link MaintenanceCommand.ReadTenants}. The list is empty if the digest is the known one. */
-    record TenantUsages(long digest, List<TenantUsage> tenants) implements MaintenanceResult {
+    record TenantUsages(long digest, List<TenantUsage> tenants, List<SharedBacklog> shared)
+            implements MaintenanceResult {
         @Override
         public ResultType type() {
             return ResultType.TENANT_USAGES;

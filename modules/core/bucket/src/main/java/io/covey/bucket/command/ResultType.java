@@ -60,12 +60,16 @@ public enum ResultType {
     /** The tag of a {@link #RECONCILED} that lists waiting sessions. */
     public static final int RECONCILED_WITH_WAITS_TAG = 24;
 
+    /** The tag of a {@link #TENANT_USAGES} that lists shared queues. */
+    public static final int USAGES_WITH_SHARED_TAG = 117;
+
     private static final @Nullable ResultType[] BY_TAG = new ResultType[256];
 
     static {
         for (ResultType type : values()) {
             register(type.tag, type);
         }
+        register(USAGES_WITH_SHARED_TAG, TENANT_USAGES);
         register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
         register(RECONCILED_WITH_WAITS_TAG, RECONCILED);
     }

@@ -17,6 +17,7 @@ import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.FragmentSection;
+import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -70,8 +71,11 @@ public final class DelayedStore {
                 && (origins.isDuplicate(origin) || origins.former().sessionHas(origin, delayed.clientId()))) {
             return EmptyResults.DONE; // [MQTT-4.3.3-10]
         }
-        boolean full = messages.size() >= store.messagesMax()
-                || memoryAccount.limits().isExhausted(MemoryShare.DELAYED)
+        String topic = delayed.message().topic();
+        boolean small = messages.size() >= store.messagesMax()
+                && memoryAccount.isSmallTenant(topic, TenantLedger.Item.DELAYED_BYTES, bytes);
+        boolean full = FairShare.charged(messages.size(), small) >= store.messagesMax()
+                || !memoryAccount.admitsStored(MemoryShare.DELAYED, topic, delayed.bytes(), bytes)
                 || (!memoryAccount.hasFormat(FormatVersion.MEMORY_ACCOUNT)
                         && bytes + delayed.bytes() > memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE);
         QuotaReason quotaReason =

@@ -18,6 +18,7 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.TenantSizes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -82,10 +83,16 @@ public final class OfflineQueueEviction {
         // The queues without a tenant together count as one tenant.
         TenantLedger tenants = memoryAccount.tenants();
         long ofTenants = tenants.all(QUEUED).sum();
-        long share = FairShare.of(
-                LongStream.concat(tenants.all(QUEUED), LongStream.of(memoryAccount.queuedBytes() - ofTenants)),
-                memoryAccount.queuedBytes() - bytes);
-        boolean isGlobalAbove = memoryAccount.queuedBytes() - ofTenants > share;
+        // Admission bounds what tenants have in shared queues, and evicting from those would hit all of them.
+        long shared = memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS)
+                ? tenants.shared().values().stream()
+                        .mapToLong(TenantSizes::totalBytes)
+                        .sum()
+                : 0;
+        long global = memoryAccount.queuedBytes() - ofTenants - shared;
+        long share =
+                FairShare.of(LongStream.concat(tenants.all(QUEUED), LongStream.of(global)), ofTenants + global - bytes);
+        boolean isGlobalAbove = global > share;
         int above = evict(
                 offline,
                 queue -> queue.tenant().isEmpty() ? isGlobalAbove : tenants.get(queue.tenant(), QUEUED) > share,

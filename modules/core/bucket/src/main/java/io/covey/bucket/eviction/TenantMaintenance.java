@@ -8,8 +8,10 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
+import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
@@ -19,18 +21,24 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionStore;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.SharedBacklog;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reports, trims and deletes the data of tenants. A command may scan every session, but changes a bounded amount. */
 public final class TenantMaintenance {
+    private final MemoryAccount memoryAccount;
     private final TenantLedger ledger;
     private final SessionTable sessions;
     private final GroupTable groups;
@@ -43,13 +51,14 @@ public final class TenantMaintenance {
             SpillableQueue queue, LongSupplier bytes, BooleanSupplier dropOldest, Supplier<List<String>> filters) {}
 
     public TenantMaintenance(
-            TenantLedger ledger,
+            MemoryAccount memoryAccount,
             SessionTable sessions,
             GroupTable groups,
             RetainedStore retained,
             DelayedStore delayed,
             OfflineQueueEviction eviction) {
-        this.ledger = ledger;
+        this.memoryAccount = memoryAccount;
+        this.ledger = memoryAccount.tenants();
         this.sessions = sessions;
         this.groups = groups;
         this.retained = retained;
@@ -58,8 +67,44 @@ public final class TenantMaintenance {
     }
 
     public Result read(MaintenanceCommand.ReadTenants read) {
-        long digest = ledger.digest();
-        return new Result.TenantUsages(digest, digest == read.knownDigest() ? List.of() : ledger.list());
+        List<SharedBacklog> shared = memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS) ? sharedBacklogs() : List.of();
+        long digest = ledger.digest() + (shared.isEmpty() ? 0 : shared.hashCode());
+        return digest == read.knownDigest()
+                ? new Result.TenantUsages(digest, List.of(), List.of())
+                : new Result.TenantUsages(digest, ledger.list(), shared);
+    }
+
+    /** Lists the queues without a tenant that have messages of tenants, and the deferred queues that have a worker. */
+    private List<SharedBacklog> sharedBacklogs() {
+        Map<String, SpillableQueue> queues = new TreeMap<>();
+        for (String consumer : ledger.shared().keySet()) {
+            addQueueOf(sessions.store().peek(consumer), queues);
+        }
+        for (GroupBacklog group : groups.backlogs()) {
+            if (!group.name().setAside()
+                    && ledger.shared().containsKey(group.name().name())) {
+                queues.put(group.name().name(), group);
+            }
+        }
+        for (SessionState session : sessions.reserved()) {
+            if (session.owner() != null
+                    && !SharedBacklog.tenantOfDeferred(session.clientId()).isEmpty()) {
+                addQueueOf(session, queues);
+            }
+        }
+        List<SharedBacklog> backlogs = new ArrayList<>();
+        queues.forEach((consumer, queue) -> backlogs.add(queue.asShared(
+                consumer,
+                ledger.shared().getOrDefault(consumer, TenantSizes.NONE).copy(),
+                memoryAccount.limits())));
+        return backlogs;
+    }
+
+    private static void addQueueOf(@Nullable SessionState session, Map<String, SpillableQueue> queues) {
+        DurableState durable = session == null ? null : session.durable();
+        if (durable != null) {
+            queues.put(durable.clientId(), durable.queue());
+        }
     }
 
     public Result trim(MaintenanceCommand.TrimTenant trim, long nowMillis) {
@@ -155,6 +200,7 @@ public final class TenantMaintenance {
         String group = session.isSinkQueue() ? GroupDeclaration.groupOfDeadLetters(session.clientId()) : null;
         return group == null
                 ? tenant.owns(session.clientId())
+                        || SharedBacklog.tenantOfDeferred(session.clientId()).equals(tenant.tenant())
                 : Namespace.tenantOf(group).equals(tenant.tenant());
     }
 }

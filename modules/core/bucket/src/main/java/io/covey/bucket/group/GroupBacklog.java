@@ -303,7 +303,7 @@ public final class GroupBacklog implements SpillableQueue {
 
     /** Charges an entry that is outside the queue. */
     public void hold(QueuedMessage entry) {
-        entry.retain(memoryAccount);
+        entry.retain(memoryAccount, name.name());
         memoryAccount.countQueued(tenant, 1, entry.queueBytes());
     }
 
@@ -320,7 +320,7 @@ public final class GroupBacklog implements SpillableQueue {
 
     public void drop(QueuedMessage entry) {
         memoryAccount.countQueued(tenant, -1, -entry.queueBytes());
-        entry.release(memoryAccount);
+        entry.release(memoryAccount, name.name());
     }
 
     public void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {

@@ -11,6 +11,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public final class MemoryAccount {
 
     /** Spares a small bucket all encoding, and a large one that of its busy offline sessions. */
     private static final int DECODED_MAX = 128;
+
+    /** What each tenant may store in a bucket of a full node. */
+    private static final int FIRST_BYTES = 16 << 10;
 
     private final DropRecorder drops = new DropRecorder();
     private final DeliveryAccount delivery = new DeliveryAccount();
@@ -161,8 +165,37 @@ public final class MemoryAccount {
     }
 
     /** Like {@link #checkSessionQuota}, for a new session. Abandoned sessions do not keep out transient ones. */
-    public @Nullable QuotaReason checkNewSessionQuota(long added, boolean persistent) {
-        return persistent && limits.isExhausted(MemoryShare.SESSIONS) ? QuotaReason.NODE : checkSessionQuota(added);
+    public @Nullable QuotaReason checkNewSessionQuota(long added, boolean persistent, boolean smallTenant) {
+        return persistent && !limits.admits(MemoryShare.SESSIONS, smallTenant)
+                ? QuotaReason.NODE
+                : checkSessionQuota(added);
+    }
+
+    /**
+     * Returns whether the tenant of a client id or topic has at most half of an equal share, so that it is rejected last.
+     *
+     * @param total what the whole bucket has of this item
+     */
+    public boolean isSmallTenant(String name, TenantLedger.Item item, long total) {
+        if (!Namespace.isScoped(name) || !hasFormat(FormatVersion.FAIR_TENANTS)) {
+            return false;
+        }
+        long holders = tenants.all(item).filter(size -> size > 0).count();
+        return 2 * holders * tenants.get(Namespace.tenantOf(name), item) <= total;
+    }
+
+    /**
+     * Returns whether a retained or delayed message fits the node's memory. A small tenant may use the reserve, and so
+     * may the first few messages of any tenant, because the flood may be in other buckets.
+     */
+    public boolean admitsStored(MemoryShare share, String topic, long added, long total) {
+        if (!limits.isExhausted(share)) {
+            return true;
+        }
+        TenantLedger.Item item =
+                share == MemoryShare.RETAINED ? TenantLedger.Item.RETAINED_BYTES : TenantLedger.Item.DELAYED_BYTES;
+        boolean isFirst = tenants.get(Namespace.tenantOf(topic), item) + added <= FIRST_BYTES;
+        return limits.admits(share, isSmallTenant(topic, item, isFirst ? Long.MAX_VALUE : total - 2 * added));
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.covey.bucket.memory;
 
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.bucket.tenant.TenantUsage;
+import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -15,6 +17,9 @@ public final class TenantLedger {
 
     /** Has no entry for a tenant without data. */
     private final Map<String, long[]> tenants = new HashMap<>();
+
+    /** The messages of tenants in queues without a tenant, by client id or group. Has no empty entries. */
+    private final Map<String, TenantSizes> shared = new HashMap<>();
 
     /** The components of a {@link TenantUsage}. */
     public enum Item {
@@ -40,6 +45,35 @@ public final class TenantLedger {
     /** Like {@link #add}, for the tenant of a client id or topic. */
     public void addFor(String name, Item item, long added) {
         add(Namespace.tenantOf(name), item, added);
+    }
+
+    /** Counts a message in memory that enters (1) or leaves (-1) the queue of a session or group, unless that has a tenant. */
+    public void addShared(String consumer, Message message, long queueBytes, int sign) {
+        if (Namespace.isScoped(message.topic()) && !Namespace.isOfTenant(consumer)) {
+            TenantSizes sizes = shared.computeIfAbsent(consumer, first -> new TenantSizes());
+            sizes.add(Namespace.tenantOf(message.topic()), sign, sign * queueBytes);
+            removeIfEmpty(consumer, sizes);
+        }
+    }
+
+    /** Counts the messages of a run that enter (1) or leave (-1) a queue without a tenant. */
+    public void addShared(String consumer, TenantSizes run, int sign) {
+        if (!run.isEmpty()) {
+            TenantSizes sizes = shared.computeIfAbsent(consumer, first -> new TenantSizes());
+            sizes.addAll(run, sign);
+            removeIfEmpty(consumer, sizes);
+        }
+    }
+
+    private void removeIfEmpty(String consumer, TenantSizes sizes) {
+        if (sizes.isEmpty()) {
+            shared.remove(consumer);
+        }
+    }
+
+    /** Returns what tenants have in queues without a tenant, by client id or group. It must not be modified. */
+    public Map<String, TenantSizes> shared() {
+        return shared;
     }
 
     public boolean isEmpty() {

@@ -96,6 +96,9 @@ public final class FormatVersion {
     /** New sessions are rejected before messages, and no kind of data has a fixed share of a bucket. */
     public static final int MEMORY_ACCOUNT = 13;
 
+    /** Runs count their messages by tenant, small tenants are rejected last, and tenants have deferred queues. */
+    public static final int FAIR_TENANTS = 13;
+
     /** Users can be spread over all partitions, from which nodes read them on demand. */
     public static final int SPREAD_USERS = 13;
 

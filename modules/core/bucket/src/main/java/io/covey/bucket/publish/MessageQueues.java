@@ -45,6 +45,7 @@ public final class MessageQueues {
     private final SessionTable sessions;
     private final DeduplicationTable origins;
     private final GroupTable groups;
+    private final SharedQueueGuard sharedQueues;
 
     public MessageQueues(
             MemoryAccount memoryAccount,
@@ -54,6 +55,7 @@ public final class MessageQueues {
             DeduplicationTable origins,
             GroupTable groups) {
         this.groups = groups;
+        this.sharedQueues = new SharedQueueGuard(memoryAccount, groups);
         this.memoryAccount = memoryAccount;
         this.spillIndex = spillIndex;
         this.index = index;
@@ -90,8 +92,9 @@ public final class MessageQueues {
         if (count == 0) {
             return NOT_MATCHED;
         }
-        QuotaReason quotaReason =
-                quotaReason(message, matched, shared, broadcast == null ? 0 : broadcast.bytes(), nowMillis);
+        QuotaReason quotaReason = sharedQueues.rejects(append, matched, shared)
+                ? QuotaReason.TENANT
+                : quotaReason(message, matched, shared, broadcast == null ? 0 : broadcast.bytes(), nowMillis);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.Appended(List.of(), count, 0, quotaReason);

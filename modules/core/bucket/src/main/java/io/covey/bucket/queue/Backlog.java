@@ -296,8 +296,8 @@ public final class Backlog {
         queue.shrink();
         queue.insert(0, outgoing.fromHead, writer, chunkBytes);
         queue.insert(queue.runs().size(), outgoing.fromTail, writer, chunkBytes);
-        outgoing.fromHead.forEach(entry -> entry.release(memoryAccount));
-        outgoing.fromTail.forEach(entry -> entry.release(memoryAccount));
+        outgoing.fromHead.forEach(entry -> entry.release(memoryAccount, name.name()));
+        outgoing.fromTail.forEach(entry -> entry.release(memoryAccount, name.name()));
     }
 
     /**
@@ -310,7 +310,7 @@ public final class Backlog {
         if (!spilled.retained().admits(entry)) {
             return false;
         }
-        entry.retain(memoryAccount);
+        entry.retain(memoryAccount, spilled.name().name());
         addTo(head, entry);
         return true;
     }

@@ -659,7 +659,7 @@ public final class DeliveryQueue implements SpillableQueue {
         if (share != null) {
             share.countEntryAdded();
         }
-        entry.retain(memoryAccount);
+        entry.retain(memoryAccount, clientId);
         memoryAccount.countQueued(tenant, 1, entry.queueBytes());
         bytes += entry.queueBytes();
     }
@@ -708,7 +708,7 @@ public final class DeliveryQueue implements SpillableQueue {
         }
         bytes -= entry.queueBytes();
         memoryAccount.countQueued(tenant, -1, -entry.queueBytes());
-        entry.release(memoryAccount);
+        entry.release(memoryAccount, clientId);
     }
 
     private boolean isExpired(QueuedMessage entry, long nowMillis) {

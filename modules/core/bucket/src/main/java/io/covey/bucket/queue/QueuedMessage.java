@@ -173,6 +173,18 @@ public final class QueuedMessage {
         held.release(memoryAccount);
     }
 
+    /** Like {@link #retain(MemoryAccount)}, and charges the message's tenant if this session or group has none. */
+    public void retain(MemoryAccount memoryAccount, String consumer) {
+        retain(memoryAccount);
+        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes(), 1);
+    }
+
+    /** Reverts {@link #retain(MemoryAccount, String)}. */
+    public void release(MemoryAccount memoryAccount, String consumer) {
+        release(memoryAccount);
+        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes(), -1);
+    }
+
     public boolean isExpired(long nowMillis) {
         return held.message().isExpired(nowMillis);
     }

@@ -6,6 +6,9 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.SharedBacklog;
+import io.covey.bucket.tenant.TenantSizes;
 
 /** The queue of a session or of a Shared Subscription, as far as moving its messages to and from disk needs it. */
 public interface SpillableQueue {
@@ -69,5 +72,21 @@ public interface SpillableQueue {
         return overMessages > 0
                 ? new QueueRead.Excess(overMessages, bytes() - bytesMax, QueuePart.Reason.QUEUE_MESSAGES, messagesMax)
                 : new QueueRead.Excess(0, bytes() - bytesMax, QueuePart.Reason.QUEUE_BYTES, bytesMax);
+    }
+
+    /** Returns whether only the reserve of a limit is left; see {@link FairShare}. */
+    default boolean isShort(BucketLimits bucket) {
+        return FairShare.isShort(messages(), ownLimits().messagesMax(bucket))
+                || FairShare.isShort(bytes(), ownLimits().bytesMax(bucket));
+    }
+
+    /** Describes this queue, which belongs to no tenant, with the messages that tenants have in it. */
+    default SharedBacklog asShared(String consumer, TenantSizes tenants, BucketLimits bucket) {
+        return new SharedBacklog(
+                consumer,
+                tenants,
+                new SharedBacklog.Level(messages(), ownLimits().messagesMax(bucket)),
+                new SharedBacklog.Level(bytes(), ownLimits().bytesMax(bucket)),
+                effective(bucket).queueOverflow() == QueueOverflow.DROP_OLDEST);
     }
 }

@@ -5,8 +5,10 @@ import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -144,6 +146,22 @@ public final class SpilledQueue {
         }
         spillIndex.append(runs.get(index), entries, writer, chunkBytes);
         messages += entries.size();
+        if (!Namespace.isOfTenant(name.name()) && memoryAccount.hasFormat(FormatVersion.FAIR_TENANTS)) {
+            TenantSizes added = new TenantSizes();
+            entries.forEach(
+                    entry -> added.add(Namespace.tenantOf(entry.held().message().topic()), 1, entry.queueBytes()));
+            runs.get(index).addTenants(added, 1);
+            countTenants(added, 1);
+        }
+    }
+
+    private void countTenants(TenantSizes sizes, int sign) {
+        memoryAccount.tenants().addShared(name.name(), sizes, sign);
+    }
+
+    /** Returns whether this queue belongs to no tenant, and most of it on disk are messages of tenants. */
+    public boolean servesTenants() {
+        return runs.stream().mapToLong(run -> run.tenants().totalBytes()).sum() > queueBytes() / 2;
     }
 
     /** Returns the index of the run that starts with this part, or -1 if the part is stale. */
@@ -162,8 +180,13 @@ public final class SpilledQueue {
         SpilledRun run = runs.get(index);
         long bytes = spillIndex.removeFront(run, part.messages(), part.size(), part.next());
         messages -= part.messages();
+        // The part may have messages from before the run counted any, so the ledger follows the run.
+        countTenants(run.tenants(), -1);
         if (run.messages() == 0) {
             setRuns(runs.stream().filter(other -> other != run).toList());
+        } else {
+            run.addTenants(part.tenants(), -1);
+            countTenants(run.tenants(), 1);
         }
         return bytes;
     }
@@ -175,6 +198,7 @@ public final class SpilledQueue {
 
     /** Releases the runs and this object's memory. The caller takes over the tail. */
     void close() {
+        runs.forEach(run -> countTenants(run.tenants(), -1));
         runs.forEach(run -> spillIndex.removeFront(run, run.messages(), run.size(), run.front()));
         messages = 0;
         setRuns(List.of());
@@ -208,6 +232,7 @@ public final class SpilledQueue {
         } else {
             open();
             setRuns(ListCodec.read(snapshot.in(), spillIndex::readRun));
+            runs.forEach(run -> countTenants(run.tenants(), 1));
         }
         runs.forEach(run -> messages += run.messages());
         frontOrder = snapshot.format() >= FormatVersion.BROADCAST_LOGS

@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -23,6 +24,10 @@ public final class SpilledRun {
     /** A run is rewritten when about this fraction of its expiring messages has expired. */
     private static final int EXPIRED_DIVISOR = 4;
 
+    // The flags in a snapshot.
+    private static final int EXPIRES_IN_ORDER = 1;
+    private static final int WITH_TENANTS = 2;
+
     // The id, the size and the front are inlined, because each session of a fleet may have a run.
     private long writer;
     private long number;
@@ -37,6 +42,7 @@ public final class SpilledRun {
     private long earliestExpiryMillis = Message.NEVER;
     private long latestExpiryMillis;
     private boolean expiresInOrder = true;
+    private TenantSizes tenants = TenantSizes.NONE;
 
     SpilledRun(RunId id) {
         rename(id);
@@ -70,6 +76,18 @@ public final class SpilledRun {
 
     public RunSize size() {
         return new RunSize(queueBytes, expiringBytes, diskBytes);
+    }
+
+    /** Returns the messages by tenant, if the run's queue belongs to none. The result must not be modified. */
+    public TenantSizes tenants() {
+        return tenants;
+    }
+
+    void addTenants(TenantSizes added, int sign) {
+        if (!added.isEmpty()) {
+            tenants = tenants.isEmpty() ? new TenantSizes() : tenants;
+            tenants.addAll(added, sign);
+        }
     }
 
     private void setSize(RunSize size) {
@@ -136,7 +154,11 @@ public final class SpilledRun {
         range().write(out);
         size().write(out);
         front().write(out);
-        out.varLong(earliestExpiryMillis).varLong(latestExpiryMillis).bool(expiresInOrder);
+        out.varLong(earliestExpiryMillis).varLong(latestExpiryMillis);
+        out.u8((expiresInOrder ? EXPIRES_IN_ORDER : 0) | (tenants.isEmpty() ? 0 : WITH_TENANTS));
+        if (!tenants.isEmpty()) {
+            tenants.write(out);
+        }
     }
 
     static SpilledRun read(ByteReader in) {
@@ -148,7 +170,9 @@ public final class SpilledRun {
         run.setFront(RunFront.read(in));
         run.earliestExpiryMillis = in.varLong();
         run.latestExpiryMillis = in.varLong();
-        run.expiresInOrder = in.bool();
+        int flags = in.u8();
+        run.expiresInOrder = (flags & EXPIRES_IN_ORDER) != 0;
+        run.tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         return run;
     }
 }

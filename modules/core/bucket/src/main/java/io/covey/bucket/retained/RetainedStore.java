@@ -18,6 +18,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.RetainedKind;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.session.RouteCounts;
+import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -127,11 +128,14 @@ public final class RetainedStore {
             return needsMemory ? memoryAccount.checkPreparedSessionQuota(0) : null;
         }
         BucketLimits limits = memoryAccount.limits();
-        if (newTopic && index.size() >= limits.retainedMessagesMax()) {
+        boolean small = (index.size() >= limits.retainedMessagesMax() || bytes + added > limits.retainedBytesMax())
+                && memoryAccount.isSmallTenant(topic, TenantLedger.Item.RETAINED_BYTES, bytes - admin.bytes());
+        if (newTopic && FairShare.charged(index.size(), small) >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
-        boolean overShare = !limits.admits(MemoryShare.RETAINED, !newTopic && added <= UPDATE_GROWTH_BYTES_MAX);
-        return overShare || bytes + added > limits.retainedBytesMax()
+        boolean overShare = !limits.admits(MemoryShare.RETAINED, !newTopic && added <= UPDATE_GROWTH_BYTES_MAX)
+                && !memoryAccount.admitsStored(MemoryShare.RETAINED, topic, added, bytes - admin.bytes());
+        return overShare || FairShare.charged(bytes + added, small) > limits.retainedBytesMax()
                 ? QuotaReason.RETAINED_BYTES
                 : memoryAccount.checkMessageQuota(added);
     }

@@ -8,6 +8,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
@@ -84,6 +85,9 @@ public final class AudienceMembership {
         int audienceMin = memoryAccount.limits().audienceMin();
         List<Subscription> popular = session.subscriptions();
         popular.removeIf(each -> !index.isPopular(each.filter(), audienceMin));
+        if (session.queue().tenant().isEmpty()) { // a log does not count its messages by tenant
+            popular.removeIf(each -> Namespace.isScoped(each.filter()));
+        }
         popular.subList(Math.min(FILTERS_MAX, popular.size()), popular.size()).clear();
         List<Audience.Key> keys = new ArrayList<>();
         while (!popular.isEmpty()) {

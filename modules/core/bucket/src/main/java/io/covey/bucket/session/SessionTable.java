@@ -8,9 +8,11 @@ import io.covey.bucket.event.EventLog;
 import io.covey.bucket.event.EventRecorder;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
+import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QuotaReason;
@@ -19,6 +21,7 @@ import io.covey.bucket.model.Will;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillIndex;
+import io.covey.bucket.tenant.FairShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
 import io.covey.routing.ShardAddress;
@@ -230,10 +233,16 @@ public final class SessionTable {
 
     /** Returns a rejection if a new session would exceed a quota, otherwise null. */
     private @Nullable Result checkQuota(Command.OpenSession open) {
-        QuotaReason quotaReason = sessions.size() >= memoryAccount.limits().sessionsMax()
+        BucketLimits limits = memoryAccount.limits();
+        boolean small = (sessions.size() >= limits.sessionsMax() || limits.isExhausted(MemoryShare.SESSIONS))
+                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.SESSIONS, sessions.size())
+                && memoryAccount.isSmallTenant(open.clientId(), TenantLedger.Item.CONNECTIONS, sessions.size());
+        QuotaReason quotaReason = FairShare.charged(sessions.size(), small) >= limits.sessionsMax()
                 ? QuotaReason.SESSIONS
                 : memoryAccount.checkNewSessionQuota(
-                        SessionState.baseBytes(open.clientId(), open.will(), open.user()), open.expirySeconds() > 0);
+                        SessionState.baseBytes(open.clientId(), open.will(), open.user()),
+                        open.expirySeconds() > 0,
+                        small);
         if (quotaReason == null) {
             return null;
         }

@@ -175,7 +175,8 @@ final class BroadcastPlanner {
                 runs.stream().mapToLong(SpilledRun::messages).sum(),
                 runs.stream().mapToLong(run -> run.size().queueBytes()).sum(),
                 runs.stream().mapToLong(run -> run.size().diskBytes()).sum(),
-                true);
+                true,
+                false);
     }
 
     /** Returns the reads that evict at least this much of a filter's oldest broadcasts on disk, or all of them. */

@@ -104,6 +104,7 @@ public final class SpillPlanner {
      *
      * @param offlineSinceMillis when the session disconnected; {@link #GROUP_OFFLINE} or {@link #CONNECTED}
      * @param queueBytes their size as it counts towards a queue's limit, with shared messages in full
+     * @param servesTenants see {@link SpilledQueue#servesTenants}
      */
     public record Summary(
             QueueName queue,
@@ -111,7 +112,8 @@ public final class SpillPlanner {
             long messages,
             long queueBytes,
             long diskBytes,
-            boolean evictable) {
+            boolean evictable,
+            boolean servesTenants) {
 
         /** Describes a queue that is evictable unless its kind of session forbids that. */
         public Summary(QueueName queue, long offlineSinceMillis, long messages, long queueBytes, long diskBytes) {
@@ -121,7 +123,8 @@ public final class SpillPlanner {
                     messages,
                     queueBytes,
                     diskBytes,
-                    SessionKind.of(queue.name()).isEvictable());
+                    SessionKind.of(queue.name()).isEvictable(),
+                    false);
         }
 
         public static final long CONNECTED = Long.MAX_VALUE;
@@ -201,7 +204,13 @@ public final class SpillPlanner {
         SpilledQueue queue = Objects.requireNonNull(
                 Objects.requireNonNull(session.durable()).queue().backlog().spilled());
         return new Summary(
-                queue.name(), session.disconnectedAtMillis(), queue.messages(), queue.queueBytes(), queue.diskBytes());
+                queue.name(),
+                session.disconnectedAtMillis(),
+                queue.messages(),
+                queue.queueBytes(),
+                queue.diskBytes(),
+                session.kind().isEvictable(),
+                queue.servesTenants());
     }
 
     private Summary summary(SpilledQueue queue) {
@@ -210,7 +219,13 @@ public final class SpillPlanner {
                 ? group(name).isEvictable()
                 : SessionKind.of(name.name()).isEvictable();
         return new Summary(
-                name, offlineSince(queue), queue.messages(), queue.queueBytes(), queue.diskBytes(), evictable);
+                name,
+                offlineSince(queue),
+                queue.messages(),
+                queue.queueBytes(),
+                queue.diskBytes(),
+                evictable,
+                queue.servesTenants());
     }
 
     /** Returns whether {@link #plan} may have work. The call is cheap. */
@@ -428,7 +443,15 @@ public final class SpillPlanner {
             SpilledQueue spilled, SpilledRun run, QueueRead.Excess excess, long keepBytes, boolean rewrite) {
         QueueLimits limits = queueOf(spilled).ownLimits();
         return new QueueRead(
-                spilled.name(), run.range(), run.size(), excess, keepBytes, rewrite, limits, timeMillis.getAsLong());
+                spilled.name(),
+                run.range(),
+                run.size(),
+                excess,
+                keepBytes,
+                rewrite,
+                limits,
+                timeMillis.getAsLong(),
+                run.tenants().copy());
     }
 
     private long offlineSince(SpilledQueue queue) {

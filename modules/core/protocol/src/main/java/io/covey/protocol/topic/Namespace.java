@@ -91,6 +91,11 @@ public final class Namespace {
         return name.startsWith(SYSTEM_ROOT);
     }
 
+    /** Returns whether a session or group belongs to a tenant, without allocating. */
+    public static boolean isOfTenant(String name) {
+        return isScoped(name) || name.startsWith(GROUP);
+    }
+
     /** Returns the tenant of a client id, a topic or a tenant's own group, or the empty string. */
     public static String tenantOf(String name) {
         String plain = name.startsWith(GROUP) ? TopicFilters.plainFilter(name) : name;
