@@ -134,7 +134,8 @@ services:
     ports:
       - "${COVEY_PUBLISH:-127.0.0.1}:${COVEY_PROMETHEUS_PORT:-9090}:9090"
     volumes:
-      - ./deploy/prometheus:/etc/prometheus:ro
+      - ./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./helm/covey/files/rules:/etc/prometheus/rules:ro
     restart: unless-stopped
 
   # Anonymous users can view the dashboard. Only admin can edit it (initial password: admin).
@@ -152,7 +153,7 @@ services:
       - "${COVEY_PUBLISH:-127.0.0.1}:${COVEY_GRAFANA_PORT:-3000}:3000"
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
-      - ./deploy/grafana/dashboards:/var/lib/grafana/dashboards:ro
+      - ./helm/covey/files/dashboards:/var/lib/grafana/dashboards:ro
     depends_on: [prometheus]
     restart: unless-stopped
 

@@ -20,7 +20,6 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 class MonitoringTest {
     private static final Path RULES = Chart.repository("deploy/prometheus/rules");
 
-    /** In the repository, the rules and the dashboard are symbolic links that lead out of the chart. */
     @Test
     void releasedArchiveHasRulesAndDashboardAlsoWhenUnpacked(@TempDir Path directory) throws Exception {
         String values = ValueSets.of("monitoring");
