@@ -142,14 +142,18 @@ public final class RandomGroupCommands {
                 new SharedPolicy(any(List.of(SharedStrategy.values())), 5_000),
                 new QueueLimits(random.nextInt(4) == 0 ? 10 : 0, 0, random.nextInt(3)),
                 random.nextBoolean() ? null : any(List.of(QueueOverflow.values())),
-                kind == 3 ? null : new GroupDeclaration.Retries(1_000, random.nextInt(3), 2_000));
+                kind == 3
+                        ? null
+                        : new GroupDeclaration.Retries(1_000, random.nextInt(3), 2_000, kind % 2 * 500, 2_000));
         return new DeclarationCommand.Declare(filter, declaration, 20);
     }
 
     private List<LoanReport.Failure> failures(long next) {
         return LongStream.of(declares ? sequences(next) : new long[0])
-                .mapToObj(each -> new LoanReport.Failure(
-                        each, any(List.of(GroupDeadLetter.Cause.values())), random.nextBoolean()))
+                .mapToObj(each -> each % 3 == 0
+                        ? new LoanReport.Failure(each, GroupDeadLetter.Cause.DISCONNECT, false, random.nextInt(16))
+                        : new LoanReport.Failure(
+                                each, any(List.of(GroupDeadLetter.Cause.values())), random.nextBoolean()))
                 .toList();
     }
 

@@ -27,6 +27,8 @@ public abstract class DeadLetterReplay {
 
     /** The replayed letters for which a rule has no output. */
     protected long filtered;
+    /** The moved letters that were dropped, because their messages had expired. */
+    protected long expired;
 
     protected DeadLetterReplay(EventLoop loop, long max) {
         this.loop = loop;
@@ -91,12 +93,12 @@ public abstract class DeadLetterReplay {
     /** Ends the replay with an error, unless it has ended. */
     public final void fail(String reason) {
         if (!result.isDone()) {
-            complete(reason + "; replayed " + replayed + " dead letters");
+            complete(reason + "; replayed " + (replayed - expired) + " dead letters");
             close(() -> {});
         }
     }
 
     private void complete(@Nullable String error) {
-        result.complete(new ReplayResult(replayed, failed, filtered, wanted - replayed, error));
+        result.complete(new ReplayResult(replayed - expired, failed, filtered, expired, wanted - replayed, error));
     }
 }

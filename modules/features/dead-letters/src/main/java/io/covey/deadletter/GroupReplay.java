@@ -96,6 +96,7 @@ final class GroupReplay extends SinkQueueReplay {
             return;
         }
         int count = appended.matched();
+        expired += appended.dropped();
         if (count > 0) {
             reader().acknowledge(firstSequence, firstSequence + count - 1);
             firstSequence += count;

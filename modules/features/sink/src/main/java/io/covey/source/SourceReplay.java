@@ -68,13 +68,14 @@ final class SourceReplay extends SinkQueueReplay implements StepRunner.Listener 
                 environment.wallMillis().getAsLong(),
                 environment.random());
         List<Step> steps = new ArrayList<>();
-        source.settings().converter.convert(stored.record(), letter.sequence(), context, steps);
+        SkipReason skipped = source.settings().converter.convert(stored.record(), letter.sequence(), context, steps);
         if (stored.row() != Step.WHOLE_RECORD) { // the other rows have been published, or have their own letters
             steps.removeIf(step -> step.input() != null && Math.max(0, step.row()) != stored.row());
             steps.replaceAll(
                     step -> new Step(step.number(), step.record(), stored.row(), step.input(), step.failure()));
         }
-        filtered += steps.isEmpty() ? 1 : 0;
+        expired += skipped == SkipReason.EXPIRED ? 1 : 0;
+        filtered += steps.isEmpty() && skipped != SkipReason.EXPIRED ? 1 : 0;
         failedAgain = false;
         // The time of the letter keeps the ids growing if the queue is rolled back and reuses its sequence numbers.
         Objects.requireNonNull(runner).run(steps, letter.message().publishedAtMillis());

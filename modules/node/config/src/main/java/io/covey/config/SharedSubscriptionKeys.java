@@ -106,6 +106,16 @@ public final class SharedSubscriptionKeys {
                 .reloadable()
                 .integer(0, 0, 10_000);
 
+        public static final Key<Duration> RETRY_DELAY = KEYS.define("groups.*.retry-delay")
+                .describe("how long a failed message waits; doubles with each further failure")
+                .reloadable()
+                .duration(Unit.SECONDS, 0, 0, 86_400);
+
+        public static final Key<Duration> MAX_RETRY_DELAY = KEYS.define("groups.*.max-retry-delay")
+                .describe("the limit up to which retry-delay doubles")
+                .reloadable()
+                .duration(Unit.SECONDS, 900, 1, 86_400);
+
         public static final Key<Long> DEAD_LETTER_BYTES = KEYS.define("groups.*.dead-letter-bytes")
                 .describe("size of the dead letters above which failed messages stay in the group")
                 .reloadable()

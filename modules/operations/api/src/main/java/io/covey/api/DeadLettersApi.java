@@ -109,5 +109,6 @@ public final class DeadLettersApi {
                     long replayed,
             @Doc("the replayed dead letters that failed again in the sink's rule, and remain dead letters") long failed,
             @Doc("the replayed dead letters for which the sink's rule has no output") long filtered,
+            @Doc("the dead letters that were dropped instead, because their messages had expired") long expired,
             @Doc("the requested dead letters that this request has not replayed") long remaining) {}
 }

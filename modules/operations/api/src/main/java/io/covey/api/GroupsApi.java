@@ -81,7 +81,11 @@ public final class GroupsApi {
             @JsonUnwrapped GroupRetries retries) {}
 
     /** When a group gives up a delivery, and when a message. */
-    public record GroupRetries(@Doc("0: no limit") long ackTimeoutSeconds, @Doc("0: no limit") int maxDeliveries) {}
+    public record GroupRetries(
+            @Doc("0: no limit") long ackTimeoutSeconds,
+            @Doc("0: no limit") int maxDeliveries,
+            long retryDelaySeconds,
+            long maxRetryDelaySeconds) {}
 
     /** The request of {@link #DECLARE}. */
     public record DeclareRequest(

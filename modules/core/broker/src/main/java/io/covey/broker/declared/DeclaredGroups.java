@@ -7,6 +7,7 @@ import io.covey.broker.query.QueryPage;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeclaredGroupsQuery;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -30,6 +32,9 @@ public final class DeclaredGroups {
 
     /** The most groups that a node's configuration may declare, and that a listing shows. */
     public static final int GROUPS_MAX = 1_000;
+
+    public static final String DELAY_UNSUPPORTED =
+            "retry-delay has no effect until the cluster has format version 13; finish the upgrade";
 
     private static final int POLL_MICROS = 2_000_000;
     private static final int RETRY_MICROS = 50_000;
@@ -46,6 +51,10 @@ public final class DeclaredGroups {
     private final Set<String> inFlight = new HashSet<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private Map<String, GroupDeclaration> configured = Map.of();
+    /** The groups that are stored without their retry delay, until the format version has it. */
+    private final Set<String> incomplete = new TreeSet<>();
+
+    private volatile Consumer<String> warnings = warning -> {};
     private boolean retrying;
     private boolean polling;
 
@@ -83,6 +92,16 @@ public final class DeclaredGroups {
     /** Returns whether the cluster's format version has declared groups. */
     public boolean isSupported() {
         return status.hasFormat(FormatVersion.DECLARED_GROUPS);
+    }
+
+    /** Returns as much of a declaration as the cluster's format version can store. */
+    public GroupDeclaration storable(GroupDeclaration declaration) {
+        return status.hasFormat(FormatVersion.ATTRIBUTED_FAILURES) ? declaration : declaration.withoutRetryDelay();
+    }
+
+    /** Sets the receiver of warnings about the declarations that this node stores. */
+    public void warnWith(Consumer<String> receiver) {
+        warnings = receiver;
     }
 
     /** Sets the declarations by {@code $share/name/filter}, and stores those that are new or changed. */
@@ -194,13 +213,35 @@ public final class DeclaredGroups {
         if (declaration == null || !inFlight.add(filter)) {
             return;
         }
+        GroupDeclaration sent = storable(declaration);
+        if (!sent.equals(declaration) && incomplete.add(filter)) {
+            warnings.accept(DELAY_UNSUPPORTED);
+        }
+        laneOf(filter)
+                .submit(
+                        new MaintenanceCommand.Rank(new DeclaredGroupsQuery(), GROUPS_MAX),
+                        false,
+                        before -> warnOfReordering(filter, sent, (Result.Ranked) before));
         Result[] result = new Result[1];
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, declaration, spreadAfter),
+                        new DeclarationCommand.Declare(filter, sent, spreadAfter),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));
+    }
+
+    private void warnOfReordering(String filter, GroupDeclaration next, Result.Ranked before) {
+        for (Object each : before.first()) {
+            if (each instanceof DeclaredGroupsQuery.Item item
+                    && item.filter().equals(filter)
+                    && item.declaration() != null) {
+                Optional.ofNullable(next.orderWarning(
+                                item.declaration(),
+                                item.size().messages() + item.size().lent()))
+                        .ifPresent(warnings);
+            }
+        }
     }
 
     private void stored(String filter, GroupDeclaration sent, @Nullable Result result) {
@@ -248,6 +289,11 @@ public final class DeclaredGroups {
 
     private void measured(QueryPage<DeclaredGroup> page) {
         latest = page.first();
+        if (!incomplete.isEmpty() && status.hasFormat(FormatVersion.ATTRIBUTED_FAILURES) && inFlight.isEmpty()) {
+            incomplete.stream().filter(configured::containsKey).forEach(pending::add);
+            incomplete.clear();
+            storePending();
+        }
         Set<String> absent = new TreeSet<>(configured.keySet());
         page.first().forEach(item -> absent.remove(item.filter()));
         absent.removeIf(filter -> page.missing().contains(lanes.partitionOfShared(filter)));

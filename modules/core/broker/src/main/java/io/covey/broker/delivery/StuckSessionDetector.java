@@ -45,8 +45,9 @@ final class StuckSessionDetector {
             return;
         }
         wait = reason;
-        boolean isOwn =
-                reason.cause() == DeliveryWait.Cause.OWN_BYTES || reason.cause() == DeliveryWait.Cause.LAST_DELIVERY;
+        boolean isOwn = reason.cause() == DeliveryWait.Cause.OWN_BYTES
+                || reason.cause() == DeliveryWait.Cause.ISOLATION
+                || reason.cause() == DeliveryWait.Cause.RETRY_DELAY;
         if (isOverdue(!isOwn, nowMillis) && !stuck) {
             foundAtMillis = nowMillis;
             times++;

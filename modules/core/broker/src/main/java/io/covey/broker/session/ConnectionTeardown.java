@@ -29,7 +29,8 @@ public final class ConnectionTeardown {
     private final ClientReceiver receiver;
     private final PublishPipeline pipeline;
     private @Nullable DisconnectInfo closing;
-    private ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
+    /** Only a superseded connection reports no close, and so no reason. */
+    private ReasonCode reason = ReasonCode.SESSION_TAKEN_OVER;
     /** Whether the CloseSession command is in flight. */
     private boolean reporting;
 
@@ -72,7 +73,7 @@ public final class ConnectionTeardown {
     /** Returns lent messages before the groups learn that the connection has closed. */
     private void leaveGroups() {
         connection.protocol().takeUncompletedShared().forEach(SharedDeliveryCallback::returned);
-        receiver.memberships.end();
+        receiver.memberships.end(reason);
     }
 
     /** Reports the closed connection to its bucket. */

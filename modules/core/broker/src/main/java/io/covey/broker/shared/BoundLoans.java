@@ -101,7 +101,7 @@ final class BoundLoans {
             if (message.isTransferred()) {
                 transfer(message, number++, outcome);
             } else {
-                message.bound = true;
+                message.state = LentMessage.State.BOUND;
             }
         }
     }
@@ -154,7 +154,7 @@ final class BoundLoans {
     }
 
     private void transferred(LentMessage lent, Result.TransferResult result) {
-        lent.bound = true;
+        lent.state = LentMessage.State.BOUND;
         lent.sessionTo = result.nextSequence();
         lent.sessionFrom =
                 result.recipients().isEmpty() ? 0 : result.recipients().get(0).sequence();
@@ -168,7 +168,7 @@ final class BoundLoans {
     void follow(LentDeliveries client) {
         for (LentMessage next = unsent.peek(); next != null && isSent(next, client); next = unsent.peek()) {
             inSession.add(unsent.remove());
-            consumer.sent(next);
+            consumer.loans.sent(next);
         }
         for (LentMessage next = inSession.peek();
                 next != null && client.hasCompleted(next.sessionFrom, next.sessionTo);
@@ -185,7 +185,7 @@ final class BoundLoans {
     }
 
     private boolean isSent(LentMessage message, LentDeliveries client) {
-        return message.bound
+        return message.state == LentMessage.State.BOUND
                 && message.isTransferred()
                 && connection.queue().nextSequence() >= message.sessionTo
                 && client.hasSentBelow(message.sessionTo);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,12 @@ final class GroupConsumer {
     private final GroupConsumers shard;
     private final ArrayDeque<LentMessage> prefetched = new ArrayDeque<>(1);
     private final BoundLoans bound;
-    private final StallDetector stalls;
+
     private final ThrottledFeeds throttled = new ThrottledFeeds();
-    /** Null unless the group limits its retries, or has done so during this subscription. */
-    private @Nullable RetryTracker tracker;
+    final ConnectionLoans loans;
+    final StallDetector stalls;
+    /** The settings of the latest grant; null unless the group limits its retries. */
+    GroupDeclaration.@Nullable Retries retries;
 
     private Subscription subscription;
     private int[] subscriptionIds;
@@ -62,7 +65,9 @@ final class GroupConsumer {
     /** The messages that are sent or begun, and not completed. */
     private int inFlight;
 
-    /** How many messages in flight are {@link LentMessage#downgraded}. */
+    /** How many of those the client has skipped. */
+    private int skipped;
+    /** How many of those were published at QoS 2 and sent at QoS 1. */
     private int downgraded;
 
     /** The session's sequences below this one may be older messages of the group. */
@@ -82,7 +87,7 @@ final class GroupConsumer {
     private boolean active;
 
     private boolean ticking;
-    private int ticks;
+    private boolean hasTicked;
     private int failedAttaches;
 
     GroupConsumer(SharedMemberships owner, GroupMember connection, GroupConsumers shard, Subscription subscription) {
@@ -90,7 +95,8 @@ final class GroupConsumer {
         this.connection = connection;
         this.shard = shard;
         this.bound = new BoundLoans(this, connection, shard);
-        this.stalls = new StallDetector(shard.policies.stallMillis());
+        this.loans = owner.loans();
+        this.stalls = new StallDetector(loans.stallTicks);
         this.subscription = subscription;
         this.subscriptionIds = LocalSubscriptions.idsOf(subscription);
     }
@@ -155,7 +161,7 @@ final class GroupConsumer {
                 feeds[part] = feed;
                 // Before the first tick, the messages that the session returns may follow this command in the lane.
                 LentDeliveries client = connection.lent();
-                feed.attach(connection, ticks > 0 && client != null && client.isIdle());
+                feed.attach(connection, hasTicked && client != null && client.isIdle());
             }
         }
     }
@@ -203,9 +209,7 @@ final class GroupConsumer {
         if (!isClosed()) {
             flags |= LoanReport.CLOSED;
             prefetched.clear();
-            if (tracker != null) {
-                tracker.failAll(ticks);
-            }
+
             forEachFeed(LoanFeed::recallAll);
         }
     }
@@ -238,56 +242,57 @@ final class GroupConsumer {
     }
 
     void arrived(LoanFeed feed, long sequence, Message message, int tag) {
-        boolean idle = inFlight == (has(LoanReport.OVERDUE) ? 0 : stalls.skipped()) || stalls.awaitsTrialMessage();
+        boolean idle = inFlight == (has(LoanReport.OVERDUE) ? 0 : skipped) || stalls.awaitsTrialMessage();
         if (idle && prefetched.isEmpty()) {
-            stalls.restart(ticks);
+            stalls.restart(loans.ticks);
         }
         throttled.delivered(feed);
-        prefetched.add(new LentMessage(feed, sequence, message, tag, ticks));
+        prefetched.add(new LentMessage(feed, sequence, message, tag, loans.ticks));
         wake();
     }
 
-    /** Records that a message is being sent to the client. */
-    void sent(LentMessage message) {
-        stalls.sent(message, ticks);
-    }
-
-    /** Applies the retry settings of the latest grant. */
-    void limitRetries(GroupDeclaration.@Nullable Retries retries) {
-        if (tracker != null) {
-            tracker.retries = retries == null ? RetryTracker.OFF : retries;
-        } else if (retries != null) {
-            tracker = new RetryTracker(retries);
-        }
-    }
-
     private void send(LentMessage message, Delivery delivery, LentDeliveries client) {
-        sent(message);
-        Delivery sent = tracker == null ? delivery : tracker.sending(message, delivery, client, ticks);
+        loans.sent(message);
+        Delivery sent = delivery;
+        if (retries != null && delivery.qos() != QoS.AT_MOST_ONCE) {
+            Delivery counted = message.withCount(delivery);
+            sent = client.fits(counted) ? counted : delivery; // [MQTT-3.1.2-24]
+        }
         client.send(message, sent, shard.clock.nowMillis());
     }
 
     /** @param rejected whether the client has responded with an error */
     void completed(LentMessage message, boolean rejected) {
-        if (tracker != null) {
-            tracker.responded(message, ticks);
+        stalls.completedOrder = Math.max(stalls.completedOrder, message.orderInGroup);
+        if (message.state != LentMessage.State.TIMED_OUT) {
+            if (stalls.isInTrial()) {
+                forEachFeed(feed -> feed.report(true)); // with the usual window
+            }
+            release(message);
+            handled++;
+            stalls.completed(loans.ticks);
+            if (rejected && retries != null && retries.hasDeadLetters()) {
+                message.feed.fail(
+                        message, new LoanReport.Failure(message.sequence, GroupDeadLetter.Cause.REJECTED, false));
+                message.feed.report(true);
+            } else {
+                message.feed.complete(message);
+            }
         }
-        if (message.abandoned) {
-            return;
-        }
-        if (stalls.isInTrial()) {
-            forEachFeed(feed -> feed.report(true)); // with the usual window
-        }
+        loans.responded(message);
+    }
+
+    /** Stops counting a sent message. */
+    void release(LentMessage message) {
         inFlight--;
-        downgraded -= message.downgraded ? 1 : 0;
-        handled++;
-        stalls.completed(message, ticks);
-        if (rejected && tracker != null && tracker.retries.hasDeadLetters()) {
-            message.feed.fail(message, GroupDeadLetter.Cause.REJECTED, false);
-            message.feed.report(true);
-        } else {
-            message.feed.complete(message);
-        }
+        skipped -= message.state == LentMessage.State.SKIPPED ? 1 : 0;
+        downgraded -= message.isDowngraded() ? 1 : 0;
+    }
+
+    void skipped(LentMessage message) {
+        skipped++;
+        message.feed.skipped(message);
+        connection.skipped(subscription.filter(), message.message.topic());
     }
 
     void begun(List<LentMessage> messages, Result.Settled.Outcome outcome) {
@@ -311,7 +316,9 @@ final class GroupConsumer {
 
     /** Returns a queue's unsent messages for an idle member, unless the client has caught up. */
     void yieldPrefetched(LoanFeed feed) {
-        List<LentMessage> unsent = has(LoanReport.BUSY) ? take(prefetched, feed) : List.of();
+        // A message that waits for its isolation would only start to wait again.
+        List<LentMessage> unsent =
+                take(prefetched, each -> has(LoanReport.BUSY) && each.feed == feed && !loans.isAwaited(each));
         if (!unsent.isEmpty()) {
             feed.recall(unsent);
         }
@@ -322,8 +329,13 @@ final class GroupConsumer {
     }
 
     private static List<LentMessage> take(ArrayDeque<LentMessage> from, LoanFeed feed) {
+        return take(from, each -> each.feed == feed);
+    }
+
+    private static List<LentMessage> take(ArrayDeque<LentMessage> from, Predicate<LentMessage> wanted) {
         List<LentMessage> taken = new ArrayList<>();
-        from.removeIf(message -> message.feed == feed && taken.add(message));
+        from.removeIf(each -> wanted.test(each) && taken.add(each));
+        taken.forEach(each -> each.state = LentMessage.State.ENDED);
         return taken;
     }
 
@@ -367,10 +379,12 @@ final class GroupConsumer {
         if (has(LoanReport.BUSY | LoanReport.OVERDUE) && prefetched.isEmpty() && hasCapacity(client)) {
             set(LoanReport.BUSY, false);
         }
-        if (has(LoanReport.OVERDUE) && (stalls.hasProgressedAt(ticks) || inFlight == 0) && !has(LoanReport.BUSY)) {
+        if (has(LoanReport.OVERDUE)
+                && (stalls.hasProgressedAt(loans.ticks) || inFlight == 0)
+                && !has(LoanReport.BUSY)) {
             set(LoanReport.OVERDUE, false);
         }
-        if (inFlight == stalls.skipped() && prefetched.isEmpty() && throttled.requestOne()) {
+        if (inFlight == skipped && prefetched.isEmpty() && throttled.requestOne()) {
             wake();
         }
         closeIfComplete();
@@ -395,9 +409,10 @@ final class GroupConsumer {
         return !paused
                 && !awaitsSession
                 && !awaitsDowngraded()
+                && !loans.blocks(this)
                 && (stalls.isInTrial()
                         ? stalls.awaitsTrialMessage()
-                        : inFlight - stalls.skipped() < shard.policies.inFlightMax())
+                        : inFlight - skipped < shard.policies.inFlightMax())
                 && client.quota() > bound.unsent.size()
                 && client.hasSentBelow(inheritedBelow);
     }
@@ -424,15 +439,14 @@ final class GroupConsumer {
     private boolean sendBound(LentDeliveries client) {
         LentMessage next = bound.unsent.peek();
         Delivery delivery = next == null ? null : next.delivery;
-        if (next == null || delivery == null || !next.bound || client.quota() <= 0) {
+        if (next == null || delivery == null || next.state != LentMessage.State.BOUND || client.quota() <= 0) {
             return false;
         }
         if (accepts(delivery, client)) {
             send(bound.unsent.remove(), delivery, client);
             bound.follow(client);
         } else {
-            List<LentMessage> unsent = new ArrayList<>();
-            bound.unsent.removeIf(each -> each.feed == next.feed && !each.isTransferred() && unsent.add(each));
+            List<LentMessage> unsent = take(bound.unsent, each -> each.feed == next.feed && !each.isTransferred());
             inFlight -= unsent.size();
             unsent.addAll(take(prefetched, next.feed));
             reject(unsent, client);
@@ -442,7 +456,7 @@ final class GroupConsumer {
 
     private boolean sendNext(LentDeliveries client) {
         LentMessage next = bound.nextSendable(prefetched, subscription.qos());
-        if (next == null || awaitsLastDelivery(next)) {
+        if (next == null || loans.delays(next)) {
             return false;
         }
         Delivery delivery = delivery(next.message);
@@ -457,16 +471,12 @@ final class GroupConsumer {
             if (delivery.qos() != QoS.AT_LEAST_ONCE) {
                 bound.begin(next, delivery);
             } else {
-                next.downgraded = next.message.qos() == QoS.EXACTLY_ONCE;
-                downgraded += next.downgraded ? 1 : 0;
+                next.delivery = delivery;
+                downgraded += next.isDowngraded() ? 1 : 0;
                 send(next, delivery, client);
             }
         }
         return true;
-    }
-
-    private boolean awaitsLastDelivery(LentMessage next) {
-        return tracker != null && !stalls.isInTrial() && tracker.delays(next);
     }
 
     private static boolean accepts(Delivery delivery, LentDeliveries client) {
@@ -493,7 +503,7 @@ final class GroupConsumer {
     void wake() {
         if (!ticking && !isClosed()) {
             ticking = true;
-            shard.awaitTick(this);
+            owner.awaitTick(this);
         }
     }
 
@@ -503,7 +513,7 @@ final class GroupConsumer {
         if (client == null || isClosed()) {
             return;
         }
-        ticks++;
+        hasTicked = true;
         handledBefore = handled;
         handled = 0;
         paused = false;
@@ -516,18 +526,14 @@ final class GroupConsumer {
         attach();
         throttled.withdrawRequest();
         bound.followAll(client);
-        if (tracker != null && !enforceAckTimeout(tracker)) {
-            return;
-        }
+
         pumpAll();
         detectDelay(client);
         boolean pending = inFlight > 0
                 || !throttled.isEmpty()
                 || !prefetched.isEmpty()
                 || handledBefore > 0
-                || (tracker != null && tracker.hasAbandoned())
-                || has(LoanReport.BUSY)
-                || client.isWithholding();
+                || has(LoanReport.BUSY);
         for (LoanFeed feed : feeds) {
             if (feed != null) {
                 if (feed.hasRegainedAccess(client, true)) {
@@ -541,49 +547,25 @@ final class GroupConsumer {
         }
     }
 
-    /** Returns the messages that have timed out to their queues. Returns false if it has closed the connection instead. */
-    private boolean enforceAckTimeout(RetryTracker retries) {
-        int window = Math.min(connection.receiveMaximum(), shard.policies.inFlightMax());
-        for (LentMessage late = retries.timedOut(ticks); late != null; late = retries.timedOut(ticks)) {
-            if (!retries.mayAbandon(late, window)) {
-                connection.closeForAckTimeout(subscription.filter(), late.message.topic());
-                return false;
-            }
-            inFlight--;
-            downgraded -= late.downgraded ? 1 : 0;
-            stalls.remove(late);
-            retries.abandon(late);
-        }
-        if (!prefetched.isEmpty() && awaitsLastDelivery(prefetched.element())) {
-            connection.queue().waitsFor(DeliveryWait.of(DeliveryWait.Cause.LAST_DELIVERY));
-        }
-        return true;
-    }
-
     private void detectDelay(LentDeliveries client) {
         LentMessage oldest = prefetched.peek();
-        if (oldest != null && ticks - oldest.arrivedAtTick >= BUSY_TICKS) {
+        if (oldest != null && loans.ticks - oldest.sinceTick >= BUSY_TICKS) {
             set(LoanReport.BUSY, true);
         }
         boolean reportsOverdue = shard.hasFormat(FormatVersion.OVERDUE_LOANS);
-        if (reportsOverdue) {
-            stalls.findSkipped(ticks, each -> connection.skipped(subscription.filter(), each.message.topic()));
+        if (oldest != null && (loans.blocks(this) || loans.isAwaited(oldest))) {
+            connection.queue().waitsFor(DeliveryWait.of(DeliveryWait.Cause.ISOLATION));
         }
-        if (stalls.checkStalled(ticks, inFlight, oldest != null) && !has(LoanReport.OVERDUE)) {
+        if (stalls.checkStalled(loans.ticks, inFlight - skipped, oldest != null) && !has(LoanReport.OVERDUE)) {
             flags |= LoanReport.OVERDUE;
-            stalls.scheduleTrial(ticks);
+            stalls.scheduleTrial(loans.ticks);
             forEachFeed(this::recall);
         } else if (has(LoanReport.OVERDUE) && oldest != null && has(LoanReport.BUSY)) {
             forEachFeed(this::recall);
-        } else if (reportsOverdue && has(LoanReport.OVERDUE) && stalls.isTrialDue(ticks) && mayTry(client)) {
-            stalls.beginTrial(ticks);
+        } else if (reportsOverdue && has(LoanReport.OVERDUE) && stalls.isTrialDue(loans.ticks) && mayTry(client)) {
+            stalls.beginTrial(loans.ticks);
+            loans.stream().filter(each -> each.feed.consumer == this).forEach(each -> each.feed.overdue(each));
             set(LoanReport.OVERDUE | LoanReport.BUSY, false);
-        }
-        // The session cannot skip a Packet Identifier. After a reconnect, the group's message has another.
-        if (client.blockingSession() instanceof LentMessage blocking
-                && blocking.feed.consumer == this
-                && stalls.isOlderThanTimeout(blocking, ticks)) {
-            connection.closeForPacketId();
         }
     }
 

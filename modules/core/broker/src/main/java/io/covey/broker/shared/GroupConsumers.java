@@ -45,8 +45,8 @@ public final class GroupConsumers {
     private long outgoingBytes;
     private long lastFeed;
 
-    /** The members that need the next tick. Idle ones cost nothing. */
-    private List<GroupConsumer> active = new ArrayList<>();
+    /** The connections that need the next tick. Idle ones cost nothing. */
+    private List<SharedMemberships> active = new ArrayList<>();
 
     public GroupConsumers(
             ShardAddress self,
@@ -127,22 +127,18 @@ public final class GroupConsumers {
         outgoingBytes = 0;
     }
 
-    void awaitTick(GroupConsumer consumer) {
+    void awaitTick(SharedMemberships connection) {
         if (active.isEmpty()) {
             loop.schedule(TICK_MILLIS * 1_000L, this::tick);
         }
-        active.add(consumer);
-    }
-
-    boolean mayServe() {
-        return status.mayServe();
+        active.add(connection);
     }
 
     private void tick() {
-        List<GroupConsumer> due = active;
+        List<SharedMemberships> due = active;
         active = new ArrayList<>();
         if (status.mayServe()) {
-            due.forEach(GroupConsumer::tick);
+            due.forEach(SharedMemberships::tick);
         }
     }
 }

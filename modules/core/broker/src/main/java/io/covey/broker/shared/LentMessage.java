@@ -1,49 +1,61 @@
 package io.covey.broker.shared;
 
 import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.QoS;
+import io.covey.protocol.UserProperty;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a group's queue has lent to a connection of this shard. */
+/** A message that a group's queue has lent to a connection of this shard. Times are in the connection's ticks. */
 final class LentMessage implements SharedDeliveryCallback {
+    /** The User Property that shows an MQTT 5.0 member the number of a message's failed deliveries, plus one. */
+    private static final String DELIVERY_COUNT = "covey-delivery-count";
+
+    /** A message passes these in order, and may omit some. {@link ConnectionLoans} lists it from SENT to TIMED_OUT. */
+    enum State {
+        /** It waits for the client, and can still go to another member. */
+        PREFETCHED,
+        /** Its queue or the session has recorded that only this member may get it, for QoS 0 or 2. */
+        BOUND,
+        SENT,
+        /** It no longer locks its key, because its member is overdue. */
+        UNLOCKED,
+        /** It neither locks its key nor counts towards the member's limit, because the client has passed it long ago. */
+        SKIPPED,
+        /** It has returned to its queue, but uses a Packet Identifier until the client responds. */
+        TIMED_OUT,
+        ENDED
+    }
+
     final LoanFeed feed;
     final long sequence;
     final Message message;
-
     /** See {@link LoanTag}. */
     final int tag;
 
     final int slot;
-
-    /** The member's tick count when the message arrived. */
-    final int arrivedAtTick;
-
-    /** The delivery for which the shard binds the message itself. Null if it is transferred instead, or not bound. */
+    State state = State.PREFETCHED;
+    /** When the message arrived, was sent or timed out. */
+    int sinceTick;
+    /** How the shard sends the message. Null until that is decided, and if the session sends it instead. */
     @Nullable
     Delivery delivery;
-
-    /** Whether the message is bound to this member, in the group's queue or in the session. */
-    boolean bound;
-
-    /** Whether the message was published at QoS 2 and sent at QoS 1. */
-    boolean downgraded;
 
     // After a transfer: the range of the session's sequences that includes the message.
     long sessionFrom;
     long sessionTo;
 
-    // Set by RetryTracker. An abandoned message has returned to its queue, although the client may still respond.
-    boolean tracked;
-    boolean abandoned;
+    // Set by ConnectionLoans. The orders number the sent messages of the connection and of the subscription.
+    long order;
+    long orderInGroup;
     int timerFromTick;
-
-    // Used only by StallDetector, once the message is sent.
-    long sendOrder;
-    int sentAtTick;
-    boolean overdue;
-    boolean skipped;
 
     @Nullable
     LentMessage previous;
@@ -51,17 +63,54 @@ final class LentMessage implements SharedDeliveryCallback {
     @Nullable
     LentMessage next;
 
-    LentMessage(LoanFeed feed, long sequence, Message message, int tag, int arrivedAtTick) {
+    LentMessage(LoanFeed feed, long sequence, Message message, int tag, int tick) {
         this.tag = tag;
         this.slot = LoanTag.slot(tag);
         this.feed = feed;
         this.sequence = sequence;
         this.message = message;
-        this.arrivedAtTick = arrivedAtTick;
+        this.sinceTick = tick;
     }
 
     boolean isTransferred() {
         return delivery == null;
+    }
+
+    boolean isSentAt(QoS qos) {
+        return delivery != null && delivery.qos() == qos;
+    }
+
+    boolean isDowngraded() {
+        return message.qos() == QoS.EXACTLY_ONCE && isSentAt(QoS.AT_LEAST_ONCE);
+    }
+
+    /** Returns whether the client has acknowledged a later message of the same group. */
+    boolean isPassed() {
+        return orderInGroup < feed.consumer.stalls.completedOrder;
+    }
+
+    /** Returns the settings by which this delivery can fail, or null. QoS 2 can only fail into the dead letters. */
+    @Nullable
+    Retries retries() {
+        Retries retries = feed.consumer.retries;
+        return retries != null
+                        && (isSentAt(QoS.AT_LEAST_ONCE) || (isSentAt(QoS.EXACTLY_ONCE) && retries.hasDeadLetters()))
+                ? retries
+                : null;
+    }
+
+    /** Returns a delivery with this message's count in place of one that the publisher has set. */
+    Delivery withCount(Delivery plain) {
+        List<Properties.Entry> entries = new ArrayList<>(message.properties().entries());
+        entries.removeIf(
+                each -> each.value() instanceof UserProperty pair && pair.name().equals(DELIVERY_COUNT));
+        String count = Integer.toString(LoanTag.failures(tag) + 1);
+        entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(DELIVERY_COUNT, count)));
+        return new Delivery(
+                message.withTopic(message.topic(), Properties.of(entries)),
+                plain.qos(),
+                plain.retain(),
+                plain.subscriptionIds());
     }
 
     @Override
@@ -76,9 +125,7 @@ final class LentMessage implements SharedDeliveryCallback {
 
     @Override
     public void interrupted() {
-        if (!tracked) { // otherwise, the connection's last report makes it a dead letter
-            completed();
-        }
+        // ConnectionLoans.close decides.
     }
 
     @Override

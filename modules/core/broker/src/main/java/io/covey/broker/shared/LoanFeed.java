@@ -2,7 +2,6 @@ package io.covey.broker.shared;
 
 import io.covey.broker.delivery.ScheduledResequencer;
 import io.covey.bucket.command.GroupCommand;
-import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.Result;
@@ -128,7 +127,7 @@ final class LoanFeed {
             consumer.setBacklogged(this, true);
             report(true);
         }
-        consumer.limitRetries(grant.retries());
+        consumer.retries = grant.retries();
         stream.expect(grant.nextSequence());
         if (grant.messages().isEmpty()) {
             reminded(grant);
@@ -216,14 +215,14 @@ final class LoanFeed {
     }
 
     /** Adds a failed delivery to the next report, which the caller requests. */
-    void fail(LentMessage message, GroupDeadLetter.Cause cause, boolean suspect) {
+    void fail(LentMessage message, LoanReport.Failure failure) {
         failed = failed.isEmpty() ? new ArrayList<>() : failed;
-        failed.add(new LoanReport.Failure(message.sequence, cause, suspect));
+        failed.add(failure);
         release(message);
     }
 
     private void release(LentMessage message) {
-        if (message.skipped) {
+        if (message.state == LentMessage.State.SKIPPED) {
             skipped--;
         } else {
             held--;
@@ -239,13 +238,14 @@ final class LoanFeed {
         held--;
         skipped++;
         overdue(message);
+        message.state = LentMessage.State.SKIPPED;
         report(true);
     }
 
     /** Frees the key of a sent message. */
     void overdue(LentMessage message) {
-        if (!message.overdue) {
-            message.overdue = true;
+        if (message.state == LentMessage.State.SENT) {
+            message.state = LentMessage.State.UNLOCKED;
             overdue = overdue.isEmpty() ? new ArrayList<>() : overdue;
             overdue.add(message);
             report(true);

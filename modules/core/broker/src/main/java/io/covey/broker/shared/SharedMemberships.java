@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.connection.delivery.LentDeliveries;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
@@ -11,7 +12,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies the buckets of Shared Subscriptions when one connection's client joins, leaves, reconnects or completes
@@ -34,7 +37,10 @@ public final class SharedMemberships {
     private List<GroupConsumer> active = List.of();
 
     private boolean pumping;
-    private boolean pollsWithheld;
+    /** Allocated on first use. */
+    private @Nullable ConnectionLoans loans;
+    /** The subscriptions that need the next tick, or null if the connection has not requested one. */
+    private @Nullable List<GroupConsumer> due;
 
     public SharedMemberships(GroupMember connection, GroupCommands groups, GroupConsumers shard) {
         this.shard = shard;
@@ -50,27 +56,43 @@ public final class SharedMemberships {
             }
         }
         if (!shares.isEmpty()) {
-            retryWithheldLater();
+            requestTick(); // the client may have left the group of a withheld message
         }
     }
 
-    /** Polls, because an ACL change is not announced. The client may have left the group of a withheld message. */
-    private void retryWithheldLater() {
-        if (!pollsWithheld) {
-            pollsWithheld = true;
-            shard.loop.schedule(GroupConsumers.TICK_MILLIS * 1000L, this::retryWithheld);
-        }
+    ConnectionLoans loans() {
+        loans = loans == null ? new ConnectionLoans(connection, shard) : loans;
+        return loans;
     }
 
-    private void retryWithheld() {
-        pollsWithheld = false;
-        LentDeliveries client = shard.mayServe() ? connection.lent() : null;
-        if (client != null) {
-            client.whenWithheld(this::retryWithheldLater);
-            if (client.isWithholding()) {
-                client.sendWithheld(shard.clock.nowMillis());
-                retryWithheldLater();
-            }
+    void awaitTick(GroupConsumer consumer) {
+        requestTick().add(consumer);
+    }
+
+    private List<GroupConsumer> requestTick() {
+        if (due == null) {
+            due = new ArrayList<>(1);
+            shard.awaitTick(this);
+        }
+        return due;
+    }
+
+    /** Runs the connection's one timer. It polls for withheld messages, because an ACL change is not announced. */
+    void tick() {
+        List<GroupConsumer> consumers = Objects.requireNonNull(due);
+        due = null;
+        LentDeliveries client = connection.lent();
+        if (client == null) {
+            return;
+        }
+        if (loans().ticks++ == 0) {
+            client.whenWithheld(this::requestTick);
+        }
+        pump(client);
+        consumers.forEach(GroupConsumer::tick);
+        loans().expire(client);
+        if (client.isWithholding() || !loans().isEmpty()) {
+            requestTick();
         }
     }
 
@@ -151,9 +173,12 @@ public final class SharedMemberships {
     /** Sends the lent messages that the client can take now. Call it whenever it may have gained capacity. */
     public void pump() {
         LentDeliveries client = active.isEmpty() || pumping ? null : connection.lent();
-        if (client == null) {
-            return;
+        if (client != null) {
+            pump(client);
         }
+    }
+
+    private void pump(LentDeliveries client) {
         pumping = true;
         client.sendWithheld(shard.clock.lastMillis());
         boolean wantsPlace = false;
@@ -164,7 +189,9 @@ public final class SharedMemberships {
         }
         Collections.rotate(active, -served);
         client.reserve(wantsPlace && client.quota() <= 0, shard.clock.lastMillis());
-        active.removeIf(GroupConsumer::retireIfIdle);
+        if (!active.isEmpty()) {
+            active.removeIf(GroupConsumer::retireIfIdle);
+        }
         pumping = false;
     }
 
@@ -175,7 +202,6 @@ public final class SharedMemberships {
             active = new ArrayList<>(1);
             if (client != null) {
                 client.whenDenied(message -> active.stream().anyMatch(each -> each.isTransferring(message)));
-                client.whenWithheld(this::retryWithheldLater);
             }
         }
         active.add(consumer);
@@ -211,8 +237,11 @@ public final class SharedMemberships {
     }
 
     /** Handles the closed connection. A persistent session remains an offline member; a transient one leaves. */
-    public void end() {
+    public void end(ReasonCode reason) {
         groups.legacy.flush();
+        if (loans != null) {
+            loans.close(reason);
+        }
         active.forEach(GroupConsumer::close);
         subscribed.values().forEach(GroupConsumer::close);
         for (String filter : List.copyOf(subscribed.keySet())) {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.declared.DeclaredGroup;
+import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.DeclarationCommand;
+import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SharedStrategy;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -18,6 +21,7 @@ import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubRec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,7 +69,8 @@ class GroupRetriesTest {
         List<String> done = new ArrayList<>();
 
         // Like a client whose acknowledgements are still in its buffer when it crashes.
-        for (int restart = 0; restart < 4; restart++) {
+        for (int restart = 0; restart < 6; restart++) { // two crashes isolate the job, and three count
+
             TestClient worker = fixture.groups.connect("worker", 20, 0);
             worker.acknowledges = false;
             worker.subscribe(DeclaredGroupFixture.FILTER, QoS.AT_LEAST_ONCE);
@@ -114,7 +119,7 @@ class GroupRetriesTest {
 
         assertThat(hung.disconnected().reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
         assertThat(healthy.payloads()).isEqualTo(jobs(0, 10));
-        assertThat(counts("job9", healthy)).containsExactly("covey-delivery-count=2");
+        assertThat(counts("job9", healthy)).containsExactly("covey-delivery-count=1");
         fixture.groups.assertDrained();
     }
 
@@ -206,7 +211,9 @@ class GroupRetriesTest {
     void aJobStaysInTheGroupWhileTheDeadLettersAreFull() {
         fixture.declare(new Retries(1_000, 1, 1));
         TestClient worker = fixture.worker("worker", 100);
-        fixture.publish(List.of("bad1", "bad2", "job0"));
+        fixture.publish(List.of("bad1"));
+        fixture.groups.passSeconds(2);
+        fixture.publish(List.of("job1", "bad2", "job0"));
 
         fixture.groups.passSeconds(5);
 
@@ -235,7 +242,9 @@ class GroupRetriesTest {
     void aReplayThatIsRetriedQueuesEachLetterOnceWithANewCount() {
         fixture.declare(new Retries(0, 1, 1 << 20));
         fixture.publish(List.of("bad1", "bad2"));
-        fixture.worker("first", 20).breakConnection();
+        fixture.worker("first", 1).breakConnection();
+        fixture.groups.passSeconds(1);
+        fixture.worker("first", 1).breakConnection();
         fixture.groups.passSeconds(1);
         List<Result> results = new ArrayList<>();
 
@@ -253,5 +262,67 @@ class GroupRetriesTest {
                 .containsExactly(1, 2);
         assertThat(worker.payloads()).containsExactly("bad1", "bad2");
         assertThat(counts("bad1", worker)).containsExactly("covey-delivery-count=1");
+    }
+
+    @Test
+    void aReplayReportsExpiredMessages() {
+        fixture.declare(THREE_IN_FIVE_SECONDS);
+        List<GroupDeadLetter> letters = Stream.of(1L, Message.NEVER)
+                .map(expiry -> new Message("t/1", new byte[1], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, expiry))
+                .map(message -> new GroupDeadLetter(0, GroupDeadLetter.Cause.TIMEOUT, message))
+                .toList();
+        List<Result> results = new ArrayList<>();
+
+        fixture.groups.cluster.time.turn(() -> fixture.groups
+                .node()
+                .node
+                .sinkPorts()
+                .get(0)
+                .replayToGroup(
+                        new DeclarationCommand.ReplayDeadLetters(DeclaredGroupFixture.FILTER, "q", 1, letters),
+                        results::add));
+
+        assertThat(fixture.list().get(0).backlog()).isEqualTo(1);
+        assertThat(results).containsExactly(new Result.Appended(List.of(), 2, 1, null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ROUND_ROBIN, 300", "HASH_TOPIC, 0"})
+    void aRetryBacksOffAndDelaysOnlyAnOrderedKey(SharedStrategy strategy, int passing) {
+        fixture.declare(strategy, QueueLimits.BUCKET_DEFAULTS, null, new Retries(0, 4, 1 << 20, 10_000, 25_000));
+        fixture.publish(List.of("bad"));
+        fixture.worker("worker", 1).breakConnection();
+        fixture.groups.cluster.buckets.spill = new Spill(0, 200);
+        fixture.publish(jobs(0, 300));
+        fixture.groups.cluster.buckets.spill = null;
+        List<String> received = new ArrayList<>();
+
+        for (int seconds : List.of(10, 20, 25)) {
+            TestClient worker = fixture.worker("worker", 1);
+            fixture.groups.passSeconds(seconds - 2);
+            received.addAll(worker.payloads());
+            assertThat(received).isEqualTo(jobs(0, passing));
+            fixture.groups.passSeconds(4);
+            assertThat(worker.payloads()).endsWith("bad");
+            worker.breakConnection();
+        }
+
+        fixture.groups.passSeconds(1);
+        assertThat(fixture.deadLetters()).hasSize(1);
+        assertThat(fixture.groups.node().events.stuckReports).isEmpty();
+        assertThat(fixture.groups.cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    @Test
+    void aNewStrategyWarnsOnlyOfABacklog() {
+        List<String> warnings = new ArrayList<>();
+        fixture.port().warnWith(warnings::add);
+        fixture.declare(null);
+        fixture.declare(SharedStrategy.HASH_CLIENT_ID, QueueLimits.BUCKET_DEFAULTS, null, null);
+        fixture.publish(jobs(0, 3));
+
+        fixture.declare(SharedStrategy.HASH_TOPIC, QueueLimits.BUCKET_DEFAULTS, null, null);
+
+        assertThat(warnings).singleElement().asString().contains("had 3 messages", "out of order");
     }
 }

@@ -23,7 +23,8 @@ public record GroupDeadLetter(int tag, Cause cause, Message message) {
         TIMEOUT("the member did not acknowledge it within ack-timeout"),
         DISCONNECT("the member disconnected before it acknowledged the message"),
         REJECTED("the member rejected it with a reason code"),
-        NODE_LOST("the member's node failed, and the QoS forbids another delivery");
+        NODE_LOST("the member's node failed, and the QoS forbids another delivery"),
+        STOPPED("the member disconnected cleanly before it acknowledged the message");
 
         private final String description;
 

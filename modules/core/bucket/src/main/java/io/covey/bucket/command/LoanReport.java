@@ -85,19 +85,41 @@ public record LoanReport(
             List<String> denied,
             long packetBytesMax) {}
 
-    /**
-     * A failed delivery.
+    /** A delivery that has ended without success.
      *
-     * @param suspect whether another message in flight may have been the cause
+     * @param suspect see {@link LoanTag#isSuspect}
+     * @param suspicion the message's new {@link LoanTag#suspicion}, or {@link #COUNTED}
      */
-    public record Failure(long sequence, GroupDeadLetter.Cause cause, boolean suspect) {
+    public record Failure(long sequence, GroupDeadLetter.Cause cause, boolean suspect, int suspicion) {
+        /** The delivery counts towards the group's limit. */
+        public static final int COUNTED = -1;
+
+        /** Lower values of the last byte encode {@link #suspect}. */
+        private static final int FIRST_SUSPICION = 2;
+
+        /** Creates a failure that counts. */
+        public Failure(long sequence, GroupDeadLetter.Cause cause, boolean suspect) {
+            this(sequence, cause, suspect, COUNTED);
+        }
+
+        public boolean counts() {
+            return suspicion == COUNTED;
+        }
 
         private static void write(ByteWriter out, Failure failure) {
-            out.varLong(failure.sequence).u8(failure.cause.ordinal()).bool(failure.suspect);
+            out.varLong(failure.sequence).u8(failure.cause.ordinal());
+            if (failure.counts()) {
+                out.bool(failure.suspect);
+            } else {
+                out.u8(FIRST_SUSPICION + failure.suspicion);
+            }
         }
 
         private static Failure read(ByteReader in) {
-            return new Failure(in.varLong(), GroupDeadLetter.Cause.read(in), in.bool());
+            long sequence = in.varLong();
+            GroupDeadLetter.Cause cause = GroupDeadLetter.Cause.read(in);
+            int last = in.u8();
+            return new Failure(sequence, cause, last == 1, Math.max(COUNTED, last - FIRST_SUSPICION));
         }
     }
 
@@ -127,7 +149,9 @@ public record LoanReport(
     /** Returns the oldest {@link FormatVersion} that has all parts of this report. */
     int formatMin() {
         if (!failed.isEmpty()) {
-            return FormatVersion.DECLARED_GROUPS;
+            return failed.stream().allMatch(each -> each.counts() && each.cause != GroupDeadLetter.Cause.STOPPED)
+                    ? FormatVersion.DECLARED_GROUPS
+                    : FormatVersion.ATTRIBUTED_FAILURES;
         }
         return overdue.length > 0 || has(STARVED) ? FormatVersion.OVERDUE_LOANS : FormatVersion.GROUP_LOANS;
     }

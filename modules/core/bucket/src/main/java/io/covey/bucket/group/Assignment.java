@@ -76,13 +76,19 @@ final class Assignment {
             if (rejected != null) {
                 (accepted ? rejected.undecided : rejected.blocked).set(slot);
             }
-            if (accepted && loan(entry, setAside, position + 1 < from.backlog().size())) {
+            boolean backingOff = queue.isBackingOff(entry, nowMillis);
+            if (backingOff && keys != null) {
+                keys.skip(slot); // [message ordering]
+            }
+            if (accepted
+                    && !backingOff
+                    && loan(entry, setAside, position + 1 < from.backlog().size())) {
                 taken.set(position);
                 continue;
             }
             skipped++;
             remaining |= accepted;
-            if (accepted && blocksAll()) {
+            if (accepted && (!backingOff || keys != null) && blocksAll()) {
                 break;
             }
         }

@@ -9,6 +9,7 @@ import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueEntry;
@@ -89,6 +90,8 @@ public final class Declarations {
             return EmptyResults.FENCED;
         }
         long first = replay.firstSequence();
+        boolean countsExpired = groups.context.memory().hasFormat(FormatVersion.ATTRIBUTED_FAILURES);
+        int expired = 0;
         for (int i = 0; i < replay.letters().size(); i++) {
             DeduplicationId origin = new DeduplicationId(replay.source(), 0, first + i, first);
             if (origins.isDuplicate(origin)) { // [exactly once]
@@ -96,11 +99,12 @@ public final class Declarations {
             }
             QuotaReason rejection = requeue(group.queue, replay.letters().get(i), nowMillis);
             if (rejection != null) {
-                return new Result.Appended(List.of(), i, 0, rejection);
+                return new Result.Appended(List.of(), i, expired, rejection);
             }
             origins.record(origin, nowMillis);
+            expired += countsExpired && replay.letters().get(i).message().isExpired(nowMillis) ? 1 : 0;
         }
-        return new Result.Appended(List.of(), replay.letters().size(), 0, null);
+        return new Result.Appended(List.of(), replay.letters().size(), expired, null);
     }
 
     /** The group's maximum age and the delivery count start again. A Message Expiry Interval does not. */

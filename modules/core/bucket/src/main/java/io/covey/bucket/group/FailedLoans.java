@@ -29,10 +29,10 @@ final class FailedLoans {
     }
 
     /** Applies the failures of a report. Those of a last report return with the connection's other loans, in order. */
-    void apply(LoanHolder holder, LoanReport report) {
+    void apply(LoanHolder holder, LoanReport report, long nowMillis) {
         List<LoanReport.Failure> failed = report.failed();
         for (int i = 0; i < failed.size(); i++) {
-            count(holder, failed.get(i));
+            count(holder, failed.get(i), nowMillis);
         }
         for (int i = failed.size() - 1; i >= 0 && !report.has(LoanReport.CLOSED); i--) {
             Loan loan = holder.find(failed.get(i).sequence());
@@ -43,22 +43,27 @@ final class FailedLoans {
         }
     }
 
-    private void count(LoanHolder holder, LoanReport.Failure failure) {
+    private void count(LoanHolder holder, LoanReport.Failure failure, long nowMillis) {
         Loan loan = holder.find(failure.sequence());
         if (loan == null || (loan.state != State.LENT && loan.state != State.BEGUN)) {
             return;
         }
-        int tag = LoanTag.failed(Loan.tagOf(loan.entry()), failure.suspect());
+        int tag = failure.counts()
+                ? LoanTag.failed(Loan.tagOf(loan.entry()), failure.suspect())
+                : LoanTag.withSuspicion(Loan.tagOf(loan.entry()), failure.suspicion());
         // No other member may get a message that was rejected [MQTT-4.8.2-6], or sent at QoS 2 [MQTT-4.8.2-5].
         boolean repeatable = loan.state == State.LENT && failure.cause() != Cause.REJECTED;
         Retries retries = queue.retries();
         if (retries != null
                 && retries.hasDeadLetters()
-                && (!repeatable || LoanTag.failures(tag) >= retries.deliveriesMax())) {
+                && (!repeatable || (failure.counts() && LoanTag.failures(tag) >= retries.deliveriesMax()))) {
             store(holder, loan, tag, failure.cause(), retries, repeatable);
         } else if (repeatable) {
             QueuedMessage before = loan.entry();
-            loan.entry = Loan.entryOf(before.held(), tag);
+            boolean waits = retries != null
+                    && retries.delayMillis() > 0
+                    && (failure.counts() || failure.cause() != Cause.STOPPED);
+            loan.entry = waits ? Loan.entryOf(before.held(), tag, nowMillis) : Loan.entryOf(before.held(), tag);
             queue.waiting().hold(loan.entry());
             queue.waiting().drop(before);
         } else { // the declaration has changed since the member got the message

@@ -49,6 +49,11 @@ public final class GroupBacklog implements SpillableQueue {
         /** Returns how many messages to load from disk. */
         int refillCount();
 
+        /** Returns whether all messages of the head wait for their retry, so that those on disk could pass them. */
+        default boolean isHeadDelayed(long nowMillis) {
+            return false;
+        }
+
         /** Reports that messages were loaded from disk. */
         void loaded(long nowMillis);
 

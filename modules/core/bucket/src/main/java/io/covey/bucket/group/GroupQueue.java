@@ -1,5 +1,6 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
@@ -10,8 +11,10 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.model.SharedStrategy;
+import io.covey.bucket.queue.EntryRing;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
+import io.covey.bucket.queue.QueuedMessage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -127,6 +130,13 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     GroupDeclaration.@Nullable Retries retries() {
         return declaration == null ? null : declaration.retries();
+    }
+
+    /** Returns whether a message waits for its retry. A changed delay also applies to those that are waiting. */
+    boolean isBackingOff(QueuedMessage entry, long nowMillis) {
+        GroupDeclaration.Retries retries = Loan.hasFailureTime(entry) ? retries() : null;
+        return retries != null
+                && nowMillis < Loan.failedAtMillis(entry) + retries.backOffMillis(LoanTag.failures(Loan.tagOf(entry)));
     }
 
     /** Sets or removes the declaration. Lower limits apply to new messages; a lower maximum age also to queued ones. */
@@ -311,9 +321,27 @@ final class GroupQueue implements GroupBacklog.Owner {
                 pass.run(waiting, lookahead);
             }
         }
-        if (waiting.backlog().isEmpty() && !policy.strategy().isOrdered()) {
+        if (!policy.strategy().isOrdered()
+                && delayedAtFront(nowMillis) == waiting.backlog().size()) {
             loans.requestRecalls(view().busy);
         }
+    }
+
+    @Override
+    public boolean isHeadDelayed(long nowMillis) {
+        int delayed = delayedAtFront(nowMillis);
+        return delayed < LOOKAHEAD && delayed == waiting.backlog().head().size();
+    }
+
+    /** Counts the first messages that wait for their retry. */
+    private int delayedAtFront(long nowMillis) {
+        EntryRing head = waiting.backlog().head();
+        int delayed = 0;
+        while (delayed < Math.min(head.size(), LOOKAHEAD)
+                && isBackingOff(Objects.requireNonNull(head.at(delayed)), nowMillis)) {
+            delayed++;
+        }
+        return delayed;
     }
 
     /** Returns the slots whose later messages must wait in the parts, or null if that may be all. */
@@ -325,7 +353,11 @@ final class GroupQueue implements GroupBacklog.Owner {
             return null;
         }
         BitSet slots = keepsOrder() ? loans.lentSlots() : new BitSet();
-        waiting.backlog().forEachInMemory(entry -> slots.set(Loan.slotOf(entry)));
+        waiting.backlog().forEachInMemory(entry -> {
+            if (policy.strategy().isOrdered() || !Loan.hasFailureTime(entry)) {
+                slots.set(Loan.slotOf(entry));
+            }
+        });
         return slots.get(Loan.ANY_KEY) ? null : slots;
     }
 
@@ -354,7 +386,7 @@ final class GroupQueue implements GroupBacklog.Owner {
             return;
         }
         waitsReportedAtMillis = nowMillis;
-        new GroupWaits(this).find().forEach((holder, wait) -> {
+        new GroupWaits(this).find(nowMillis).forEach((holder, wait) -> {
             if (holder.progressAtMillis <= dueMillis) {
                 holder.notifyWait = wait;
                 context.grants().remind(holder, 0);

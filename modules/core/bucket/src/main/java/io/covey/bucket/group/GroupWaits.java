@@ -57,13 +57,13 @@ final class GroupWaits {
     }
 
     /** Returns the wait of each member with capacity that has one. The queue must have a waiting message. */
-    Map<LoanHolder, DeliveryWait> find() {
+    Map<LoanHolder, DeliveryWait> find(long nowMillis) {
         Map<LoanHolder, DeliveryWait> waits = new LinkedHashMap<>();
         if (strategy.isOrdered() && sampleSize() > 0) {
             for (int position = 0; position < sampleSize(); position++) {
                 LoanHolder owner = ownerOf(Loan.slotOf(entryAt(position)), owners, strategy);
                 if (owner.hasCapacity() && !waits.containsKey(owner)) {
-                    waits.put(owner, waitOf(owner, position));
+                    waits.put(owner, waitOf(owner, position, nowMillis));
                 }
             }
         } else if (!strategy.isOrdered() || queue.isHome()) { // the keys of messages on disk are unknown
@@ -72,15 +72,18 @@ final class GroupWaits {
                     .filter(each -> each.hasCapacity()
                             && (first == null || each.accepts(first.held().message())))
                     .limit(strategy == SharedStrategy.STICKY ? 1 : Long.MAX_VALUE)
-                    .forEach(each -> waits.put(each, waitOf(each, 0)));
+                    .forEach(each -> waits.put(each, waitOf(each, 0, nowMillis)));
         }
         return waits;
     }
 
-    private DeliveryWait waitOf(LoanHolder member, int position) {
+    private DeliveryWait waitOf(LoanHolder member, int position, long nowMillis) {
         Cause ofQueue = causeOfQueue();
         if (ofQueue != null) {
             return DeliveryWait.of(ofQueue);
+        }
+        if (queue.isBackingOff(entryAt(position < GroupQueue.LOOKAHEAD ? position : 0), nowMillis)) {
+            return DeliveryWait.of(Cause.RETRY_DELAY);
         }
         if (member.awaitsPredecessor) {
             return DeliveryWait.of(Cause.PREVIOUS_CONNECTION);

@@ -20,6 +20,9 @@ final class Loan {
     private static final int[][] SLOTS =
             IntStream.rangeClosed(0, ANY_KEY).mapToObj(slot -> new int[] {slot}).toArray(int[][]::new);
 
+    /** Splits a time into two numbers in the range of a Subscription Identifier. */
+    private static final long TIME_RADIX = 1 << 28;
+
     /** Stores {@link #overdue} beside the state. */
     private static final int OVERDUE = 0x80;
 
@@ -69,6 +72,21 @@ final class Loan {
     static QueuedMessage entryOf(RefCountedMessage held, int tag) {
         int[] stored = tag < SLOTS.length ? SLOTS[tag] : new int[] {tag};
         return new QueuedMessage(held, held.message().qos(), held.message().retain(), stored);
+    }
+
+    /** Returns an entry that waits for its retry. The time follows the tag, so it spills and replicates with it. */
+    static QueuedMessage entryOf(RefCountedMessage held, int tag, long failedAtMillis) {
+        int[] stored = {tag, (int) (failedAtMillis / TIME_RADIX), (int) (failedAtMillis % TIME_RADIX)};
+        return new QueuedMessage(held, held.message().qos(), held.message().retain(), stored);
+    }
+
+    static boolean hasFailureTime(QueuedMessage entry) {
+        return entry.subscriptionIds().length > 1;
+    }
+
+    /** Returns when the last delivery failed. Requires {@link #hasFailureTime}. */
+    static long failedAtMillis(QueuedMessage entry) {
+        return entry.subscriptionIds()[1] * TIME_RADIX + entry.subscriptionIds()[2];
     }
 
     static int tagOf(QueuedMessage entry) {

@@ -165,7 +165,7 @@ final class QueueLoans {
         for (long sequence : report.completed()) {
             acknowledge(holder, sequence);
         }
-        failures.apply(holder, report);
+        failures.apply(holder, report, nowMillis);
         long firstTransfer = context.outbox().lastNumber() + 1;
         // A message whose order matters stays in the session, since later ones would overtake it while it returns.
         long orderedEpoch = report.transferred().length > 0 && queue.keepsOrder()

@@ -21,7 +21,8 @@ public record DeliveryWait(Cause cause, String holder) {
         SPREADING("the messages from before its group was spread"),
         SET_ASIDE("earlier messages that were set aside"),
         PREVIOUS_CONNECTION("its previous connection to return the group's messages"),
-        LAST_DELIVERY("its own acknowledgements, because a group sends the last allowed delivery of a message alone");
+        ISOLATION("its own acknowledgements, because a group isolates a message that may have made a member fail"),
+        RETRY_DELAY("the retry-delay of a message whose delivery has failed");
 
         private final String description;
 

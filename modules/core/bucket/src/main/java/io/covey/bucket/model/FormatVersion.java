@@ -102,6 +102,9 @@ public final class FormatVersion {
     /** Users can be spread over all partitions, from which nodes read them on demand. */
     public static final int SPREAD_USERS = 13;
 
+    /** Groups count only the failures that a message has caused itself, and can delay a retry. */
+    public static final int ATTRIBUTED_FAILURES = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

@@ -29,20 +29,61 @@ public record GroupDeclaration(
      * @param ackTimeoutMillis how long a member may take for one message, or 0 for no limit
      * @param deliveriesMax the number of failed deliveries that makes a message a dead letter, or 0 for no limit
      * @param deadLetterBytesMax the size limit of the group's dead letters
+     * @param delayMillis how long the first retry waits. Above 0, it requires {@link FormatVersion#ATTRIBUTED_FAILURES}
+     * @param delayMillisMax the limit of the delay, which doubles with each further failure
      */
-    public record Retries(int ackTimeoutMillis, int deliveriesMax, long deadLetterBytesMax) {
+    public record Retries(
+            int ackTimeoutMillis, int deliveriesMax, long deadLetterBytesMax, int delayMillis, int delayMillisMax) {
+        /** Announces the delays in the encoding of {@link #deliveriesMax}. */
+        private static final int WITH_DELAY = 1 << 20;
+
+        public Retries {
+            delayMillisMax = delayMillis == 0 ? 0 : Math.max(delayMillis, delayMillisMax);
+        }
+
+        /** Creates settings with immediate retries. */
+        public Retries(int ackTimeoutMillis, int deliveriesMax, long deadLetterBytesMax) {
+            this(ackTimeoutMillis, deliveriesMax, deadLetterBytesMax, 0, 0);
+        }
+
+        /** Returns how long a message waits after this many failures. */
+        public long backOffMillis(int failures) {
+            return Math.min(
+                    delayMillisMax, (long) delayMillis << Math.min(Integer.SIZE - 1, Math.max(0, failures - 1)));
+        }
 
         public boolean hasDeadLetters() {
             return deliveriesMax > 0;
         }
 
         public void write(ByteWriter out) {
-            out.varInt(ackTimeoutMillis).varInt(deliveriesMax).varLong(deadLetterBytesMax);
+            out.varInt(ackTimeoutMillis)
+                    .varInt(delayMillis == 0 ? deliveriesMax : deliveriesMax | WITH_DELAY)
+                    .varLong(deadLetterBytesMax);
+            if (delayMillis > 0) {
+                out.varInt(delayMillis).varInt(delayMillisMax);
+            }
         }
 
         public static Retries read(ByteReader in) {
-            return new Retries(in.varInt(), in.varInt(), in.varLong());
+            int timeoutMillis = in.varInt();
+            int deliveries = in.varInt();
+            return (deliveries & WITH_DELAY) == 0
+                    ? new Retries(timeoutMillis, deliveries, in.varLong())
+                    : new Retries(timeoutMillis, deliveries & ~WITH_DELAY, in.varLong(), in.varInt(), in.varInt());
         }
+    }
+
+    /** Returns this declaration as format version 12 can store it. */
+    public GroupDeclaration withoutRetryDelay() {
+        return retries == null
+                ? this
+                : new GroupDeclaration(
+                        name,
+                        policy,
+                        limits,
+                        overflow,
+                        new Retries(retries.ackTimeoutMillis, retries.deliveriesMax, retries.deadLetterBytesMax));
     }
 
     /** Returns the bucket's limits with those of this group in place of the queue limits. */
@@ -94,5 +135,14 @@ public record GroupDeclaration(
                 limits,
                 overflow == 0 ? null : QueueOverflow.of(overflow - 1),
                 in.bool() ? Retries.read(in) : null);
+    }
+
+    /** Returns a warning if this declaration can reorder the backlog that was queued under an earlier one, otherwise null. */
+    public @Nullable String orderWarning(GroupDeclaration before, long backlog) {
+        return backlog == 0 || before.policy.strategy() == policy.strategy()
+                ? null
+                : "group " + name + " had " + backlog
+                        + " messages when its strategy changed, which may arrive out of order;"
+                        + " to keep their order, change it back until the group is empty";
     }
 }

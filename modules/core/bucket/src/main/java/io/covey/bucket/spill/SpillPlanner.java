@@ -396,7 +396,8 @@ public final class SpillPlanner {
         int consumers = index.consumed().size();
         long readAhead = consumers > READ_AHEAD_DIVISOR_MAX ? 0 : budget.readAheadBytes / consumers / 2;
         long bytes = backlog.headBytes() + frontBytes <= readAhead ? readAhead : 0;
-        if (backlog.head().size() == 0 && !backlog.isBroadcastBefore(0)) {
+        if ((backlog.head().size() == 0 && !backlog.isBroadcastBefore(0))
+                || (spilled.name().group() && group(spilled.name()).owner().isHeadDelayed(timeMillis.getAsLong()))) {
             long average = run.size().queueBytes() / run.messages() + 1;
             bytes = Math.max(bytes, Math.min(WINDOW_BYTES_MAX, refillBytes(spilled.name(), frontBytes, average)));
         }

@@ -94,7 +94,8 @@ final class DeadLetterOptions {
         return total.replayed() + " dead letters replayed: "
                 + (total.failed() > 0 ? total.failed() + " failed again (see --dead-letters), " : "")
                 + (total.filtered() > 0 ? total.filtered() + " filtered out by the rule, " : "")
-                + queued + " queued for delivery" + (queued > 0 ? "; the target can still reject them" : "");
+                + queued + " queued for delivery" + (queued > 0 ? "; the target can still reject them" : "")
+                + (total.expired() > 0 ? "; " + total.expired() + " others had expired and were dropped" : "");
     }
 
     /** Sends several requests, because each one replays for only a few seconds. Returns the total. */
@@ -103,6 +104,7 @@ final class DeadLetterOptions {
         long replayed = 0;
         long failed = 0;
         long filtered = 0;
+        long expired = 0;
         Long remaining = limit;
         do {
             Replayed slice = client.send(endpoints.replay(), new ReplayRequest(name, remaining))
@@ -110,11 +112,12 @@ final class DeadLetterOptions {
             replayed += slice.replayed();
             failed += slice.failed();
             filtered += slice.filtered();
+            expired += slice.expired();
             remaining = slice.remaining();
             if (remaining > 0) {
                 System.err.println("covey: " + replayed + " dead letters replayed, " + remaining + " remaining");
             }
         } while (remaining > 0);
-        return new Replayed(replayed, failed, filtered, 0);
+        return new Replayed(replayed, failed, filtered, expired, 0);
     }
 }

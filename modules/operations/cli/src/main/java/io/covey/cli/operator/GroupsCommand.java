@@ -141,6 +141,24 @@ public final class GroupsCommand extends AdminCommand {
         settings.put("dead-letter-bytes", value);
     }
 
+    @Option(
+            names = "--retry-delay",
+            order = 12,
+            paramLabel = "DURATION",
+            description = "how long a failed message waits")
+    void retryDelay(String value) {
+        settings.put("retry-delay", value);
+    }
+
+    @Option(
+            names = "--max-retry-delay",
+            order = 13,
+            paramLabel = "DURATION",
+            description = "the limit up to which that doubles")
+    void maxRetryDelay(String value) {
+        settings.put("max-retry-delay", value);
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         String action = second == null ? "" : String.valueOf(first);
@@ -203,7 +221,7 @@ public final class GroupsCommand extends AdminCommand {
         if (!json()) {
             System.out.println();
             ApiJson.toJson(response.value().settings())
-                    .forEach(field -> System.out.printf("  %-18s %s%n", field.getKey(), field.getValue()));
+                    .forEach(field -> System.out.printf("  %-21s %s%n", field.getKey(), field.getValue()));
         }
         printWarnings(response.value());
         return 0;

@@ -118,7 +118,8 @@ public final class DeadLetterRoutes implements Routes {
         long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
         await(reply, queue(request.name()).replay(limit), result -> {
             String error = result.error();
-            Replayed counts = new Replayed(result.replayed(), result.failed(), result.filtered(), result.remaining());
+            Replayed counts = new Replayed(
+                    result.replayed(), result.failed(), result.filtered(), result.expired(), result.remaining());
             if (error == null) {
                 AuditLog.setWhat(
                         reply.context(),

@@ -1,5 +1,6 @@
 package io.covey.management.integration;
 
+import io.covey.api.ChangeStatus;
 import io.covey.api.GroupsApi;
 import io.covey.api.GroupsApi.DeclareRequest;
 import io.covey.api.GroupsApi.DeclaredGroupList;
@@ -10,6 +11,7 @@ import io.covey.api.GroupsApi.GroupRetries;
 import io.covey.api.GroupsApi.GroupSettings;
 import io.covey.api.Missing;
 import io.covey.broker.declared.DeclaredGroup;
+import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DeclaredGroupsQuery;
 import io.covey.bucket.model.GroupDeclaration;
@@ -28,6 +30,7 @@ import io.covey.protocol.topic.Namespace;
 import io.covey.rpc.ClusterRpc;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -132,8 +135,12 @@ public final class GroupRoutes implements Routes {
                 declaration.overflow() == null ? Declared.INHERITED : label(declaration.overflow()),
                 declaration.limits().secondsMax(),
                 retries == null
-                        ? new GroupRetries(0, 0)
-                        : new GroupRetries(retries.ackTimeoutMillis() / 1_000, retries.deliveriesMax()));
+                        ? new GroupRetries(0, 0, 0, 0)
+                        : new GroupRetries(
+                                retries.ackTimeoutMillis() / 1_000,
+                                retries.deliveriesMax(),
+                                retries.delayMillis() / 1_000,
+                                retries.delayMillisMax() / 1_000));
     }
 
     private static String label(Enum<?> value) {
@@ -151,21 +158,45 @@ public final class GroupRoutes implements Routes {
         request.values().forEach((key, value) -> changes.put(Declared.SECTION + "." + name + "." + key, value));
         checkIdentity(name, changes);
         AuditLog.setWhat(reply.context(), "declares the group " + name);
-        changeable.change(reply.context(), changes, status -> {
-            String filter = groups.configuredFilter(name);
-            groups.whenStored(STORE_MILLIS_MAX)
-                    .onComplete(
-                            missing -> {
-                                if (filter == null || missing.contains(filter)) {
-                                    reply.error(
-                                            RunningBroker.UNAVAILABLE,
-                                            "the group is configured, but its partition has not stored it yet; the nodes keep retrying");
-                                } else {
-                                    reply.send(new GroupDeclared(Namespace.local(filter), status));
-                                }
-                            },
-                            reply::fail);
-        });
+        groups.list()
+                .andThen(before -> {
+                    if (before.succeeded()) {
+                        changeable.change(
+                                reply.context(),
+                                changes,
+                                status -> confirm(name, before.result().first(), status, reply));
+                    }
+                })
+                .onFailure(reply::fail);
+    }
+
+    private void confirm(String name, List<DeclaredGroup> before, ChangeStatus status, Reply<GroupDeclared> reply) {
+        String filter = groups.configuredFilter(name);
+        groups.whenStored(STORE_MILLIS_MAX)
+                .onComplete(
+                        missing -> {
+                            GroupDeclaration now =
+                                    filter == null ? null : groups.configured().get(filter);
+                            if (filter == null || now == null || missing.contains(filter)) {
+                                reply.error(
+                                        RunningBroker.UNAVAILABLE,
+                                        "the group is configured, but its partition has not stored it yet; the nodes keep retrying");
+                                return;
+                            }
+                            List<String> warnings = new ArrayList<>(status.warnings());
+                            before.stream()
+                                    .filter(each -> each.filter().equals(filter))
+                                    .map(each -> now.orderWarning(each.declaration(), each.backlog()))
+                                    .filter(Objects::nonNull)
+                                    .forEach(warnings::add);
+                            if (!groups.port().storable(now).equals(now)) {
+                                warnings.add(DeclaredGroups.DELAY_UNSUPPORTED);
+                            }
+                            reply.send(new GroupDeclared(
+                                    Namespace.local(filter),
+                                    new ChangeStatus(status.stored(), status.missing(), status.failed(), warnings)));
+                        },
+                        reply::fail);
     }
 
     /** Another filter, share or tenant would be another group, and leave the messages of this one behind. */

@@ -61,6 +61,7 @@ public final class NodeGroups {
     public synchronized void attach(Node incarnation) {
         node = incarnation;
         stored = null;
+        incarnation.declaredGroups().warnWith(LOG::warn);
         incarnation.declareGroups(configured);
     }
 

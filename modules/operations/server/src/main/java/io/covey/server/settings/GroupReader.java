@@ -106,9 +106,14 @@ public final class GroupReader {
     private static GroupDeclaration.@Nullable Retries retries(Configuration configuration, String name) {
         int timeoutMillis = configuration.millis(Declared.ACK_TIMEOUT.named(name));
         int deliveries = configuration.get(Declared.MAX_DELIVERIES.named(name));
-        return timeoutMillis == 0 && deliveries == 0
+        int delayMillis = configuration.millis(Declared.RETRY_DELAY.named(name));
+        return timeoutMillis == 0 && delayMillis == 0 && deliveries == 0
                 ? null
                 : new GroupDeclaration.Retries(
-                        timeoutMillis, deliveries, configuration.get(Declared.DEAD_LETTER_BYTES.named(name)));
+                        timeoutMillis,
+                        deliveries,
+                        configuration.get(Declared.DEAD_LETTER_BYTES.named(name)),
+                        delayMillis,
+                        configuration.millis(Declared.MAX_RETRY_DELAY.named(name)));
     }
 }

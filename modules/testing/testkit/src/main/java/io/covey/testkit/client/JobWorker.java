@@ -9,23 +9,37 @@ import io.covey.protocol.packet.Publish;
 import io.covey.protocol.packet.SubAck;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Function;
 
-/** A member of a declared group that acknowledges, skips or rejects each job, or crashes on it. */
+/** A member of a declared group that acknowledges, skips or rejects each job, or crashes or disconnects on it. */
 final class JobWorker extends SimulatedClient {
+
+    private static final long WORK_MICROS_MAX = 20_000;
 
     private final String filter;
     private final boolean persistent;
     private final Function<Publish, Outcome> handler;
+    private final Style style;
+    private final ArrayDeque<Publish> waiting = new ArrayDeque<>();
+    private int connections;
     private boolean subscribed;
+
+    private enum Style {
+        SEQUENTIAL,
+        CONCURRENT,
+        /** One bad job fails its whole batch. */
+        BATCHING
+    }
 
     /** What a worker does with a job. */
     enum Outcome {
         DONE,
         SKIP,
         REJECT,
-        CRASH
+        CRASH,
+        DISCONNECT
     }
 
     JobWorker(Environment world, String id, String filter, Function<Publish, Outcome> handler) {
@@ -33,6 +47,7 @@ final class JobWorker extends SimulatedClient {
         this.filter = filter;
         this.persistent = events.chance(0.25);
         this.handler = handler;
+        this.style = Style.values()[(int) events.between(0, Style.values().length - 1)];
     }
 
     @Override
@@ -43,6 +58,8 @@ final class JobWorker extends SimulatedClient {
     @Override
     protected void connected(boolean sessionPresent) {
         subscribed = false;
+        waiting.clear();
+        connections++;
         send(new Subscribe(
                 1, Properties.EMPTY, List.of(new SubscriptionRequest(filter, QoS.AT_LEAST_ONCE, false, false, 0))));
     }
@@ -52,14 +69,52 @@ final class JobWorker extends SimulatedClient {
         if (packet instanceof SubAck) {
             subscribed = true;
         } else if (packet instanceof Publish job) {
-            Outcome outcome = handler.apply(job);
-            if (outcome == Outcome.DONE) {
-                send(new PubAck(job.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
-            } else if (outcome == Outcome.REJECT && version.isV5()) {
-                send(new PubAck(job.packetId(), ReasonCode.UNSPECIFIED_ERROR, Properties.EMPTY));
-            } else if (outcome == Outcome.CRASH) {
-                drop();
+            waiting.add(job);
+            if (style == Style.CONCURRENT || waiting.size() == 1) {
+                begin(job);
             }
+        }
+    }
+
+    private void begin(Publish job) {
+        int connection = connections;
+        events.after(events.between(0, WORK_MICROS_MAX), () -> {
+            if (connection == connections && isConnected()) {
+                finish(style == Style.BATCHING ? List.copyOf(waiting) : List.of(job));
+            }
+        });
+    }
+
+    private void finish(List<Publish> batch) {
+        waiting.removeAll(batch);
+        List<Outcome> outcomes = batch.stream().map(handler).toList();
+        if (outcomes.contains(Outcome.CRASH)) {
+            drop();
+            return;
+        }
+        if (outcomes.contains(Outcome.DISCONNECT)) {
+            stopCleanly();
+            return;
+        }
+        for (int i = 0; i < batch.size() && !outcomes.contains(Outcome.SKIP); i++) {
+            boolean isDone = outcomes.get(i) == Outcome.DONE;
+            if (isDone || version.isV5()) {
+                send(new PubAck(
+                        batch.get(i).packetId(),
+                        isDone ? ReasonCode.SUCCESS : ReasonCode.UNSPECIFIED_ERROR,
+                        Properties.EMPTY));
+            }
+        }
+        if (style == Style.SEQUENTIAL && !waiting.isEmpty()) {
+            begin(waiting.element());
+        }
+    }
+
+    /** Sends DISCONNECT without finishing the jobs in progress. */
+    void stopCleanly() {
+        if (isConnected()) {
+            connections++;
+            disconnect(ReasonCode.SUCCESS);
         }
     }
 

@@ -4,10 +4,13 @@ import io.covey.broker.Node;
 import io.covey.broker.declared.DeclaredGroup;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.GroupDeadLetter;
+import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueOverflow;
@@ -30,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A declared group whose workers start late, are redeployed together, and always fail on some jobs. Each acknowledged
- * job must be done or a dead letter, and none may exceed its deliveries or become a dead letter twice.
+ * job must be done or a dead letter, and none may exceed its deliveries or become a dead letter twice. No healthy job may
+ * become one.
  */
 public final class SimulatedJobs implements SimulatedFeature {
 
@@ -48,6 +52,9 @@ public final class SimulatedJobs implements SimulatedFeature {
     private final Set<String> done = new HashSet<>();
     private Map<String, Integer> deadLetters = Map.of();
     private @Nullable Node serving;
+    /** The jobs that were published while a node could still count the failures of their neighbours. */
+    private final Set<String> unprotected = new HashSet<>();
+
     private int failing;
     private boolean declared;
     private boolean calm;
@@ -63,7 +70,7 @@ public final class SimulatedJobs implements SimulatedFeature {
                 new SharedPolicy(strategy, 30_000),
                 new QueueLimits(1_000_000, 1 << 30, 0),
                 QueueOverflow.REFUSE,
-                new GroupDeclaration.Retries(1_000, DELIVERIES_MAX, 1 << 20));
+                new GroupDeclaration.Retries(1_000, DELIVERIES_MAX, 1 << 20, events.chance(0.3) ? 100 : 0, 400));
         this.publisher = new JobPublisher(world);
         for (int i = 0; i < 3; i++) {
             workers.add(new JobWorker(world, "job-worker" + i, FILTER, this::handle));
@@ -72,7 +79,9 @@ public final class SimulatedJobs implements SimulatedFeature {
 
     /** Returns whether a run has a declared group. */
     public static boolean arePartOf(long seed, Tampering tampering) {
-        return tampering == Tampering.NONE ? Math.floorMod(seed, 10) == 1 : tampering == Tampering.DEAD_LETTER_LOST;
+        return tampering == Tampering.NONE
+                ? Math.floorMod(seed, 10) == 1
+                : tampering == Tampering.DEAD_LETTER_LOST || tampering == Tampering.NEIGHBOURS_BLAMED;
     }
 
     @Override
@@ -89,7 +98,10 @@ public final class SimulatedJobs implements SimulatedFeature {
         for (long i = declared ? events.between(1, 8) : 0; i > 0; i--) {
             boolean fails = failing < FAILING_MAX && events.chance(0.03);
             failing += fails ? 1 : 0;
-            publisher.publish(fails ? Outcome.values()[(int) events.between(1, 3)] : Outcome.DONE);
+            publisher.publish(fails ? Outcome.values()[(int) events.between(1, 4)] : Outcome.DONE);
+        }
+        if (!publisher.nodes.hasFormat(FormatVersion.ATTRIBUTED_FAILURES)) {
+            unprotected.addAll(publisher.transmissions.keySet());
         }
         events.after(events.between(0, 400_000), calm ? this::poll : this::publish);
     }
@@ -98,7 +110,7 @@ public final class SimulatedJobs implements SimulatedFeature {
         events.after(events.between(5_000_000, 15_000_000), () -> {
             if (!calm) {
                 long micros = events.between(0, 4_000_000);
-                workers.forEach(worker -> worker.disconnectFor(micros));
+                workers.forEach(events.chance(0.5) ? JobWorker::stopCleanly : worker -> worker.disconnectFor(micros));
                 redeploy();
             }
         });
@@ -137,6 +149,13 @@ public final class SimulatedJobs implements SimulatedFeature {
 
     @Override
     public Command tamper(Command command) {
+        if (tampering == Tampering.NEIGHBOURS_BLAMED && command instanceof GroupCommand.Settle settle) {
+            settle.reports().stream()
+                    .map(LoanReport::failed)
+                    .filter(failed -> !failed.isEmpty())
+                    .forEach(failed ->
+                            failed.replaceAll(each -> new LoanReport.Failure(each.sequence(), each.cause(), false)));
+        }
         return tampering == Tampering.DEAD_LETTER_LOST && command instanceof DeclarationCommand.StoreDeadLetter
                 ? new Command.FinishOutbox(new long[0])
                 : command;
@@ -178,6 +197,9 @@ public final class SimulatedJobs implements SimulatedFeature {
             deadLetters.merge(new String(payload, StandardCharsets.UTF_8), 1, Integer::sum);
         });
         deadLetters.forEach((payload, count) -> {
+            if (payload.startsWith(Outcome.DONE.name()) && !unprotected.contains(payload)) {
+                throw new InvariantViolated("[declared group] the healthy job " + payload + " is a dead letter");
+            }
             if (count > publisher.transmissions.getOrDefault(payload, 0)) {
                 throw new InvariantViolated("[declared group] " + payload + " is a dead letter " + count + " times");
             }

@@ -196,6 +196,8 @@ export default {
   'groups.*.overflow': '组已满时的处理方式；refuse 还使其免于驱逐；default：mqtt.queue.overflow',
   'groups.*.max-age': '等待达到此时长的消息被丢弃；0：不限制',
   'groups.*.ack-timeout': '成员确认一条消息的最长时间，超过即投递失败；0：不限制',
+  'groups.*.retry-delay': '失败的消息等待多久后重试；每多失败一次，时间加倍',
+  'groups.*.max-retry-delay': 'retry-delay 加倍的上限',
   'groups.*.max-deliveries': '投递失败达到此次数后，消息成为死信；0：不限制，也没有死信',
   'groups.*.dead-letter-bytes': '死信超过此大小后，失败的消息留在组中',
   'mqtt.shared.strategy': '共享订阅选择成员的方式；sticky 和各哈希策略保持消息顺序；参见 docs/guides/integrate/shared-subscriptions.md',

@@ -125,17 +125,19 @@ function SinkList({mayChange}) {
  */
 async function replay(path) {
   let result = await ask(`${path}/replay`, {method: 'POST'});
-  let {replayed, failed = 0, filtered = 0} = result;
+  let {replayed, failed = 0, filtered = 0, expired = 0} = result;
   while (result.remaining > 0) {
     result = await ask(`${path}/replay?limit=${result.remaining}`, {method: 'POST'});
     replayed += result.replayed;
     failed += result.failed ?? 0;
     filtered += result.filtered ?? 0;
+    expired += result.expired ?? 0;
   }
   const queued = replayed - failed - filtered;
   return html`<${Notice} live kind=${failed > 0 ? 'warning' : 'info'} title=${t('sinks.replayed', {n: queued})}>
     ${failed > 0 && html`<div>${t('sinks.replayedFailed', {n: failed})}</div>`}
     ${filtered > 0 && html`<div>${t('sinks.replayedFiltered', {n: filtered})}</div>`}
+    ${expired > 0 && html`<div>${t('sinks.replayedExpired', {n: expired})}</div>`}
     ${queued > 0 && html`<div>${t('sinks.replayedPending')}</div>`}<//>`;
 }
 

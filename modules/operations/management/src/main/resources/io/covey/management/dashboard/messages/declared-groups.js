@@ -35,6 +35,7 @@ const SETTINGS = [
   {key: 'max-age', label: t('declared.maxAge'), example: '7d'},
   {key: 'ack-timeout', label: t('declared.ackTimeout'), example: '30s'},
   {key: 'max-deliveries', label: t('declared.maxDeliveries'), example: '5', hint: t('declared.maxDeliveriesHint')},
+  {key: 'retry-delay', label: t('declared.retryDelay'), example: '10s', hint: t('declared.retryDelayHint')},
 ];
 
 /**
