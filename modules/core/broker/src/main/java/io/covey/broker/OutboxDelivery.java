@@ -128,7 +128,7 @@ final class OutboxDelivery {
             delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
             eventPages
-                    .create(partition, entry.number(), page, () -> done(key, true))
+                    .create(partition, entry.number(), page, () -> done(key, true), () -> leave(key))
                     .dispatch();
         }
     }
@@ -193,7 +193,7 @@ final class OutboxDelivery {
         work.done.forEach(Runnable::run);
     }
 
-    /** Forgets a will that is left to the shard that now has the client. The bucket has listed it to that shard. */
+    /** Forgets an entry that is left to another shard, to which the bucket lists it. */
     private void leave(EntryKey key) {
         InFlightEntry work = inFlight.get(key);
         if (work != null) {

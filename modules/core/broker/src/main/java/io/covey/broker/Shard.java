@@ -35,11 +35,13 @@ import io.covey.broker.publish.BroadcastThrottle;
 import io.covey.broker.publish.DispatchedWills;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.IncomingPublishes;
+import io.covey.broker.publish.MessageStamps;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.publish.Publisher;
 import io.covey.broker.publish.RouteCache;
 import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.publish.SpreadAppends;
+import io.covey.broker.publish.TrackedPublishes;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.retained.RetainedLocator;
@@ -236,8 +238,10 @@ final class Shard implements ShardLifecycle {
                 hints,
                 sinkAppends,
                 new DispatchedWills(loop, channels, recent),
-                new BroadcastThrottle(loop, status, channels, events, lanes.count()));
-        this.admission = new Admission(state, limits, tenants, events, tracing);
+                new BroadcastThrottle(loop, status, channels, events, lanes.count()),
+                new TrackedPublishes(loop, status, lanes));
+        this.admission = new Admission(
+                state, limits, tenants, events, tracing, new MessageStamps(limits, status, loop::uniqueLong));
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 
@@ -374,9 +378,21 @@ final class Shard implements ShardLifecycle {
 
     // Callbacks of components.
 
-    private EventPublisher eventPublisher(int partition, long number, OutboxEffect.PublishEvents page, Runnable done) {
+    private EventPublisher eventPublisher(
+            int partition, long number, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned) {
         return new EventPublisher(
-                loop, clock, status, events, eventInterest, admission, fanOut, partition, number, page, done);
+                loop,
+                clock,
+                status,
+                events,
+                eventInterest,
+                admission,
+                fanOut,
+                partition,
+                number,
+                page,
+                done,
+                abandoned);
     }
 
     private @Nullable Receiver receiverOf(String clientId) {

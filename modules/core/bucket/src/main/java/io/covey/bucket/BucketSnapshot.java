@@ -19,6 +19,8 @@ final class BucketSnapshot {
 
     /** The first format with delayed messages. */
     private static final int WITH_DELAYED = 8;
+    /** No version of the routes. It announces the sections of outcomes that are not events yet, which are rare. */
+    private static final long DEFERRED_OUTCOMES = Long.MAX_VALUE;
 
     private BucketSnapshot() {}
 
@@ -28,6 +30,11 @@ final class BucketSnapshot {
         SessionSnapshot.write(state.sessions(), queues);
         state.groups().writeSnapshot(queues, format);
         SessionSnapshot.writeSuperseded(state.sessions(), out);
+        if (state.eventLog().hasDroppedBroadcasts()
+                || !state.spillIndex().deleted().isEmpty()) {
+            state.eventLog().writeDroppedBroadcasts(out.varLong(DEFERRED_OUTCOMES));
+            state.spillIndex().deleted().write(out);
+        }
         out.varLong(state.index().routes().version());
         state.retained().writeSnapshot(out);
         state.outbox().writeSnapshot(out);
@@ -50,7 +57,13 @@ final class BucketSnapshot {
         SessionSnapshot.read(state.sessions(), queues, state.timeMillis());
         state.groups().readSnapshot(queues);
         SessionSnapshot.readSuperseded(state.sessions(), in, format);
-        state.index().routes().restoreVersion(in.varLong());
+        long routesVersion = in.varLong();
+        if (routesVersion == DEFERRED_OUTCOMES) {
+            state.eventLog().readDroppedBroadcasts(in);
+            state.spillIndex().deleted().read(in);
+            routesVersion = in.varLong();
+        }
+        state.index().routes().restoreVersion(routesVersion);
         state.retained().readSnapshot(in);
         state.outbox().readSnapshot(in);
         if (format >= WITH_EVENTS) {

@@ -45,8 +45,10 @@ import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.SubscriptionIndex;
 import io.covey.bucket.spill.QueueSpiller;
 import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Message;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** The mutable state of a bucket. Dispatches each command to the component that handles it. */
 public final class BucketState {
@@ -60,7 +62,7 @@ public final class BucketState {
     private static final Result ROUTES_PLACEHOLDER = new Result.RouteList(0, List.of());
 
     private final MemoryAccount memoryAccount;
-    private final SpillIndex spillIndex = new SpillIndex();
+    private final SpillIndex spillIndex;
     private final BatchRetryCache senders;
     private final SubscriptionIndex index;
     private final Outbox outbox;
@@ -91,6 +93,7 @@ public final class BucketState {
     BucketState(BucketLimits limits, BatchRetryCache senders) {
         this.senders = senders;
         memoryAccount = new MemoryAccount(limits);
+        spillIndex = new SpillIndex(memoryAccount);
         index = new SubscriptionIndex(memoryAccount.tenants());
         outbox = new Outbox(memoryAccount);
         // A retained publish arrives as a Retain and an Append with the same origin, so each needs its own
@@ -134,6 +137,7 @@ public final class BucketState {
                 .delivery()
                 .beginBatch(step.delivery(), step.format() >= FormatVersion.STALLED_CONSUMERS ? timeMillis : 0);
         spiller.beginBatch(step);
+        eventLog.measureBacklog(timeMillis);
         batchOwner = step.owner();
     }
 
@@ -153,26 +157,37 @@ public final class BucketState {
     }
 
     /** With a full queue, an event that pushes out a message and thereby raises the next event would empty the queue. */
+    private void setOrigin(@Nullable DeduplicationId origin) {
+        events.mute(DeduplicationId.mayStemFromEvent(origin));
+        memoryAccount.setAppendsReceipt(DeduplicationId.isOfReceipt(origin));
+    }
+
+    private Result.Appended paced(Result.Appended result, Message message) {
+        return message.isTracked()
+                ? result.withReceiptLag(memoryAccount.outcomes().lagMillis())
+                : result;
+    }
+
     private Result append(Command.Append append, long nowMillis) {
-        events.mute(DeduplicationId.mayStemFromEvent(append.origin()));
-        Result.Appended result = queues.append(append, nowMillis);
-        events.mute(false);
+        setOrigin(append.origin());
+        Result.Appended result = paced(queues.append(append, nowMillis), append.message());
+        setOrigin(null);
         return append.shared().isEmpty()
                 ? result
                 : groups.queues().redirect(result, append.shared(), append.origin(), nowMillis);
     }
 
     private Result appendToGroup(GroupCommand.Append append, long nowMillis) {
-        events.mute(DeduplicationId.mayStemFromEvent(append.origin()));
+        setOrigin(append.origin());
         Result result = groups.queues().append(append, nowMillis);
-        events.mute(false);
-        return result;
+        setOrigin(null);
+        return result instanceof Result.Appended appended ? paced(appended, append.message()) : result;
     }
 
     private Result appendToSinks(Command.AppendToSinks append, long nowMillis) {
-        events.mute(DeduplicationId.mayStemFromEvent(append.origin()));
+        setOrigin(append.origin());
         Result result = sinks.append(append, batchOwner, nowMillis);
-        events.mute(false);
+        setOrigin(null);
         return result;
     }
 
@@ -214,6 +229,8 @@ public final class BucketState {
                         .read(((MaintenanceCommand.ReadAdminChanges) command).afterVersion(), retained.version());
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
+            case REPORT_OUTCOME -> queues.report((EventCommand.ReportOutcome) command, nowMillis);
+            case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);
             case CANCEL_DELAYED -> delayed.cancel(((DelayedCommand.Cancel) command).key());

@@ -107,6 +107,7 @@ public final class Redistribution {
         takeRecords(partition, state);
         SessionRedistribution.wakeAll(state.sessions());
         ChunkRouter.renameRuns(partition, state.spillIndex(), state.sessions().audiences());
+        state.eventLog().measureBacklog(state.timeMillis());
         long queued = state.memoryAccount().queuedMessages();
         GroupSections.disconnect(state.groups().current(), state.timeMillis());
         GroupSections.renumberTransfers(state.groups().current(), number -> outboxes.newNumber(partition, number));
@@ -118,6 +119,8 @@ public final class Redistribution {
                 GroupSections.splitParts(state.groups().current(), change),
                 state.retained().split(change.after()),
                 state.eventLog().split(change.after()),
+                state.eventLog().splitDroppedBroadcasts(change.after()),
+                state.spillIndex().deleted().split(change.after()),
                 outboxes.split(partition, state.outbox()),
                 state.delayed().split(change.after()));
         droppedMessages += queued - state.memoryAccount().queuedMessages();
@@ -151,6 +154,8 @@ public final class Redistribution {
             GroupSections.read(state.groups().current(), decoder);
             state.retained().readValues(in);
             state.eventLog().readSnapshot(in);
+            state.eventLog().readDroppedBroadcasts(in);
+            state.spillIndex().deleted().read(in);
             state.outbox().readEntries(in);
             state.delayed().merge(in);
         }

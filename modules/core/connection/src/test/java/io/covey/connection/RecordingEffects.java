@@ -1,6 +1,7 @@
 package io.covey.connection;
 
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;
@@ -155,6 +156,16 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     @Override
     public void unsubscribe(int packetId, List<String> filters) {
         unsubscribes.add(new Request(packetId, filters));
+    }
+
+    @Override
+    public void unacknowledged(long sequence, String reason) {
+        acknowledged.add(sequence);
+    }
+
+    @Override
+    public void reportOutcome(TrackedMessage message, String reason) {
+        throw new AssertionError("these tests track no message");
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class Message {
     private final byte[] payload;
     private final QoS qos;
     private final boolean retain;
+    private final boolean tracked;
     private final Properties properties;
     private final long publishedAtMillis;
     private final long expiresAtMillis;
@@ -64,6 +65,19 @@ public final class Message {
             Properties properties,
             long publishedAtMillis,
             long expiresAtMillis) {
+        this(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, false);
+    }
+
+    private Message(
+            String topic,
+            byte[] payload,
+            QoS qos,
+            boolean retain,
+            Properties properties,
+            long publishedAtMillis,
+            long expiresAtMillis,
+            boolean tracked) {
+        this.tracked = tracked;
         this.topic = topic;
         this.payload = payload;
         this.qos = qos;
@@ -130,12 +144,25 @@ public final class Message {
 
     /** Returns a copy that uses the given equal topic string, so that many stored messages can share one instance. */
     public Message withEqualTopic(String sameTopic) {
-        return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis);
+        return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, tracked);
+    }
+
+    /** Returns whether each receiver's outcome is recorded for a delivery receipt. */
+    public boolean isTracked() {
+        return tracked;
+    }
+
+    /** Returns this message, or a copy for which {@link #isTracked} differs. */
+    public Message withTracking(boolean on) {
+        return on == tracked
+                ? this
+                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, on);
     }
 
     /** Returns a copy with another topic and other properties. */
     public Message withTopic(String otherTopic, Properties otherProperties) {
-        return new Message(otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis);
+        return new Message(
+                otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis, tracked);
     }
 
     /** Returns a tenant's message as its clients see it. They share the cached result, and so its encoded headers. */
@@ -152,7 +179,7 @@ public final class Message {
     public Message expiringBy(long millis) {
         return expiresAtMillis <= millis
                 ? this
-                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis);
+                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis, tracked);
     }
 
     /** Returns the estimated heap size of the message in bytes, for quotas. */
@@ -185,7 +212,7 @@ public final class Message {
     }
 
     public void write(ByteWriter out) {
-        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0));
+        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0) | (tracked ? 8 : 0));
         PropertyCodec.write(properties, out);
         out.varLong(publishedAtMillis).bool(expiresAtMillis != NEVER);
         if (expiresAtMillis != NEVER) {
@@ -200,7 +227,15 @@ public final class Message {
         Properties properties = PropertyCodec.read(in);
         long publishedAt = in.varLong();
         long expiresAt = in.bool() ? in.varLong() : NEVER;
-        return new Message(topic, payload, QoS.of(flags & 3), (flags & 4) != 0, properties, publishedAt, expiresAt);
+        return new Message(
+                topic,
+                payload,
+                QoS.of(flags & 3),
+                (flags & 4) != 0,
+                properties,
+                publishedAt,
+                expiresAt,
+                (flags & 8) != 0);
     }
 
     @Override

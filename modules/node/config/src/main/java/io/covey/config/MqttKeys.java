@@ -277,6 +277,15 @@ public final class MqttKeys {
                     + " $sparkplug/certificates/; see docs/guides/integrate/sparkplug.md")
             .bool(false);
 
+    public static final Key<List<String>> RECEIPT_TOPICS = KEYS.define("mqtt.receipt-topics")
+            .describe("Topic Filters whose QoS 1 and 2 messages get delivery receipts; see"
+                    + " docs/guides/integrate/receipts.md")
+            .list("");
+
+    public static final Key<List<String>> SENDER_PROPERTY_TOPICS = KEYS.define("mqtt.sender-property-topics")
+            .describe("Topic Filters whose messages get their sender and arrival time as User Properties")
+            .list("");
+
     public static final Key<Duration> SESSION_STUCK_AFTER = KEYS.define("mqtt.session.stuck-after")
             .describe("a session counts as stuck if it has queued messages and a free in-flight window but"
                     + " receives nothing for this long; the node then logs what it waits for")

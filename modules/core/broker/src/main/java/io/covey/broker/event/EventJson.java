@@ -2,8 +2,12 @@ package io.covey.broker.event;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.covey.broker.publish.SinkInput;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryOutcome;
+import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Utf8;
@@ -28,12 +32,16 @@ final class EventJson {
 
     /** @param system whether to add the fields that EMQX has only under {@code $SYS/} */
     static byte[] of(ClientEvent event, boolean system) {
-        EventJson json = new EventJson(Namespace.tenantOf(event.clientId()));
+        EventJson json = new EventJson(event.tenant());
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
-        json.localName("clientid", event.clientId());
+        json.localName("clientid", SelfTestClient.matches(event.clientId()) ? SinkInput.OPERATOR : event.clientId());
         if (!json.tenant.isEmpty()) {
             json.text("tenant", json.tenant);
+        }
+        if (event.detail() instanceof DeliveryOutcome outcome) {
+            json.outcome(outcome);
+            return json.finish(event);
         }
         json.identity(client == null ? Identity.NONE : Identity.decode(client.identity()));
         json.text("peername", client == null ? null : client.peerAddress());
@@ -44,8 +52,23 @@ final class EventJson {
         }
         json.text("node", event.node());
         json.value("epoch", event.epoch() == 0 ? null : event.epoch());
-        json.value("timestamp", event.timeMillis());
-        return json.out.append('}').toString().getBytes(UTF_8);
+        return json.finish(event);
+    }
+
+    private byte[] finish(ClientEvent event) {
+        name("timestamp").append(event.timeMillis());
+        return out.append('}').toString().getBytes(UTF_8);
+    }
+
+    private void outcome(DeliveryOutcome outcome) {
+        TrackedMessage message = outcome.message();
+        localName("group", outcome.group());
+        text("id", message.id());
+        text("outcome", outcome.label());
+        text("reason", outcome.reason());
+        localName("topic", message.topic());
+        name("qos").append(message.qos().value());
+        name("publish_received_at").append(message.publishedAtMillis());
     }
 
     private void identity(Identity identity) {

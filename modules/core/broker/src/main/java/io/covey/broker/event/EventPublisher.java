@@ -14,6 +14,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
@@ -25,6 +26,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
 import io.covey.protocol.topic.Namespace;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /**
@@ -33,6 +35,8 @@ import java.util.List;
  */
 public final class EventPublisher implements Publication.Owner {
     private static final int BLOCKED_RETRY_MICROS = 10_000;
+    private static final int REJECTED_RETRY_MICROS = 500_000;
+    private static final List<String> OF_RECEIPT = List.of(SinkInput.RECEIPT);
 
     /** Each event is published under {@code $events/} and then under {@code $SYS/}. */
     private static final int FORMS = 2;
@@ -50,6 +54,7 @@ public final class EventPublisher implements Publication.Owner {
     private final long firstNumber;
     private final OutboxEffect.PublishEvents page;
     private final Runnable done;
+    private final Runnable abandoned;
 
     /** The index of the next event and form. */
     private int next;
@@ -59,10 +64,20 @@ public final class EventPublisher implements Publication.Owner {
 
     private boolean channelled;
 
+    private final DeduplicationId receipts;
+    /** The delivery receipts that a full receiver has rejected. The page is not done until it has them. */
+    private final ArrayDeque<Publication> rejected = new ArrayDeque<>(0);
+
     /** Creates the publisher of a page. */
     public interface Factory {
-        /** @param done runs when all receivers have all events */
-        EventPublisher create(int partition, long entryNumber, OutboxEffect.PublishEvents page, Runnable done);
+        /**
+         * Creates a publisher, which runs one of the callbacks.
+         *
+         * @param done runs when all receivers have all events
+         * @param abandoned runs when this node stops while a receiver is full. Another node then publishes the page
+         */
+        EventPublisher create(
+                int partition, long entryNumber, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned);
     }
 
     public EventPublisher(
@@ -76,7 +91,8 @@ public final class EventPublisher implements Publication.Owner {
             int partition,
             long entryNumber,
             OutboxEffect.PublishEvents page,
-            Runnable done) {
+            Runnable done,
+            Runnable abandoned) {
         this.loop = loop;
         this.clock = clock;
         this.status = status;
@@ -87,7 +103,9 @@ public final class EventPublisher implements Publication.Owner {
         this.partition = partition;
         this.firstNumber = entryNumber * FORMS * OutboxEffect.PublishEvents.EVENTS_MAX;
         this.page = page;
+        this.receipts = DeduplicationId.ofReceipts(partition, page.timeMillis(), firstNumber);
         this.done = done;
+        this.abandoned = abandoned;
     }
 
     public void dispatch() {
@@ -116,7 +134,7 @@ public final class EventPublisher implements Publication.Owner {
         EventKind kind = event.detail().kind();
         String node = event.node().isEmpty() ? UNKNOWN_NODE : event.node();
         String local = system ? EventTopics.systemTopic(kind, node, Namespace.local(event.clientId())) : kind.topic();
-        String topic = Namespace.containing(event.clientId()).topic(local); // [tenant isolation]
+        String topic = Namespace.of(event.tenant()).topic(local); // [tenant isolation]
 
         byte[] json = EventJson.of(event, system);
         Message message =
@@ -124,7 +142,9 @@ public final class EventPublisher implements Publication.Owner {
         if (fanOut.blocked(message) != null) {
             return false;
         }
-        DeduplicationId origin = DeduplicationId.ofEvent(partition, page.timeMillis(), firstNumber + next);
+        DeduplicationId origin = event.detail() instanceof DeliveryOutcome
+                ? receipts.withNumber(firstNumber + next)
+                : DeduplicationId.ofEvent(partition, page.timeMillis(), firstNumber + next);
 
         // The publisher is not the event's client, whose No Local must not hide its own events.
         String publisher = SharedStrategy.publisherOfEvents(event.clientId());
@@ -140,11 +160,36 @@ public final class EventPublisher implements Publication.Owner {
         if (--outstanding > 0) {
             return;
         }
-        if (channelled) { // the next page may come from another shard, and must not overtake this one
+        if (!rejected.isEmpty()) {
+            loop.schedule(REJECTED_RETRY_MICROS, this::retry);
+        } else if (channelled) { // the next page may come from another shard, and must not overtake this one
             fanOut.whenReceived(done);
         } else {
             done.run();
         }
+    }
+
+    private void retry() {
+        if (!status.mayServe()) {
+            return;
+        }
+        if (status.isStopping()) {
+            abandoned.run();
+            return;
+        }
+        outstanding = 1;
+        for (int i = rejected.size(); i > 0 && fanOut.blocked(rejected.element().message) == null; i--) {
+            Publication receipt = rejected.remove();
+            receipt.clearRejection();
+            outstanding++;
+            fanOut.start(receipt, clock.nowMillis());
+        }
+        completeOne();
+    }
+
+    @Override
+    public boolean waitsForFullSink(Publication publication) {
+        return DeduplicationId.isOfReceipt(publication.origin());
     }
 
     @Override
@@ -155,7 +200,9 @@ public final class EventPublisher implements Publication.Owner {
     @Override
     public void finished(Publication publication) {
         QuotaReason refused = publication.rejection();
-        if (refused != null) { // a retry would let one full queue withhold the events from all other receivers
+        if (refused != null && DeduplicationId.isOfReceipt(publication.origin())) { // [one outcome]
+            rejected.add(publication);
+        } else if (refused != null) { // a retry would let one full queue withhold the events from all other receivers
             reportLost(publication, refused);
         }
         channelled |= publication.isChannelled();
@@ -167,7 +214,12 @@ public final class EventPublisher implements Publication.Owner {
         ClientEvent event = eventAt(publication.token);
         ClientDetails client = event.client();
         return client == null
-                ? new SinkInput(publication.message, event.clientId(), Identity.NONE, "", List.of())
+                ? new SinkInput(
+                        publication.message,
+                        event.clientId(),
+                        Identity.NONE,
+                        "",
+                        event.detail() instanceof DeliveryOutcome ? OF_RECEIPT : List.of())
                 : new SinkInput(
                         publication.message,
                         event.clientId(),

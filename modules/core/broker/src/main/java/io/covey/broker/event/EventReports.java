@@ -8,8 +8,10 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.Result;
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
@@ -206,6 +208,24 @@ public final class EventReports {
                 (first, next) -> new ClientEvent.Dropped(reason, first.topic(), first.count() + next.count()));
     }
 
+    /** Reports the outcome of a message that has bypassed the buckets. This is best effort, like its delivery. */
+    public void outcome(EventSource receiver, DeliveryOutcome outcome) {
+        if (receiver.lane().isFull() || lanes.isFull()) {
+            reportLost(outcome.kind());
+            return;
+        }
+        receiver.lane().submit(new EventCommand.ReportOutcome(receiver.clientId(), outcome, null), true, result -> {
+            if (result instanceof Result.QuotaExceeded) {
+                reportLost(outcome.kind());
+            }
+        });
+    }
+
+    private void reportLost(EventKind kind) {
+        events.dropped(DropReason.OUTBOX_FULL, 1);
+        events.lost(DropReport.ofEvent(DropReport.Cause.EVENTS_FULL, kind));
+    }
+
     private void flushDrops() {
         drops.forEach((key, dropped) -> reportDrop(key.connection, dropped));
         drops.clear();
@@ -213,8 +233,7 @@ public final class EventReports {
 
     private void reportDrop(EventSource connection, ClientEvent.Detail detail) {
         if (dropsInFlight >= DROPS_IN_FLIGHT_MAX || dropBytesInFlight >= DROP_BYTES_IN_FLIGHT_MAX) {
-            events.dropped(DropReason.OUTBOX_FULL, 1);
-            events.lost(DropReport.ofEvent(DropReport.Cause.EVENTS_FULL, EventKind.DROPPED));
+            reportLost(EventKind.DROPPED);
             return;
         }
         dropsInFlight++;

@@ -51,11 +51,18 @@ public final class Admission {
     private final ShardTenants tenants;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
+    private final MessageStamps stamps;
     private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
     private volatile @Nullable MessageValidator validator;
 
     public Admission(
-            NodeState state, ShardLimits limits, ShardTenants tenants, BrokerEvents events, ActiveTracer tracing) {
+            NodeState state,
+            ShardLimits limits,
+            ShardTenants tenants,
+            BrokerEvents events,
+            ActiveTracer tracing,
+            MessageStamps stamps) {
+        this.stamps = stamps;
         this.tenants = tenants;
         this.state = state;
         this.limits = limits;
@@ -86,7 +93,8 @@ public final class Admission {
             long token,
             int packetId,
             int delaySeconds) {
-        Publication publication = new Publication(owner, message, connection.clientId(), token, packetId, null);
+        Publication publication =
+                stamps.apply(source, new Publication(owner, message, connection.clientId(), token, packetId, null));
         publication.delaySeconds = delaySeconds;
         publication.violation = validate(source, publication);
         if (publication.violation != null) {
@@ -95,7 +103,7 @@ public final class Admission {
         connection.events().publishReceived(publication.publisher, message);
         Tracer tracer = connection.tracer();
         if (tracer != null) {
-            tracer.received(connection.name(), message);
+            tracer.received(connection.name(), publication.message);
         }
         LocalTenant tenant = tenants.of(message.topic());
         if (tenant != null && Namespace.isScoped(publication.publisher)) {
@@ -173,7 +181,8 @@ public final class Admission {
         return publication;
     }
 
-    private Publication admit(MessageSource source, Publication publication) {
+    private Publication admit(MessageSource source, Publication unstamped) {
+        Publication publication = stamps.apply(source, unstamped);
         publication.violation = validate(source, publication);
         if (publication.violation == null && source == MessageSource.KAFKA && exceedsTenantQuota(publication)) {
             return publication;
@@ -238,7 +247,8 @@ public final class Admission {
 
     /** Applies the rules that the message has not passed yet, except those from which its source is exempt. */
     private @Nullable Violation validate(MessageSource source, Publication publication) {
-        Violation violation = checkProtocol(source, publication.message);
+        Violation violation =
+                publication.violation != null ? publication.violation : checkProtocol(source, publication.message);
         MessageValidator content = violation == null ? validatorOf(publication.message) : null;
         return content != null && hasNewContent(source)
                 ? content.validate(publication.owner.sinkInput(publication), tracing.get())

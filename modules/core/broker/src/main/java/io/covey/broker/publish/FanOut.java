@@ -41,6 +41,7 @@ public final class FanOut {
     private final Sinks sinks;
     private final DispatchedWills wills;
     private final BroadcastThrottle broadcasts;
+    private final TrackedPublishes tracked;
 
     /** Appends the output of rules to the queues of sinks. */
     public interface Sinks {
@@ -65,7 +66,9 @@ public final class FanOut {
             HintRouter hints,
             Sinks sinks,
             DispatchedWills wills,
-            BroadcastThrottle broadcasts) {
+            BroadcastThrottle broadcasts,
+            TrackedPublishes tracked) {
+        this.tracked = tracked;
         this.routes = routes;
         this.lanes = lanes;
         this.retained = retained;
@@ -130,6 +133,7 @@ public final class FanOut {
             }
             return null; // a full sink: the publisher retries, so no one gets it now
         }
+        publication.tracking = message.isTracked() ? tracked.begin(publication) : null;
         RouteCache.Destinations to = routes.destinations(message.topic(), above0);
         if (!wills.isEmpty()) {
             wills.precede(publication, to.others());
@@ -164,7 +168,8 @@ public final class FanOut {
             }
             congested = busy == null ? congested : busy;
         }
-        if (publication.outstanding == 0) {
+        if (publication.outstanding == 0
+                && (publication.tracking == null || !publication.tracking.postponesCompletion())) {
             publication.owner.finished(publication);
         }
         return congested;

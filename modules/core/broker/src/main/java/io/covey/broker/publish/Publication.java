@@ -80,6 +80,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     int estimate;
     /** The receivers that the buckets have reported. A bucket's broadcast logs count as one. */
     int receivers;
+    /** Set during the fan-out of a tracked message. */
+    TrackedPublishes.@Nullable Attempt tracking;
 
     /** Receives the progress of a publication. All results have been confirmed by the backups. */
     public interface Owner {
@@ -102,9 +104,19 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         /** Describes the message and its publisher for the rules of sinks. */
         SinkInput sinkInput(Publication publication);
 
+        /** Returns whether the publisher waits for delivery receipts, whatever the topic. */
+        default boolean awaitsOutcomes() {
+            return false;
+        }
+
         /** Returns whether a full sink may reject the message. */
         default boolean isRejectable() {
             return true;
+        }
+
+        /** Returns whether a full sink rejects a message that is otherwise not rejectable, because it is retried. */
+        default boolean waitsForFullSink(Publication publication) {
+            return false;
         }
 
         /**
@@ -192,7 +204,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public void confirmed(@Nullable QuotaReason rejection) {
         refused = refused == null ? rejection : refused;
         outstanding--;
-        if (outstanding != 0) {
+        if (outstanding != 0 || (tracking != null && tracking.postponesCompletion())) {
             return;
         }
         BroadcastThrottle.Window counting = window;
@@ -211,6 +223,9 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         if (result instanceof Result.Appended appended) {
             matched += appended.matched();
             receivers += appended.matched() - Math.max(0, appended.logged() - 1);
+            if (tracking != null) {
+                tracking.lags(appended.receiptLagMillis());
+            }
             owner.appended(this, appended);
             confirmed(appended.refused());
         } else if (result instanceof Result.RetainedStored stored) {

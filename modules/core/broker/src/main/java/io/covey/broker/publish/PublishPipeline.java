@@ -479,6 +479,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     }
 
     @Override
+    public boolean awaitsOutcomes() {
+        return wire.awaitsOutcomes();
+    }
+
+    @Override
     public void sentTo(Publication publication, int partition) {
         DeduplicationId origin = publication.origin;
         if (origin != null && numbers != null) {

@@ -16,6 +16,10 @@ public record SinkInput(
         Message message, String clientId, Identity identity, String peerAddress, List<String> republishedBy) {
     /** The start of the client id under which a source publishes. No name of a sink starts like this. */
     public static final String SOURCE_PREFIX = "$source/";
+    /** The first entry of {@link #republishedBy} for a delivery receipt, and for what rules make of one. */
+    public static final String RECEIPT = "$receipt";
+    /** Replaces the ids of the REST API's in-process clients, which contain U+0000 and differ for each request. */
+    public static final String OPERATOR = "$operator";
 
     /** Returns the input for another message of the same publisher. */
     public SinkInput with(Message other) {

@@ -85,6 +85,7 @@ public final class SpreadAppends {
                 if (queued instanceof Result.Appended) {
                     publication.accept(queued);
                 } else {
+                    publication.matched--;
                     publication.confirmed(null);
                 }
             });

@@ -99,7 +99,7 @@ public final class RetainedWrites {
         Partition partition = partitions[lanes.partitionOfTopic(message.topic())];
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
-        partition.lane.submit(new Command.StoreRetained(message, origin, atQuota), true, result -> {
+        partition.lane.submit(new Command.StoreRetained(message.withTracking(false), origin, atQuota), true, result -> {
             Result.RetainedStored stored = (Result.RetainedStored) result;
             if (tenant != null && stored.refused() == QuotaReason.TENANT) {
                 tenant.enforce(TenantResource.RETAINED_BYTES);

@@ -4,9 +4,12 @@ import io.covey.broker.event.EventReports;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.model.ClientDetails;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;
@@ -137,6 +140,20 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     @Override
     public void acknowledged(long sequence) {
         receiver.queue.acknowledgements().released(sequence, receiver.queue.nextSequence() - 1 - sequence);
+    }
+
+    @Override
+    public void unacknowledged(long sequence, String reason) {
+        client.lane()
+                .submit(
+                        new EventCommand.ReleaseUnacknowledged(client.clientId(), client.epoch(), sequence, reason),
+                        true,
+                        receiver.queue::handed);
+    }
+
+    @Override
+    public void reportOutcome(TrackedMessage message, String reason) {
+        eventReports.outcome(client, new DeliveryOutcome(message, "", reason));
     }
 
     @Override

@@ -59,9 +59,10 @@ public final class SinkAppends implements FanOut.Sinks {
         QuotaReason full = rules.evaluate(publication.owner.sinkInput(publication), rows, tracing.get());
         BackPressureSource congested = null;
         if (!rows.isEmpty()) {
+            boolean waits = full != null && publication.owner.waitsForFullSink(publication);
             boolean exhausted = full != null && state.storageFull();
             full = state.storageFull() ? QuotaReason.STORAGE : full;
-            if (full != null && publication.owner.isRejectable()) {
+            if (full != null && (waits || publication.owner.isRejectable())) {
                 publication.reject(full);
                 report(publication, rows, full);
             } else if (exhausted && publication.owner.dropForSinks(publication)) {

@@ -80,6 +80,11 @@ public interface ClientConnection extends PacketOutput {
     /** Reports the outcome of a QoS 0 publish, which no packet carries. Outcomes are in the order of the publishes. */
     default void completedAtQos0(ReasonCode reason, String detail) {}
 
+    /** Returns whether the messages of this REST request get delivery receipts, whatever their topics. */
+    default boolean awaitsOutcomes() {
+        return false;
+    }
+
     /** Returns whether this client appears in traces. */
     default boolean isTraced() {
         return !isOwn();

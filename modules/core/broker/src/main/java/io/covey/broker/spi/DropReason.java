@@ -51,7 +51,7 @@ public enum DropReason {
     /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
     public static DropReason of(QuotaReason quotaReason) {
         return switch (quotaReason) {
-            case QUEUE, SESSIONS -> QUEUE_FULL;
+            case QUEUE, SESSIONS, RECEIPTS -> QUEUE_FULL;
             case BUCKET -> BUCKET_FULL;
             case NODE -> NODE_FULL;
             case TENANT -> TENANT_QUOTA;

@@ -206,6 +206,8 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     RECORD_EVENTS,
                     IDENTIFY_CLIENT,
                     REPORT_EVENT,
+                    REPORT_OUTCOME,
+                    RELEASE_UNACKNOWLEDGED,
                     FIND_RETAINED -> before;
         };
     }

@@ -74,6 +74,8 @@ public final class CommandCodec {
             case READ_ADMIN_CHANGES -> out.varLong(((MaintenanceCommand.ReadAdminChanges) command).afterVersion());
             case RECORD_EVENTS -> EventCodec.writeRecord(out, (EventCommand.RecordEvents) command);
             case IDENTIFY_CLIENT -> EventCodec.writeIdentify(out, (EventCommand.IdentifyClient) command);
+            case REPORT_OUTCOME -> EventCodec.writeOutcome(out, (EventCommand.ReportOutcome) command);
+            case RELEASE_UNACKNOWLEDGED -> EventCodec.writeRelease(out, (EventCommand.ReleaseUnacknowledged) command);
             case REPORT_EVENT -> EventCodec.writeReport(out, (EventCommand.ReportEvent) command);
             case JOIN -> SharedCommandCodec.writeJoin(out, (SharedCommand.Join) command);
             case LEAVE -> SharedCommandCodec.writeLeave(out, (SharedCommand.Leave) command);
@@ -163,6 +165,8 @@ public final class CommandCodec {
             case READ_ADMIN_CHANGES -> new MaintenanceCommand.ReadAdminChanges(in.varLong());
             case RECORD_EVENTS -> EventCodec.readRecord(in);
             case IDENTIFY_CLIENT -> EventCodec.readIdentify(in);
+            case REPORT_OUTCOME -> EventCodec.readOutcome(in);
+            case RELEASE_UNACKNOWLEDGED -> EventCodec.readRelease(in);
             case REPORT_EVENT -> EventCodec.readReport(in);
             case JOIN -> SharedCommandCodec.readJoin(in, tag == CommandType.JOIN_WITH_POLICY_TAG);
             case LEAVE -> SharedCommandCodec.readLeave(in);

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ResultCodec {
     /** Takes the place of the {@link QuotaReason} if broadcast logs have stored the message. */
     private static final int LOGGED = 0x80;
+    /** Precedes the lag of the delivery receipts, which the usual outcome of an append follows. */
+    private static final int LAGGING = 0x81;
 
     // The flags of a SessionOpened and a SessionDescribed.
     private static final int SESSION_PRESENT = 1;
@@ -200,6 +202,9 @@ public final class ResultCodec {
     private static ByteWriter writeAppended(ByteWriter out, Result.Appended appended) {
         ListCodec.write(appended.recipients(), ResultCodec::writeRecipient, out);
         out.varInt(appended.matched()).varInt(appended.dropped());
+        if (appended.receiptLagMillis() > 0) {
+            out.u8(LAGGING).varInt(appended.receiptLagMillis());
+        }
         if (appended.logged() > 0) {
             return out.u8(LOGGED).varInt(appended.logged());
         }
@@ -212,9 +217,11 @@ public final class ResultCodec {
         int matched = in.varInt();
         int dropped = in.varInt();
         int outcome = in.u8();
+        int lagMillis = outcome == LAGGING ? in.varInt() : 0;
+        outcome = outcome == LAGGING ? in.u8() : outcome;
         return outcome == LOGGED
-                ? new Result.Appended(recipients, matched, dropped, null, in.varInt())
-                : new Result.Appended(recipients, matched, dropped, QuotaReason.of(outcome));
+                ? new Result.Appended(recipients, matched, dropped, null, in.varInt(), lagMillis)
+                : new Result.Appended(recipients, matched, dropped, QuotaReason.of(outcome), 0, lagMillis);
     }
 
     private static ByteWriter writeDispatched(ByteWriter out, Result.Dispatched handed) {

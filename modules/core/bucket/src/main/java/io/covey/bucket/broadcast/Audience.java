@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  */
 public final class Audience {
     private static final int BYTES = 256;
+    /** Marks the lifetime class of a log whose snapshot lists tracked messages. */
+    private static final int WITH_TRACKED = 0x80;
 
     private final Audiences audiences;
     private final Key key;
@@ -188,7 +190,7 @@ public final class Audience {
         ListCodec.write(key.subscriptions, (to, subscription) -> subscription.write(to), out);
         out.varInt(logs.size());
         for (BroadcastLog log : logs) {
-            out.u8(log.lifetimeClass());
+            out.u8(log.lifetimeClass() | (log.hasTracked() ? WITH_TRACKED : 0));
             log.write(snapshot);
         }
     }
@@ -198,8 +200,9 @@ public final class Audience {
         Audience audience =
                 new Audience(audiences, in.varLong(), new Key(in.string(), ListCodec.read(in, Subscription::read)));
         for (int i = ListCodec.count(in); i > 0; i--) {
-            BroadcastLog log = new BroadcastLog(audience, audiences, in.u8());
-            log.read(snapshot);
+            int tag = in.u8();
+            BroadcastLog log = new BroadcastLog(audience, audiences, tag & ~WITH_TRACKED);
+            log.read(snapshot, (tag & WITH_TRACKED) != 0);
             audience.logs.add(log);
         }
         return audience;

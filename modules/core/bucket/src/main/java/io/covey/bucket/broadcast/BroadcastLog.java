@@ -3,7 +3,9 @@ package io.covey.bucket.broadcast;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
@@ -11,6 +13,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -38,6 +41,8 @@ public final class BroadcastLog {
 
     /** Why the messages before each position were dropped, until all their sessions have reported that. */
     private final NavigableMap<Long, DropReport> drops = new TreeMap<>();
+    /** The tracked messages by position. They stay in memory until every session has passed them, even if dropped. */
+    private final NavigableMap<Long, TrackedMessage> tracked = new TreeMap<>();
 
     /** The oldest position that is not dropped. Like {@link #end}, it is not one of {@link #bookmarks}. */
     private Bookmark front = new Bookmark(0, 0);
@@ -140,6 +145,9 @@ public final class BroadcastLog {
 
     void append(QueuedMessage entry, long nowMillis) {
         Bookmark at = end;
+        if (entry.held().message().isTracked()) {
+            track(at.position, TrackedMessage.of(entry.held().message()));
+        }
         at.describe(entry);
         end = at.plus(1, entry.queueBytes());
         keep(at.position, entry, end.bytes);
@@ -223,6 +231,46 @@ public final class BroadcastLog {
         }
     }
 
+    /** Records a session's outcomes for a range that the log has dropped. */
+    void recordDrops(long from, long to, String clientId) {
+        long position = tracked.isEmpty() ? to : from;
+        while (position < to) {
+            Map.Entry<Long, DropReport> drop = Objects.requireNonNull(drops.higherEntry(position));
+            recordOutcomes(
+                    position,
+                    Math.min(to, drop.getKey()),
+                    clientId,
+                    drop.getValue().cause().reason());
+            position = drop.getKey();
+        }
+    }
+
+    void recordOutcomes(long from, long to, String clientId, String reason) {
+        if (!tracked.isEmpty() && from < to) {
+            memoryAccount
+                    .outcomes()
+                    .record(new OutcomeRecorder.Broadcasts(
+                            clientId, List.copyOf(tracked.subMap(from, to).values()), reason));
+        }
+    }
+
+    private void track(long position, TrackedMessage message) {
+        tracked.put(position, message);
+        memoryAccount.add(message.bytes());
+    }
+
+    /** Deletes a range that no session will receive or report. */
+    private void forget(long from, Bookmark to) {
+        Map<Long, TrackedMessage> range = tracked.subMap(from, to.position);
+        range.values().forEach(message -> memoryAccount.add(-message.bytes()));
+        range.clear();
+        delete(from, to);
+    }
+
+    boolean hasTracked() {
+        return !tracked.isEmpty();
+    }
+
     /** Deletes the messages that no session waits for, and the expired ones in memory [MQTT-3.3.2-5]. */
     void tick(long nowMillis) {
         if (mayHaveGarbage) {
@@ -252,14 +300,14 @@ public final class BroadcastLog {
         for (Bookmark bookmark : bookmarks.values()) {
             if (bookmark.addedReaders() != 0) {
                 if (readers == 0) {
-                    delete(unneededFrom, bookmark);
+                    forget(unneededFrom, bookmark);
                 }
                 readers += bookmark.addedReaders();
                 unneededFrom = bookmark.position;
             }
         }
         if (readers == 0) {
-            delete(unneededFrom, end);
+            forget(unneededFrom, end);
         }
         drops.headMap(bookmarks.isEmpty() ? end.position : bookmarks.firstKey(), true)
                 .clear();
@@ -274,7 +322,7 @@ public final class BroadcastLog {
 
     /** Releases a log that no session uses. */
     void close() {
-        delete(0, end);
+        forget(0, end);
         memoryAccount.add(-BYTES);
     }
 
@@ -290,9 +338,13 @@ public final class BroadcastLog {
                 .varLong(drop.limit())
                 .string(drop.topic()));
         storage.write(snapshot);
+        if (hasTracked()) {
+            out.varInt(tracked.size());
+            tracked.forEach((position, message) -> TrackedMessage.write(out.varLong(position), message));
+        }
     }
 
-    void read(QueueDecoder snapshot) {
+    void read(QueueDecoder snapshot, boolean withTracked) {
         ByteReader in = snapshot.in();
         front = Bookmark.read(in);
         end = Bookmark.read(in);
@@ -303,6 +355,9 @@ public final class BroadcastLog {
                     new DropReport("", DropReport.Cause.valueOf(in.string()), in.varLong(), in.string(), 0));
         }
         storage.read(snapshot);
+        for (int i = withTracked ? ListCodec.count(in) : 0; i > 0; i--) {
+            track(in.varLong(), TrackedMessage.read(in));
+        }
         requestCleanup();
     }
 

@@ -318,9 +318,9 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     @Override
-    public int clear() {
+    public int clear(String reason) {
         int count = size();
-        forEachRange(range -> range.span.advance(range.index, range.to()));
+        forEachRange(range -> range.span.drop(range.index, range.to(), reason));
         releaseFinished();
         return count;
     }
@@ -394,7 +394,7 @@ public final class BroadcastReader implements PendingBroadcasts {
         if (range.log() == run.log() && range.from().position == part.from() + run.offset()) {
             long count = Math.min(part.messages(), range.span.size(range.index));
             long bytes = Math.min(part.size().queueBytes(), range.to().bytes - range.from().bytes);
-            range.span.advance(range.index, range.from().plus(count, bytes));
+            range.span.drop(range.index, range.from().plus(count, bytes), DropReport.Cause.UNREADABLE.reason());
             queue.reportDropped(part.drops().get(0).report(part.queue()).forReceiver(queue.clientId(), count));
             releaseFinished();
         }

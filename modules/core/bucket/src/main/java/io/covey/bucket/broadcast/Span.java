@@ -141,6 +141,7 @@ final class Span {
         }
         forEachUnreportedDrop(index, reader.queue()::reportCounted);
         BroadcastLog log = log(index);
+        log.recordDrops(start.position, from(index).position, reader.queue().clientId());
         Bookmark moved = log.use(position, 1, 0);
         log.countQueued(from(index), moved, -1);
         if (index >= starts.length) {
@@ -150,6 +151,14 @@ final class Span {
         }
         starts[index] = moved;
         log.use(start, -1, 0);
+    }
+
+    /** Like {@link #advance}, and records the outcomes of the tracked messages that it removes. */
+    void drop(int index, Bookmark position, String reason) {
+        log(index)
+                .recordOutcomes(
+                        from(index).position, position.position, reader.queue().clientId(), reason);
+        advance(index, position);
     }
 
     /** Removes the last message of a range of a closed span. */

@@ -2,6 +2,7 @@ package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -62,17 +63,34 @@ public record QueuePart(
     }
 
     /** Messages that are dropped for one reason. The other fields are those of a {@link DropReport}. */
-    public record Drop(Reason reason, long limit, String topic, long count) {
+    public record Drop(Reason reason, long limit, String topic, long count, List<TrackedMessage> tracked) {
+        private static final int WITH_TRACKED = 0x80;
+
+        /** Describes messages that need no outcomes. */
+        public Drop(Reason reason, long limit, String topic, long count) {
+            this(reason, limit, topic, count, List.of());
+        }
+
         public DropReport report(QueueName queue) {
             return new DropReport(queue.name(), reason.cause, limit, topic, count);
         }
 
         private static void write(ByteWriter out, Drop drop) {
-            out.u8(drop.reason.ordinal()).varLong(drop.limit).string(drop.topic).varLong(drop.count);
+            out.u8(drop.reason.ordinal() | (drop.tracked.isEmpty() ? 0 : WITH_TRACKED));
+            out.varLong(drop.limit).string(drop.topic).varLong(drop.count);
+            if (!drop.tracked.isEmpty()) {
+                ListCodec.write(drop.tracked, TrackedMessage::write, out);
+            }
         }
 
         private static Drop read(ByteReader in) {
-            return new Drop(Reason.values()[in.u8()], in.varLong(), in.string(), in.varLong());
+            int tag = in.u8();
+            return new Drop(
+                    Reason.values()[tag & ~WITH_TRACKED],
+                    in.varLong(),
+                    in.string(),
+                    in.varLong(),
+                    (tag & WITH_TRACKED) == 0 ? List.of() : ListCodec.read(in, TrackedMessage::read));
         }
     }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits the queue's own limits, which may shorten the lifetime of its messages
  * @param nowMillis the bucket's time
  * @param tenants the whole run by tenant, if it counts them
+ * @param tracked whether the part must list the tracked messages that it drops
  */
 public record QueueRead(
         QueueName queue,
@@ -29,8 +30,9 @@ public record QueueRead(
         boolean rewrite,
         QueueLimits limits,
         long nowMillis,
-        TenantSizes tenants) {
-    /** Creates a read of a run that does not count its messages by tenant. */
+        TenantSizes tenants,
+        boolean tracked) {
+    /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
     public QueueRead(
             QueueName queue,
             ChunkRange range,
@@ -40,7 +42,7 @@ public record QueueRead(
             boolean rewrite,
             QueueLimits limits,
             long nowMillis) {
-        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, TenantSizes.NONE);
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, TenantSizes.NONE, false);
     }
 
     /** How many messages and bytes to drop at least, and the limit that requires it. */

@@ -1,6 +1,7 @@
 package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
 import io.covey.protocol.PayloadReader;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,10 @@ final class RunScan {
     private static final long SCANNED_BYTES_MAX = 32 << 20;
 
     private static final long READ_BYTES_MAX = 1 << 20;
+    /** The outcomes of dropped messages take memory, so a scan stops at this size. One that frees space goes further. */
+    private static final long EXPIRED_OUTCOME_BYTES_MAX = 32 << 10;
+
+    private static final long EVICTED_OUTCOME_BYTES_MAX = 512 << 10;
 
     private final QueueRead read;
     private final ChunkSource source;
@@ -28,6 +34,7 @@ final class RunScan {
     private RunSize size = RunSize.ZERO;
     private long dropped;
     private long keptBytes;
+    private long outcomeBytes;
 
     RunScan(QueueRead read, ChunkSource source, Supplier<PayloadReader> payloads) {
         this.read = read;
@@ -39,8 +46,9 @@ final class RunScan {
     QueuePart scan() {
         QueueRead.Excess excess = read.excess();
         long messages = read.range().to() - read.range().from();
-        if (excess.messages() >= messages
-                || excess.bytes() > 0 && excess.bytes() >= read.size().queueBytes()) {
+        boolean dropsAll = excess.messages() >= messages
+                || excess.bytes() > 0 && excess.bytes() >= read.size().queueBytes();
+        if (dropsAll && !read.tracked()) {
             tenants.addAll(read.tenants(), 1);
             return dropUnread(excess.reason(), excess.limit(), messages, read.size());
         }
@@ -50,7 +58,11 @@ final class RunScan {
             return null;
         }
         long publishedAtMillis = 0;
-        while (entry != null && size.queueBytes() < SCANNED_BYTES_MAX && take(entry)) {
+        long outcomeBytesMax = excess.isEmpty() ? EXPIRED_OUTCOME_BYTES_MAX : EVICTED_OUTCOME_BYTES_MAX;
+        while (entry != null
+                && size.queueBytes() < SCANNED_BYTES_MAX
+                && outcomeBytes < outcomeBytesMax
+                && take(entry)) {
             size = size.plus(entry.message(), entry.queueBytes(), cursor.diskBytes());
             if (!read.tenants().isEmpty()) {
                 tenants.add(Namespace.tenantOf(entry.message().topic()), 1, entry.queueBytes());
@@ -100,10 +112,16 @@ final class RunScan {
 
     private void drop(QueuePart.Reason reason, long limit, Message message) {
         dropped++;
-        drops.merge(
+        QueuePart.Drop sum = drops.compute(
                 reason,
-                new QueuePart.Drop(reason, limit, message.topic(), 1),
-                (first, next) -> new QueuePart.Drop(reason, first.limit(), first.topic(), first.count() + 1));
+                (key, first) -> first == null
+                        ? new QueuePart.Drop(reason, limit, message.topic(), 1, new ArrayList<>(0))
+                        : new QueuePart.Drop(reason, first.limit(), first.topic(), first.count() + 1, first.tracked()));
+        if (read.tracked() && message.isTracked()) {
+            TrackedMessage tracked = TrackedMessage.of(message);
+            Objects.requireNonNull(sum).tracked().add(tracked);
+            outcomeBytes += tracked.bytes();
+        }
     }
 
     /** Finds the next readable position by exponential and then binary search, since chunk boundaries are unknown. */

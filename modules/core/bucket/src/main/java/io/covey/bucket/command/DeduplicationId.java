@@ -26,6 +26,8 @@ public record DeduplicationId(String source, long incarnation, long number, long
 
     public static final String EVENT_PREFIX = "e:";
 
+    private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
+
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {
         return new DeduplicationId("c:" + clientId, incarnation, number, floor);
@@ -61,6 +63,19 @@ public record DeduplicationId(String source, long incarnation, long number, long
     /** Returns whether the publish is a client event, or a republished message, which a rule may have made of one. */
     public static boolean mayStemFromEvent(@Nullable DeduplicationId origin) {
         return origin != null && (origin.source.startsWith(EVENT_PREFIX) || origin.source.startsWith(REPUBLISH_PREFIX));
+    }
+
+    /** Returns the origin of the first delivery receipt of a page. Any of the page's receipts may be retried. */
+    public static DeduplicationId ofReceipts(int partition, long timeMillis, long firstNumber) {
+        return new DeduplicationId(RECEIPT_PREFIX + partition, timeMillis, firstNumber, firstNumber);
+    }
+
+    public static boolean isOfReceipt(@Nullable DeduplicationId origin) {
+        return origin != null && origin.source.startsWith(RECEIPT_PREFIX);
+    }
+
+    public DeduplicationId withNumber(long other) {
+        return new DeduplicationId(source, incarnation, other, floor);
     }
 
     /** Serializes an origin, which may be null. */

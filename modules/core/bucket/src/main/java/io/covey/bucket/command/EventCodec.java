@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -17,6 +18,7 @@ public final class EventCodec {
     private static final int EXPIRED = 5;
     private static final int DROPPED = 6;
     private static final int UNROUTED = 7;
+    private static final int OUTCOME = 8;
 
     private EventCodec() {}
 
@@ -44,6 +46,26 @@ public final class EventCodec {
         return new EventCommand.ReportEvent(in.string(), in.varLong(), readDetail(in));
     }
 
+    public static ByteWriter writeOutcome(ByteWriter out, EventCommand.ReportOutcome report) {
+        DeduplicationId.write(report.origin(), report.outcome().write(out.string(report.clientId())));
+        return out;
+    }
+
+    public static Command readOutcome(ByteReader in) {
+        return new EventCommand.ReportOutcome(in.string(), DeliveryOutcome.read(in), DeduplicationId.read(in));
+    }
+
+    public static ByteWriter writeRelease(ByteWriter out, EventCommand.ReleaseUnacknowledged release) {
+        return out.string(release.clientId())
+                .varLong(release.epoch())
+                .varLong(release.sequence())
+                .string(release.reason());
+    }
+
+    public static Command readRelease(ByteReader in) {
+        return new EventCommand.ReleaseUnacknowledged(in.string(), in.varLong(), in.varLong(), in.string());
+    }
+
     public static void write(ByteWriter out, ClientEvent event) {
         ClientDetails client = event.client();
         out.i64(event.timeMillis())
@@ -68,7 +90,9 @@ public final class EventCodec {
     }
 
     private static ByteWriter writeDetail(ByteWriter out, ClientEvent.Detail detail) {
-        if (detail instanceof ClientEvent.Connected connected) {
+        if (detail instanceof DeliveryOutcome outcome) {
+            return outcome.write(out.u8(OUTCOME));
+        } else if (detail instanceof ClientEvent.Connected connected) {
             return out.u8(CONNECTED).bool(connected.sessionPresent());
         } else if (detail instanceof ClientEvent.Disconnected disconnected) {
             return out.u8(DISCONNECTED).string(disconnected.reason());
@@ -101,7 +125,8 @@ public final class EventCodec {
             case EXPIRED -> new ClientEvent.Expired(in.varLong(), in.i64());
             case DROPPED -> new ClientEvent.Dropped(in.string(), in.string(), in.varLong());
             case UNROUTED -> new ClientEvent.Unrouted(Message.read(in), in.varInt());
-            default -> throw new UnknownFormatException("a client event", tag, UNROUTED);
+            case OUTCOME -> DeliveryOutcome.read(in);
+            default -> throw new UnknownFormatException("a client event", tag, OUTCOME);
         };
     }
 }

@@ -2,8 +2,10 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.ClientEvent;
+import io.covey.bucket.model.DeliveryOutcome;
+import org.jspecify.annotations.Nullable;
 
-/** The commands for client events. Shards send them only while a subscription or a sink selects some event. */
+/** The commands for client events. Shards send them only while something selects events, or for tracked messages. */
 public sealed interface EventCommand extends Command.EventBase {
     /**
      * Makes the bucket record events until the end of this batch. The choice is part of each batch, because a bucket
@@ -42,6 +44,32 @@ public sealed interface EventCommand extends Command.EventBase {
         @Override
         public CommandType type() {
             return CommandType.REPORT_EVENT;
+        }
+    }
+
+    /**
+     * Records the outcome of a message that no bucket has queued for this receiver.
+     *
+     * @param clientId empty if the message had no receiver
+     */
+    record ReportOutcome(String clientId, DeliveryOutcome outcome, @Nullable DeduplicationId origin)
+            implements EventCommand {
+        @Override
+        public long sizeBytes() {
+            return BYTES + outcome.bytes();
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.REPORT_OUTCOME;
+        }
+    }
+
+    /** Like {@link Command.Acknowledge}, for a message that the client has rejected or its connection has skipped. */
+    record ReleaseUnacknowledged(String clientId, long epoch, long sequence, String reason) implements EventCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.RELEASE_UNACKNOWLEDGED;
         }
     }
 }

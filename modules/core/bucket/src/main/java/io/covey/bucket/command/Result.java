@@ -265,11 +265,33 @@ public sealed interface Result {
      *     accepted
      * @param logged how many of {@code matched} got the message through a broadcast log, at no cost per session
      */
-    record Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused, int logged)
+    record Appended(
+            List<Recipient> recipients,
+            int matched,
+            int dropped,
+            @Nullable QuotaReason refused,
+            int logged,
+            int receiptLagMillis)
             implements Result {
+        /** The result for a tracked message that an earlier attempt has queued, and that therefore has receivers. */
+        public static final Appended TRACKED_DUPLICATE = new Appended(List.of(), 1, 0, null);
+
+        /** Creates the result of a message whose publisher need not wait for earlier receipts. */
+        public Appended(
+                List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused, int logged) {
+            this(recipients, matched, dropped, refused, logged, 0);
+        }
+
         /** Creates the result of a message that no broadcast log has stored. */
         public Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused) {
             this(recipients, matched, dropped, refused, 0);
+        }
+
+        /** Returns a copy that states how far the bucket's delivery receipts are behind. */
+        public Appended withReceiptLag(int millis) {
+            return millis == receiptLagMillis
+                    ? this
+                    : new Appended(recipients, matched, dropped, refused, logged, millis);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.covey.bucket.event;
 import io.covey.bucket.command.EventCodec;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.Partitions;
@@ -11,6 +12,7 @@ import io.covey.bucket.queue.FragmentSection;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,15 +30,21 @@ public final class EventLog {
     private static final long DROP_BYTES_MAX = 4 << 20;
 
     private static final int DROP_SHARE = 16;
+    /** Waiting events below this size slow no tracked message down, however old they are. */
+    private static final long BACKLOG_BYTES_MIN = 96 << 10;
+    /** Tracked messages are rejected while the events take more than this fraction of the bucket's limit. */
+    private static final int RECEIPT_SHARE = 4;
 
     private final MemoryAccount memoryAccount;
     private final Outbox outbox;
+    private final DroppedBroadcasts broadcasts;
     private final ArrayDeque<ClientEvent> pending = new ArrayDeque<>(0);
     private long bytes;
 
     public EventLog(MemoryAccount memoryAccount, Outbox outbox) {
         this.memoryAccount = memoryAccount;
         this.outbox = outbox;
+        this.broadcasts = new DroppedBroadcasts(memoryAccount);
     }
 
     /** Appends an event, or drops and counts it if the log is full. */
@@ -61,10 +69,37 @@ public final class EventLog {
         memoryAccount.add(event.bytes());
     }
 
+    /** Appends the recorded outcomes of tracked messages. None is dropped: their queues apply back-pressure. */
+    public void collectOutcomes() {
+        List<ClientEvent> outcomes = memoryAccount.outcomes().takeOutcomes();
+        for (int i = 0; i < outcomes.size(); i++) {
+            restore(outcomes.get(i));
+        }
+        List<OutcomeRecorder.Broadcasts> dropped = memoryAccount.outcomes().takeBroadcasts();
+        for (int i = 0; i < dropped.size(); i++) {
+            broadcasts.add(dropped.get(i));
+        }
+    }
+
+    /** Shows the queues how far the events are behind. */
+    public void measureBacklog(long nowMillis) {
+        memoryAccount
+                .outcomes()
+                .update(
+                        nowMillis,
+                        bytes < BACKLOG_BYTES_MIN
+                                ? Message.NEVER
+                                : pending.element().timeMillis(),
+                        bytes + broadcasts.bytes() > memoryAccount.limits().bucketBytesMax() / RECEIPT_SHARE);
+    }
+
     /** Moves the oldest events to the outbox, unless it still has the previous page. */
     public void release(long nowMillis) {
-        if (pending.isEmpty() || !outbox.admitsEvents()) {
+        if ((pending.isEmpty() && broadcasts.isEmpty()) || !outbox.admitsEvents()) {
             return;
+        }
+        while (bytes < BACKLOG_BYTES_MIN && !broadcasts.isEmpty()) {
+            broadcasts.expandNext(nowMillis, this::restore);
         }
         List<ClientEvent> page = new ArrayList<>();
         long pageBytes = 0;
@@ -95,6 +130,7 @@ public final class EventLog {
 
     /** Groups the events, including the page in the outbox, by their partitions, for {@link #readSnapshot}. */
     public FragmentSection<?> split(int count) {
+        collectOutcomes(); // taking the bucket apart may have dropped messages
         FragmentSection<ClientEvent> section = new FragmentSection<>((event, to) -> EventCodec.write(to.out(), event));
         Consumer<ClientEvent> add = event -> section.add(Partitions.ofClient(event.clientId(), count), event);
         for (OutboxEffect effect : outbox.entries().values()) {
@@ -104,5 +140,22 @@ public final class EventLog {
         }
         pending().forEach(add);
         return section;
+    }
+
+    public boolean hasDroppedBroadcasts() {
+        return !broadcasts.isEmpty();
+    }
+
+    public void writeDroppedBroadcasts(ByteWriter out) {
+        broadcasts.write(out);
+    }
+
+    public void readDroppedBroadcasts(ByteReader in) {
+        broadcasts.read(in);
+    }
+
+    /** Groups the dropped broadcasts by new partitions, for {@link #readDroppedBroadcasts}. */
+    public FragmentSection<?> splitDroppedBroadcasts(int count) {
+        return broadcasts.split(count);
     }
 }

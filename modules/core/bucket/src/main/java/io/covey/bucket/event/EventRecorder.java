@@ -55,7 +55,9 @@ public final class EventRecorder {
     public void finishBatch(long batchMillis) {
         flushDrops();
         interest = 0;
+        log.collectOutcomes();
         log.release(batchMillis);
+        log.measureBacklog(batchMillis);
     }
 
     public boolean wants(EventKind kind) {

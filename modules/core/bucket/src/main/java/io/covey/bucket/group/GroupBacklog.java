@@ -255,11 +255,13 @@ public final class GroupBacklog implements SpillableQueue {
                 ? DropReport.of(name.name(), DropReport.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
                 : DropReport.of(name.name(), DropReport.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
         memoryAccount.drops().record(drop);
+        recordOutcome("", message, drop.cause().reason());
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     public void reportExpired(Message message) {
         memoryAccount.countDroppedByExpiry();
+        recordOutcome("", message, DropReport.Cause.MESSAGE_EXPIRED.reason());
         boolean isTooOld = ownLimits().expiresAtMillis(message) < message.expiresAtMillis();
         memoryAccount
                 .drops()
@@ -328,7 +330,21 @@ public final class GroupBacklog implements SpillableQueue {
         entry.release(memoryAccount, name.name());
     }
 
+    /** Records the outcome of a tracked message. The member is empty unless one has ended the delivery. */
+    void recordOutcome(String member, Message message, String reason) {
+        memoryAccount.outcomes().record(member, name.name(), message, reason);
+    }
+
+    /** Returns whether the oldest message must wait until earlier delivery receipts have been published. */
+    boolean awaitsReceipts() {
+        QueuedMessage next = waiting.first();
+        return next != null
+                && memoryAccount.outcomes().delays(next.held().message())
+                && !mayRejectReceipts(memoryAccount.limits());
+    }
+
     public void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
+        recordOutcome("", entry.held().message(), cause.reason());
         memoryAccount
                 .drops()
                 .record(DropReport.of(name.name(), cause, limit, entry.held().message()));
@@ -347,7 +363,10 @@ public final class GroupBacklog implements SpillableQueue {
     }
 
     public void clearWaiting() {
-        memoryAccount.drops().record(new DropReport(name.name(), DropReport.Cause.GROUP_ENDED, 0, "", clearSpilled()));
+        memoryAccount
+                .drops()
+                .record(new DropReport(
+                        name.name(), DropReport.Cause.GROUP_ENDED, 0, "", clearSpilled(DropReport.Cause.GROUP_ENDED)));
         while (!waiting.isEmpty()) {
             lose(takeFirst(), DropReport.Cause.GROUP_ENDED, 0);
         }

@@ -262,6 +262,7 @@ final class GroupQueue implements GroupBacklog.Owner {
     /** See {@link GroupHome#rejects}. */
     boolean rejects(Message message, long nowMillis) {
         return limits().queueOverflow() == QueueOverflow.REFUSE
+                && context.memory().mayRejectFor(waiting.tenant())
                 && !message.isExpired(nowMillis)
                 && !admits(message, nowMillis);
     }
@@ -308,7 +309,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     private void assign(int lookahead, long nowMillis) {
         waiting.backlog().requestRead();
-        if (!open || !loans.holders.hasCapacity()) {
+        if (!open || !loans.holders.hasCapacity() || waiting.awaitsReceipts()) {
             return;
         }
         if (reviewing || waiting.backlog().first() != null) {

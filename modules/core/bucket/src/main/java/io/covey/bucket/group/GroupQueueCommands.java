@@ -70,7 +70,7 @@ public final class GroupQueueCommands {
         }
         DeduplicationId origin = append.origin();
         if (origin != null && part.origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
-            return NOT_MATCHED;
+            return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : NOT_MATCHED;
         }
         Result.Appended appended = queue(part.queue, append, nowMillis);
         if (origin != null && appended.refused() == null) {
@@ -82,7 +82,9 @@ public final class GroupQueueCommands {
     private Result.Appended queue(GroupQueue queue, GroupCommand.Append append, long nowMillis) {
         MemoryAccount memory = context.memory();
         Message message = append.message();
-        QuotaReason quotaReason = memory.checkMessageQuota(QueueEntry.queueBytes(message, 1));
+        QuotaReason quotaReason = message.isTracked() && memory.outcomes().isFull()
+                ? QuotaReason.RECEIPTS
+                : memory.checkMessageQuota(QueueEntry.queueBytes(message, 1));
         if (quotaReason == null && queue.rejects(message, nowMillis)) {
             quotaReason = QuotaReason.QUEUE;
         }
@@ -157,7 +159,7 @@ public final class GroupQueueCommands {
             context.outbox().finish(new long[] {decline.number()});
             GroupContext.Transfer transfer = context.transfers().remove(decline.number());
             if (transfer == null) {
-                groups.reportEnded(effect.from().name(), 1);
+                groups.reportEnded(effect.from().name(), List.of(effect.letter().message()));
             } else {
                 transfer.loans().failures.declined(transfer.holder(), transfer.loan(), effect);
             }

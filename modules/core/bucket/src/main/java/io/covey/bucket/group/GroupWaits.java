@@ -102,6 +102,9 @@ final class GroupWaits {
         if (!queue.isOpen()) {
             return Cause.SPREADING;
         }
+        if (queue.waiting().awaitsReceipts()) {
+            return Cause.RECEIPTS;
+        }
         if (queue.awaitsReview()) {
             return Cause.SET_ASIDE;
         }

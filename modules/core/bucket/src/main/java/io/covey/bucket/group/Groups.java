@@ -229,7 +229,7 @@ public final class Groups {
     void requeue(String filter, List<Message> messages) {
         Group group = homes.get(filter);
         if (group == null || !group.hasReceiver()) {
-            reportEnded(filter, messages.size());
+            reportEnded(filter, messages);
             return;
         }
         for (int i = messages.size() - 1; i >= 0; i--) {
@@ -239,6 +239,13 @@ public final class Groups {
     }
 
     /** Reports messages that return to a group which has no member left to receive them. */
+    void reportEnded(String filter, List<Message> messages) {
+        messages.forEach(message ->
+                context.memory().outcomes().record("", filter, message, DropReport.Cause.GROUP_ENDED.reason()));
+        reportEnded(filter, messages.size());
+    }
+
+    /** Reports returned loans of a group that has ended. They got their outcomes then. */
     void reportEnded(String filter, int count) {
         context.memory().drops().record(new DropReport(filter, DropReport.Cause.GROUP_ENDED, 0, "", count));
     }

@@ -6,6 +6,7 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SharedSubscriptionState;
 import io.covey.bucket.session.DurableState;
@@ -96,7 +97,8 @@ public final class SharedMessageTransfer {
         SessionState session = durable.session();
         // An ordered group waits for the count, which is reported when the connection drops the expired message.
         if (message.isExpired(nowMillis) && !share.isOrdered()) { // [MQTT-3.3.2-5]
-            durable.queue().reportExpired(message);
+            memoryAccount.outcomes().record("", share.filter(), message, DropReport.Cause.MESSAGE_EXPIRED.reason());
+            durable.queue().reportExpired(message.withTracking(false));
             share.countCompleted();
             sessions.connections().changed(session);
             return List.of();

@@ -38,6 +38,8 @@ public final class MemoryAccount {
     private static final int FIRST_BYTES = 16 << 10;
 
     private final DropRecorder drops = new DropRecorder();
+    private final OutcomeRecorder outcomes = new OutcomeRecorder();
+    private boolean appendsReceipt;
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
@@ -123,6 +125,20 @@ public final class MemoryAccount {
         decodedMax = items;
     }
 
+    public OutcomeRecorder outcomes() {
+        return outcomes;
+    }
+
+    /** Sets whether the current command queues a delivery receipt. */
+    public void setAppendsReceipt(boolean now) {
+        appendsReceipt = now;
+    }
+
+    /** Returns whether a full queue may reject the current message. A tenant must not stall the receipts of others. */
+    public boolean mayRejectFor(String tenant) {
+        return !appendsReceipt || tenant.isEmpty();
+    }
+
     public DropRecorder drops() {
         return drops;
     }
@@ -136,6 +152,9 @@ public final class MemoryAccount {
      * pressure, first evicts messages of offline sessions.
      */
     public @Nullable QuotaReason checkMessageQuota(long added) {
+        if (appendsReceipt) {
+            return checkSessionQuota(added); // the queues of a full node drain only while their receipts move
+        }
         if (pressure.evicts()) {
             long before = bytes;
             Objects.requireNonNull(eviction, "eviction is not initialized")

@@ -3,6 +3,7 @@ package io.covey.bucket.model;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
+import io.covey.protocol.topic.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ public record ClientEvent(
     private static final int BYTES = 96;
 
     /** The part of an event that depends on its kind. */
-    public sealed interface Detail {
+    public sealed interface Detail
+            permits Connected, Disconnected, Subscribed, Unsubscribed, Expired, Dropped, Unrouted, DeliveryOutcome {
         EventKind kind();
 
         /** Returns the estimated heap size. Snapshots record the total, so the formulas must not change. */
@@ -117,6 +119,15 @@ public record ClientEvent(
         public long bytes() {
             return message.sizeBytes();
         }
+    }
+
+    /** Returns the tenant whose subscribers get the event, or the empty string [tenant isolation]. */
+    public String tenant() {
+        if (detail instanceof DeliveryOutcome outcome && clientId.isEmpty()) {
+            return Namespace.tenantOf(
+                    outcome.group().isEmpty() ? outcome.message().topic() : outcome.group());
+        }
+        return Namespace.tenantOf(clientId);
     }
 
     public long bytes() {

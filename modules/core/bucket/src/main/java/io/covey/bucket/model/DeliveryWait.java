@@ -22,7 +22,8 @@ public record DeliveryWait(Cause cause, String holder) {
         SET_ASIDE("earlier messages that were set aside"),
         PREVIOUS_CONNECTION("its previous connection to return the group's messages"),
         ISOLATION("its own acknowledgements, because a group isolates a message that may have made a member fail"),
-        RETRY_DELAY("the retry-delay of a message whose delivery has failed");
+        RETRY_DELAY("the retry-delay of a message whose delivery has failed"),
+        RECEIPTS("earlier delivery receipts to be accepted by their sinks and subscribers");
 
         private final String description;
 

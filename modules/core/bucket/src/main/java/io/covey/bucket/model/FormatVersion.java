@@ -105,6 +105,9 @@ public final class FormatVersion {
     /** Groups count only the failures that a message has caused itself, and can delay a retry. */
     public static final int ATTRIBUTED_FAILURES = 13;
 
+    /** Messages can be tracked, and buckets record their outcomes for delivery receipts. */
+    public static final int RECEIPTS = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

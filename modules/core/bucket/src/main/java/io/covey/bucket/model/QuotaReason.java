@@ -25,10 +25,12 @@ public enum QuotaReason {
     STORAGE,
     /** The publisher's bucket has reached its limit for the number or the size of delayed messages. */
     DELAYED_MESSAGES,
-    /** A member runs a release without delayed publish. The publish is rejected before it reaches a bucket. */
+    /** A member runs a release without delayed publish or delivery receipts. No bucket gets the publish. */
     UPGRADE,
     /** The tenant of the topic has reached a quota. */
-    TENANT;
+    TENANT,
+    /** The message needs a delivery receipt, and too many earlier ones wait for their consumers. */
+    RECEIPTS;
 
     private static final QuotaReason[] ALL = values();
 

@@ -3,6 +3,7 @@ package io.covey.bucket.publish;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.group.GroupHome;
@@ -10,6 +11,7 @@ import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
@@ -66,7 +68,7 @@ public final class MessageQueues {
     public Result.Appended append(Command.Append append, long nowMillis) {
         DeduplicationId origin = append.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
-            return NOT_MATCHED;
+            return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : NOT_MATCHED;
         }
         Message message = append.message();
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]
@@ -90,7 +92,9 @@ public final class MessageQueues {
                 + shared.size()
                 + (broadcast == null ? 0 : broadcast.receivers());
         if (count == 0) {
-            return NOT_MATCHED;
+            return message.isTracked() && origins.former().mayHave(origin)
+                    ? Result.Appended.TRACKED_DUPLICATE
+                    : NOT_MATCHED;
         }
         QuotaReason quotaReason = sharedQueues.rejects(append, matched, shared)
                 ? QuotaReason.TENANT
@@ -116,6 +120,9 @@ public final class MessageQueues {
      */
     private @Nullable QuotaReason quotaReason(
             Message message, List<DurableState> matched, List<GroupHome> shared, long logBytes, long nowMillis) {
+        if (message.isTracked() && memoryAccount.outcomes().isFull()) {
+            return QuotaReason.RECEIPTS;
+        }
         QuotaReason quotaReason = memoryAccount.checkMessageQuota(logBytes + bytesFor(message, matched, shared.size()));
         if (quotaReason != null
                 || message.qos() == QoS.AT_MOST_ONCE // nobody would retry it, so only full queues lose it
@@ -127,7 +134,8 @@ public final class MessageQueues {
         for (int i = 0; refuses && i < matched.size(); i++) {
             DurableState durable = matched.get(i);
             long entryBytes = QueueEntry.queueBytes(message, durable.match().ids().length);
-            if (!durable.queue().admits(entryBytes, limits)) {
+            if (!durable.queue().admits(entryBytes, limits)
+                    && memoryAccount.mayRejectFor(durable.queue().tenant())) {
                 return QuotaReason.QUEUE;
             }
         }
@@ -153,7 +161,8 @@ public final class MessageQueues {
                 bytes = entries * QueueEntry.queueBytes(message, durable.match().ids().length);
             }
             bytes += QueueEntry.queueBytes(message, subscriber.ids().length);
-            if (!subscriber.session().queue().admitsAll(++entries, bytes, limits)) {
+            if (!subscriber.session().queue().admitsAll(++entries, bytes, limits)
+                    && memoryAccount.mayRejectFor(subscriber.session().queue().tenant())) {
                 return false;
             }
         }
@@ -287,12 +296,37 @@ public final class MessageQueues {
             queue.markReceived(sequence);
         }
         for (long sequence : acknowledge.released()) {
-            queue.release(sequence);
+            queue.release(sequence, DeliveryOutcome.ACKNOWLEDGED);
         }
         if (queue.waiting() == 0 && queue.parkedBelow() == 0) {
             return new Result.Dispatched(List.of(), queue.nextSequence(), 0, durable.takeProgress());
         }
         return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
+    }
+
+    public Result release(EventCommand.ReleaseUnacknowledged release, long nowMillis) {
+        DurableState durable = sessions.findDurable(release.clientId(), release.epoch());
+        if (durable == null) {
+            return EmptyResults.FENCED;
+        }
+        durable.queue().release(release.sequence(), release.reason());
+        return dispatchWaiting(durable, new ArrayList<>(), nowMillis);
+    }
+
+    public Result report(EventCommand.ReportOutcome report, long nowMillis) {
+        DeduplicationId origin = report.origin();
+        if (origin != null && origins.isDuplicate(origin)) { // [one outcome]
+            return EmptyResults.DONE;
+        }
+        if (memoryAccount.outcomes().isFull()) {
+            memoryAccount.countRejected();
+            return new Result.QuotaExceeded(QuotaReason.RECEIPTS);
+        }
+        if (origin != null) {
+            origins.record(origin, nowMillis);
+        }
+        memoryAccount.outcomes().record(report.clientId(), report.outcome());
+        return EmptyResults.DONE;
     }
 
     public Result fetch(Command.Fetch fetch, long nowMillis) {

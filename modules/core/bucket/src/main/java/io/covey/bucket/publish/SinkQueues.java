@@ -4,10 +4,12 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.GroupDeadLetter;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -119,6 +121,16 @@ public final class SinkQueues {
             return new Result.QuotaExceeded(QuotaReason.QUEUE);
         }
         origins.record(origin, nowMillis);
+        GroupDeadLetter letter = store.effect().letter();
+        memoryAccount
+                .outcomes()
+                .record(
+                        "",
+                        store.effect().from().name(),
+                        letter.message(),
+                        letter.cause() == GroupDeadLetter.Cause.REJECTED
+                                ? DeliveryOutcome.REJECTED
+                                : DeliveryOutcome.DEAD_LETTER);
         RefCountedMessage held = new RefCountedMessage(store.effect().letter().toStored(nowMillis));
         queue.add(new QueuedMessage(held, QoS.AT_LEAST_ONCE, false, NO_IDS), session.window());
         return EmptyResults.DONE;

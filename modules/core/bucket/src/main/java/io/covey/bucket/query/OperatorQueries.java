@@ -3,6 +3,8 @@ package io.covey.bucket.query;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.MessageFingerprint;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryOutcome;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
@@ -77,8 +79,11 @@ public final class OperatorQueries {
                 && (session.owner() == null || !hasLaterMessage(wanted, backlog))) {
             return new Result.QueueOnDisk(); // the head was spilled after the operator had read it
         }
-        int removed = all ? durable.queue().clearSpilled() : 0;
-        removed += durable.queue().removeWaiting(message -> all || take(wanted, MessageFingerprint.of(message)));
+        int removed = all ? durable.queue().clearSpilled(DropReport.Cause.DELETED) : 0;
+        removed += durable.queue()
+                .removeWaiting(
+                        message -> all || take(wanted, MessageFingerprint.of(message)),
+                        all ? DropReport.Cause.DELETED.reason() : DeliveryOutcome.MOVED);
         if (all) { // with fingerprints, the messages were moved to another queue
             durable.queue().reportPurged(removed);
         }

@@ -4,6 +4,7 @@ import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
@@ -317,7 +318,10 @@ public final class DeliveryQueue implements SpillableQueue {
      */
     public long add(QueuedMessage entry, int window) {
         charge(entry);
-        if (waiting.isEmpty() && !dispatched.isResuming() && windowAdmits(entry.queueBytes(), window)) {
+        if (waiting.isEmpty()
+                && !dispatched.isResuming()
+                && windowAdmits(entry.queueBytes(), window)
+                && !awaitsReceipts(entry)) {
             return dispatched.add(entry);
         }
         waiting.addLast(entry);
@@ -350,7 +354,9 @@ public final class DeliveryQueue implements SpillableQueue {
     /** Returns whether a waiting entry could be dispatched now. */
     public boolean canDispatch(int window) {
         QueuedMessage next = waiting.first();
-        return isNextParkedGone() ? windowAdmits(0, window) : next != null && windowAdmits(next.queueBytes(), window);
+        return isNextParkedGone()
+                ? windowAdmits(0, window)
+                : next != null && windowAdmits(next.queueBytes(), window) && !awaitsReceipts(next);
     }
 
     /**
@@ -373,8 +379,7 @@ public final class DeliveryQueue implements SpillableQueue {
         while (window > 0) {
             QueuedMessage next = waiting.first();
             if (next != null && isExpired(next, nowMillis)) { // [MQTT-3.3.2-5]
-                reportExpired(next.held().message());
-                discard(waiting.removeFirst());
+                dropExpired(waiting.removeFirst());
             } else if (!canDispatch(window)) {
                 break;
             } else if (isNextParkedGone()) {
@@ -384,6 +389,30 @@ public final class DeliveryQueue implements SpillableQueue {
             }
         }
         dispatched.list(first, out);
+    }
+
+    private boolean awaitsReceipts(QueuedMessage entry) {
+        return memoryAccount.outcomes().delays(entry.held().message()) && !mayRejectReceipts(memoryAccount.limits());
+    }
+
+    private void dropExpired(QueuedMessage entry) {
+        recordOutcome(entry, DropReport.Cause.MESSAGE_EXPIRED.reason());
+        reportExpired(entry.held().message().withTracking(false));
+        discard(entry);
+    }
+
+    /** Records the outcome of a tracked entry, unless its PUBREC has done that [one outcome]. */
+    private void recordOutcome(QueuedMessage entry, String reason) {
+        SharedSubscriptionState share = entry.share();
+        if (!entry.received()) {
+            memoryAccount
+                    .outcomes()
+                    .record(
+                            clientId,
+                            share == null ? "" : share.filter(),
+                            entry.held().message(),
+                            reason);
+        }
     }
 
     /** Returns whether the entry that was parked with the next sequence has been dropped. */
@@ -412,7 +441,7 @@ public final class DeliveryQueue implements SpillableQueue {
             return DeliveryWait.Cause.DELIVERY_BUDGET;
         }
         if (next != null) {
-            return DeliveryWait.Cause.UNKNOWN;
+            return awaitsReceipts(next) ? DeliveryWait.Cause.RECEIPTS : DeliveryWait.Cause.UNKNOWN;
         }
         return nextBytes >= Message.LARGE_PAYLOAD_BYTES && !hasAcknowledged()
                 ? DeliveryWait.Cause.LARGE_MESSAGE
@@ -453,17 +482,21 @@ public final class DeliveryQueue implements SpillableQueue {
     /**
      * Removes the matching entries that wait in memory, except Shared Subscription messages, and returns their count.
      */
-    public int removeWaiting(Predicate<Message> unwanted) {
+    public int removeWaiting(Predicate<Message> unwanted, String reason) {
         return waiting.removeIf(
-                entry -> entry.share() == null && unwanted.test(entry.held().message()), this::discard);
+                entry -> entry.share() == null && unwanted.test(entry.held().message()), entry -> {
+                    recordOutcome(entry, reason);
+                    discard(entry);
+                });
     }
 
     /**
-     * Removes a dispatched entry that the client has fully acknowledged. Unknown and duplicate sequences are ignored.
+     * Removes a dispatched entry with the reason of its {@link DeliveryOutcome}. Unknown and duplicate sequences are ignored.
      */
-    public void release(long sequence) {
+    public void release(long sequence, String reason) {
         QueuedMessage entry = dispatched.release(sequence);
         if (entry != null && !entry.isPlaceholder()) {
+            recordOutcome(entry, reason);
             discard(entry);
         }
     }
@@ -471,7 +504,8 @@ public final class DeliveryQueue implements SpillableQueue {
     /** Records the PUBREC for a dispatched entry. Unknown sequences, duplicates and QoS 1 entries are ignored. */
     public void markReceived(long sequence) {
         QueuedMessage entry = dispatched.find(sequence);
-        if (entry != null) {
+        if (entry != null && entry.qos() == QoS.EXACTLY_ONCE) {
+            recordOutcome(entry, DeliveryOutcome.ACKNOWLEDGED);
             entry.markReceived();
         }
     }
@@ -514,17 +548,14 @@ public final class DeliveryQueue implements SpillableQueue {
      */
     public int expire(long nowMillis) {
         int scanned = waiting.sizeInMemory();
-        waiting.removeIf(entry -> isExpired(entry, nowMillis), entry -> {
-            reportExpired(entry.held().message());
-            discard(entry);
-        });
+        waiting.removeIf(entry -> isExpired(entry, nowMillis), this::dropExpired);
         earliestExpiryMillis = Message.NEVER;
         waiting.forEachInMemory(this::trackExpiry);
         return scanned;
     }
 
     /**
-     * Reports the messages that are dropped because the session is deleted. Call it after waiting Shared Subscription
+     * Reports the messages of a deleted session as dropped, and removes those on disk. Call it after waiting Shared Subscription
      * messages have been returned to their groups. Skips entries confirmed by PUBREC and dispatched entries that return
      * to their group.
      */
@@ -533,6 +564,7 @@ public final class DeliveryQueue implements SpillableQueue {
         forEachInMemory(entry -> {
             if (!entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
                 topics.add(entry.held().message().topic());
+                recordOutcome(entry, cause.reason());
             }
         });
         long count = (long) topics.size() + waiting.size() - waiting.sizeInMemory();
@@ -543,6 +575,7 @@ public final class DeliveryQueue implements SpillableQueue {
         memoryAccount
                 .drops()
                 .record(new DropReport(clientId, cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
+        clearSpilled(cause);
     }
 
     private void forEachInMemory(Consumer<QueuedMessage> action) {
@@ -574,10 +607,9 @@ public final class DeliveryQueue implements SpillableQueue {
         memoryAccount.drops().record(new DropReport(clientId, DropReport.Cause.DELETED, 0, "", count));
     }
 
-    /** Removes all entries when the session is deleted. */
+    /** Removes the entries in memory, after {@link #reportEnd}. */
     public void clear() {
         dispatched.clear(this::discard);
-        clearSpilled();
         waiting.removeIf(entry -> true, this::discard);
     }
 
@@ -637,7 +669,7 @@ public final class DeliveryQueue implements SpillableQueue {
             out.add(entry.held().message());
             taken.add(sequence);
         });
-        taken.forEach(this::release);
+        taken.forEach(sequence -> discard(Objects.requireNonNull(dispatched.release(sequence))));
     }
 
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
@@ -685,6 +717,9 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     private void report(DropReport drop, Message message, QueueObserver.DropKind loss) {
+        if (message.isTracked()) {
+            memoryAccount.outcomes().record(clientId, "", message, drop.cause().reason());
+        }
         memoryAccount.drops().record(drop);
         QueueObserver observer = memoryAccount.observer();
         if (observer != null) {

@@ -34,8 +34,8 @@ public interface PendingBroadcasts {
     /** Removes the entry that {@link #last} returns, like {@link #removeFirst}. The session must be in no audience. */
     QueuedMessage removeLast();
 
-    /** Removes all messages without reporting them, and returns their count. */
-    int clear();
+    /** Removes all messages and returns their count. Reports only the outcomes of tracked ones. */
+    int clear(String reason);
 
     /** Visits the entries in memory, in no particular order. */
     void forEachInMemory(Consumer<QueuedMessage> action);

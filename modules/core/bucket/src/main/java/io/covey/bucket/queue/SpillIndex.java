@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.memory.MemoryAccount;
 import io.covey.protocol.ByteReader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tracks a bucket's queues with messages on disk. It is derived from the queues, and is not replicated. */
+/** Tracks a bucket's queues with messages on disk. Only its {@link DeletedRuns} are replicated. */
 public final class SpillIndex {
     private final List<SpilledQueue> all = new ArrayList<>();
 
@@ -34,6 +35,15 @@ public final class SpillIndex {
     private long messages;
     private long diskBytes;
     private long changes;
+    private final DeletedRuns deleted;
+
+    public SpillIndex(MemoryAccount memoryAccount) {
+        this.deleted = new DeletedRuns(memoryAccount, this);
+    }
+
+    public DeletedRuns deleted() {
+        return deleted;
+    }
 
     void add(SpilledQueue queue) {
         queue.indexPosition = all.size();

@@ -46,16 +46,17 @@ public interface SpillableQueue {
     /** Drops the oldest entries in memory while the queue exceeds its limits. */
     void dropOldestExcess(BucketLimits limits);
 
-    /** Drops the messages on disk and in broadcast logs without reporting them, and returns their count. */
-    default int clearSpilled() {
+    /** Drops the messages on disk and in broadcast logs and returns their count. Reports only outcomes. */
+    default int clearSpilled(DropReport.Cause cause) {
         PendingBroadcasts broadcasts = backlog().broadcasts();
-        int logged = broadcasts == null ? 0 : broadcasts.clear();
+        int logged = broadcasts == null ? 0 : broadcasts.clear(cause.reason());
         SpilledQueue spilled = backlog().spilled();
         if (spilled == null) {
             return logged;
         }
         int count = (int) spilled.messages();
         removedFromDisk(count, spilled.queueBytes());
+        spilled.keepTrackedRuns(cause.reason());
         backlog().closeSpilled(this::discard);
         return count + logged;
     }
@@ -88,5 +89,13 @@ public interface SpillableQueue {
                 new SharedBacklog.Level(messages(), ownLimits().messagesMax(bucket)),
                 new SharedBacklog.Level(bytes(), ownLimits().bytesMax(bucket)),
                 effective(bucket).queueOverflow() == QueueOverflow.DROP_OLDEST);
+    }
+
+    /** Returns whether this queue may be the full one that stalls the delivery receipts, so it must not wait for them. */
+    default boolean mayRejectReceipts(BucketLimits bucket) {
+        BucketLimits limits = effective(bucket);
+        return limits.queueOverflow() == QueueOverflow.REFUSE
+                && (messages() >= ownLimits().messagesMax(limits)
+                        || bytes() > ownLimits().bytesMax(limits) / 2);
     }
 }

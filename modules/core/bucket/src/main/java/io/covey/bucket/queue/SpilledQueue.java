@@ -196,6 +196,15 @@ public final class SpilledQueue {
         runs = List.copyOf(next); // the smallest kind of list
     }
 
+    /** Passes the runs with tracked messages to the {@link DeletedRuns}. Call it just before {@link #close}. */
+    void keepTrackedRuns(String reason) {
+        runs.stream().filter(SpilledRun::isTracked).forEach(run -> {
+            countTenants(run.tenants(), -1);
+            spillIndex.deleted().add(name, reason, run);
+        });
+        setRuns(runs.stream().filter(run -> !run.isTracked()).toList());
+    }
+
     /** Releases the runs and this object's memory. The caller takes over the tail. */
     void close() {
         runs.forEach(run -> countTenants(run.tenants(), -1));

@@ -27,6 +27,7 @@ public final class SpilledRun {
     // The flags in a snapshot.
     private static final int EXPIRES_IN_ORDER = 1;
     private static final int WITH_TENANTS = 2;
+    private static final int TRACKED = 4;
 
     // The id, the size and the front are inlined, because each session of a fleet may have a run.
     private long writer;
@@ -43,6 +44,7 @@ public final class SpilledRun {
     private long latestExpiryMillis;
     private boolean expiresInOrder = true;
     private TenantSizes tenants = TenantSizes.NONE;
+    private boolean tracked;
 
     SpilledRun(RunId id) {
         rename(id);
@@ -68,6 +70,11 @@ public final class SpilledRun {
 
     public long messages() {
         return end - first;
+    }
+
+    /** Returns whether a message of this run needs an outcome, so that it cannot be dropped unread. */
+    public boolean isTracked() {
+        return tracked;
     }
 
     public ChunkRange range() {
@@ -121,6 +128,7 @@ public final class SpilledRun {
             latestExpiryMillis = Math.max(latestExpiryMillis, expiry);
         }
         setSize(size().plus(message, entry.queueBytes(), encodedBytes));
+        tracked |= message.isTracked();
         end++;
     }
 
@@ -155,7 +163,9 @@ public final class SpilledRun {
         size().write(out);
         front().write(out);
         out.varLong(earliestExpiryMillis).varLong(latestExpiryMillis);
-        out.u8((expiresInOrder ? EXPIRES_IN_ORDER : 0) | (tenants.isEmpty() ? 0 : WITH_TENANTS));
+        out.u8((expiresInOrder ? EXPIRES_IN_ORDER : 0)
+                | (tenants.isEmpty() ? 0 : WITH_TENANTS)
+                | (tracked ? TRACKED : 0));
         if (!tenants.isEmpty()) {
             tenants.write(out);
         }
@@ -173,6 +183,7 @@ public final class SpilledRun {
         int flags = in.u8();
         run.expiresInOrder = (flags & EXPIRES_IN_ORDER) != 0;
         run.tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
+        run.tracked = (flags & TRACKED) != 0;
         return run;
     }
 }

@@ -30,6 +30,7 @@ public final class ChunkRouter {
             int target = queue.name().partition(countAfter);
             queue.runs().forEach(run -> targets.put(run.id(), Set.of(target)));
         }
+        spillIndex.deleted().forEach((queue, run) -> targets.put(run.id(), Set.of(queue.partition(countAfter))));
         audiences.forEach((audience, partitions) ->
                 audience.logs().forEach(log -> log.storage().runs().forEach(run -> targets.put(run.id(), partitions))));
     }
@@ -78,6 +79,7 @@ public final class ChunkRouter {
 
     /** Gives the runs of a former partition the ids under which their chunks are copied. */
     public static void renameRuns(int partition, SpillIndex spillIndex, Audiences audiences) {
+        spillIndex.deleted().forEach((queue, run) -> run.rename(renamed(run.id(), partition)));
         for (BroadcastLog log : audiences.logs()) {
             log.storage().runs().forEach(run -> run.rename(renamed(run.id(), partition)));
         }

@@ -15,6 +15,7 @@ import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
@@ -216,6 +217,9 @@ public final class QueueSpiller {
     public Result load(MaintenanceCommand.LoadSpilled load, long nowMillis) {
         List<Result.QueuesLoaded.Consumer> consumers = new ArrayList<>();
         for (QueuePart part : load.parts()) {
+            if (spillIndex.deleted().apply(part)) {
+                continue;
+            }
             String name = part.queue().name();
             GroupBacklog group = part.queue().group() ? groups.backlog(part.queue()) : null;
             DurableState durable = part.queue().group() ? null : durable(name);
@@ -273,7 +277,13 @@ public final class QueueSpiller {
         }
         long bytes = spilled.remove(index, part);
         queue.removedFromDisk(part.messages() - part.kept().size(), bytes - part.keptBytes());
-        part.drops().forEach(drop -> queue.reportDropped(drop.report(part.queue())));
+        for (QueuePart.Drop drop : part.drops()) {
+            DropReport report = drop.report(part.queue());
+            queue.reportDropped(report);
+            drop.tracked().forEach(message -> memoryAccount
+                    .outcomes()
+                    .record(part.queue(), message, report.cause().reason()));
+        }
         if (part.rewrite()) {
             List<QueuedMessage> kept =
                     part.kept().stream().map(QueuedMessage::of).toList();

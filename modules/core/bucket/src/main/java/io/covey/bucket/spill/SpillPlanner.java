@@ -233,6 +233,7 @@ public final class SpillPlanner {
         return !index.urgent().isEmpty()
                 || !index.expiring().isEmpty()
                 || broadcasts.mayNeedReads()
+                || index.deleted().needsReads()
                 || sessions.store().dormant().hasReadRequests();
     }
 
@@ -321,6 +322,9 @@ public final class SpillPlanner {
         }
         plannedBytes = broadcastBytes + bytes;
         reads.addAll(shared);
+        if (index.deleted().needsReads()) {
+            reads.addAll(index.deleted().plan());
+        }
         return reads;
     }
 
@@ -352,10 +356,19 @@ public final class SpillPlanner {
         long left = queueBytes;
         for (int i = 0; spilled != null && i < spilled.runs().size() && left > 0; i++) {
             SpilledRun run = spilled.runs().get(i);
+            if (awaitsReceipts(run)) {
+                break;
+            }
             reads.add(read(spilled, run, new QueueRead.Excess(0, left, QueuePart.Reason.EVICTED, limit), 0, false));
-            left -= run.size().queueBytes();
+            // A scan of tracked messages may stop early, and newer runs must not go first.
+            left -= run.isTracked() ? left : run.size().queueBytes();
         }
         return reads;
+    }
+
+    /** Returns whether drops from a run must wait, because earlier outcomes have not been published. */
+    private boolean awaitsReceipts(SpilledRun run) {
+        return run.isTracked() && memoryAccount.outcomes().isBacklogged();
     }
 
     private @Nullable QueueRead frontRead(SpilledQueue spilled, Budget budget) {
@@ -416,6 +429,9 @@ public final class SpillPlanner {
         long dueMillis = timeMillis.getAsLong() - budget.expiryDelayMillis;
         QueueLimits limits = queueOf(spilled).ownLimits();
         for (SpilledRun run : spilled.runs()) {
+            if (awaitsReceipts(run)) {
+                return null;
+            }
             if (run.rewriteDueMillis() <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, budget.bytesMax, true);
             }
@@ -452,7 +468,8 @@ public final class SpillPlanner {
                 rewrite,
                 limits,
                 timeMillis.getAsLong(),
-                run.tenants().copy());
+                run.tenants().copy(),
+                run.isTracked());
     }
 
     private long offlineSince(SpilledQueue queue) {

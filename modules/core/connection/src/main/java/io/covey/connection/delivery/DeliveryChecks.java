@@ -1,6 +1,7 @@
 package io.covey.connection.delivery;
 
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.spi.ConnectionEffects;
@@ -33,37 +34,40 @@ final class DeliveryChecks {
         this.permissions = permissions;
     }
 
-    boolean isToBeSent(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
+    /** Returns why a message is not sent, as the reason of its outcome, or null. */
+    @Nullable
+    String skipReason(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
         Message message = delivery.message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
             if (message.qos() != QoS.AT_MOST_ONCE) {
                 effects.reportLoss(DropReport.expired(parameters.clientId(), message));
             }
-            return false;
+            return DropReport.Cause.MESSAGE_EXPIRED.reason();
         }
         if (message.retain() && effects.isDuplicateRetained(message)) {
-            return false;
+            return DeliveryOutcome.RETAINED_COPY;
         }
-        return accepts(delivery, lent);
+        return skipReasonOfResent(delivery, lent);
     }
 
-    /** Like {@link #isToBeSent}, for a message that an earlier connection has sent. */
-    boolean accepts(Delivery delivery, @Nullable LentDeliveries lent) {
+    /** Like {@link #skipReason}, for a message that an earlier connection has sent. */
+    @Nullable
+    String skipReasonOfResent(Delivery delivery, @Nullable LentDeliveries lent) {
         if (permissions != Permissions.ALL
                 && !permissions.mayReceive(delivery.message().topic())
                 && (lent == null || !lent.wasAuthorized(delivery.message()))) {
             effects.reportDropped(
                     ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
             reportLoss(DropReport.Cause.NOT_AUTHORIZED, 0, delivery.message());
-            return false;
+            return DropReport.Cause.NOT_AUTHORIZED.reason();
         }
         boolean fits = output.fits(delivery, 0);
         if (!fits) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
             effects.reportDropped(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE, delivery.message());
             reportLoss(DropReport.Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
         }
-        return fits;
+        return fits ? null : DropReport.Cause.TOO_LARGE.reason();
     }
 
     /** Returns whether a message may go to this member of a group. Reports nothing, since another may take it. */

@@ -129,12 +129,15 @@ public final class LentDeliveries {
     public void send(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE || !parameters.persistent()) {
             session.sendShared(receipt, delivery, nowMillis);
-        } else if (session.isToBeSent(delivery, nowMillis)) {
+            return;
+        }
+        String skipped = session.skipReason(delivery, nowMillis);
+        if (skipped == null) {
             int packetId = nextPacketId(nowMillis);
             sent.put(packetId, receipt);
             output.sendPublish(delivery, packetId, false, session.alias(delivery));
         } else {
-            receipt.completed();
+            receipt.unacknowledged(skipped);
         }
     }
 

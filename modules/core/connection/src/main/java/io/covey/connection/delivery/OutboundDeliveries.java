@@ -1,8 +1,10 @@
 package io.covey.connection.delivery;
 
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
@@ -51,6 +53,8 @@ public final class OutboundDeliveries {
 
     /** Null unless the client is a member of a group. */
     private @Nullable LentDeliveries lent;
+    /** Null until a tracked message is sent. */
+    private @Nullable TrackedDeliveries tracked;
 
     /** The source of a persistent session's messages; null for a transient session. */
     private @Nullable DeliverySequencer sequencer;
@@ -228,6 +232,9 @@ public final class OutboundDeliveries {
     /** Delivers a message to a transient session, or a QoS 0 message to any session. */
     public void deliver(Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
+            if (delivery.message().isTracked()) {
+                effects.reportOutcome(TrackedMessage.of(delivery.message()), DeliveryOutcome.QOS_0);
+            }
             deliverAtMostOnce(delivery, nowMillis);
         } else if (persistent) {
             throw new IllegalArgumentException(
@@ -243,7 +250,7 @@ public final class OutboundDeliveries {
     public void sendShared(SharedDeliveryCallback receipt, Delivery delivery, long nowMillis) {
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
             deliverAtMostOnce(delivery, nowMillis);
-            receipt.completed();
+            receipt.unacknowledged(DeliveryOutcome.QOS_0);
         } else {
             shared.sends(receipt, delivery.qos(), window.firstFree(lastSent + 1));
             sendNumbered(delivery, nowMillis);
@@ -275,6 +282,9 @@ public final class OutboundDeliveries {
     public List<SharedDeliveryCallback> end() {
         if (unread != null) {
             unread.clear();
+        }
+        if (tracked != null) {
+            tracked.end();
         }
         List<SharedDeliveryCallback> returned = shared.end();
         if (waiting != null) {
@@ -314,7 +324,7 @@ public final class OutboundDeliveries {
     }
 
     private void sendAtMostOnce(Delivery delivery, long nowMillis) {
-        if (isToBeSent(delivery, nowMillis)) {
+        if (skipReason(delivery, nowMillis) == null) {
             output.sendPublish(delivery, 0, false, alias(delivery)); // [MQTT-4.3.1-1] [MQTT-3.3.1-2]
         }
     }
@@ -386,17 +396,20 @@ public final class OutboundDeliveries {
             return;
         }
         lastSent = Math.max(lastSent, sequence);
+        if (delivery.message().isTracked()) {
+            track(sequence, delivery.message());
+        }
         if (delivery.qos() == QoS.AT_MOST_ONCE) {
-            if (!dup && isToBeSent(delivery, nowMillis)) { // with dup, an earlier connection may have sent it
+            if (!dup && skipReason(delivery, nowMillis) == null) { // with dup, an earlier connection may have sent it
                 output.sendPublish(delivery, 0, false, alias(delivery)); // [MQTT-4.3.1-1]
             }
-            done(sequence);
+            done(sequence, delivery.message().isTracked() ? DeliveryOutcome.QOS_0 : DeliveryOutcome.ACKNOWLEDGED);
             return;
         }
         // A message that was sent before is sent again, even if it has expired since [MQTT-4.3.3-7].
-        boolean sent = dup ? checks.accepts(delivery, lent) : isToBeSent(delivery, nowMillis);
-        if (!sent) {
-            done(sequence);
+        String skipped = dup ? checks.skipReasonOfResent(delivery, lent) : skipReason(delivery, nowMillis);
+        if (skipped != null) {
+            done(sequence, skipped);
             return;
         }
         window.published(sequence, delivery.qos());
@@ -404,8 +417,16 @@ public final class OutboundDeliveries {
         output.sendPublish(delivery, QueueEntry.packetId(sequence), dup, alias(delivery));
     }
 
-    boolean isToBeSent(Delivery delivery, long nowMillis) {
-        return checks.isToBeSent(delivery, lent, nowMillis);
+    private void track(long sequence, Message message) {
+        tracked = tracked == null ? new TrackedDeliveries(effects) : tracked;
+        if (!persistent && !shared.contains(sequence)) {
+            tracked.add(sequence, message);
+        }
+    }
+
+    @Nullable
+    String skipReason(Delivery delivery, long nowMillis) {
+        return checks.skipReason(delivery, lent, nowMillis);
     }
 
     int alias(Delivery delivery) {
@@ -414,13 +435,18 @@ public final class OutboundDeliveries {
                 : aliases.aliasOf(delivery.message().topic(), output.fits(delivery, OutboundAliases.PROPERTY_BYTES));
     }
 
-    private void done(long sequence) {
+    private void done(long sequence, String reason) {
         window.release(sequence);
-        if (persistent) {
+        if (!persistent) {
+            if (tracked != null) {
+                tracked.complete(sequence, reason);
+            }
+            legacy().acknowledged();
+            shared.done(sequence, reason);
+        } else if (tracked == null || reason.equals(DeliveryOutcome.ACKNOWLEDGED)) {
             effects.acknowledged(sequence);
         } else {
-            legacy().acknowledged();
-            shared.done(sequence);
+            effects.unacknowledged(sequence, reason);
         }
     }
 
@@ -436,10 +462,7 @@ public final class OutboundDeliveries {
         switch (window.state(sequence)) {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}
             case OutboundWindow.AWAITING_PUBACK -> {
-                if (refused) {
-                    shared.rejected(sequence);
-                }
-                done(sequence);
+                done(sequence, refused ? DeliveryOutcome.REJECTED : DeliveryOutcome.ACKNOWLEDGED);
                 sendWaiting(nowMillis);
             }
             default -> throw unexpectedAck("MQTT-4.3.3-3", "PUBACK for a QoS 2 PUBLISH; expected PUBREC");
@@ -465,8 +488,7 @@ public final class OutboundDeliveries {
             case OutboundWindow.UNSENT, OutboundWindow.RECORDING -> {}
             case OutboundWindow.AWAITING_PUBREC -> {
                 if (refused) {
-                    shared.rejected(sequence);
-                    done(sequence);
+                    done(sequence, DeliveryOutcome.REJECTED);
                     sendWaiting(nowMillis);
                 } else {
                     received(sequence);
@@ -482,6 +504,9 @@ public final class OutboundDeliveries {
             window.moveTo(sequence, OutboundWindow.RECORDING);
             effects.received(sequence);
         } else {
+            if (tracked != null) {
+                tracked.complete(sequence, DeliveryOutcome.ACKNOWLEDGED);
+            }
             release(sequence);
         }
     }
@@ -508,7 +533,7 @@ public final class OutboundDeliveries {
         switch (window.state(sequence)) {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}
             case OutboundWindow.AWAITING_PUBCOMP -> {
-                done(sequence);
+                done(sequence, DeliveryOutcome.ACKNOWLEDGED);
                 sendWaiting(nowMillis);
             }
             default -> throw unexpectedAck("MQTT-4.3.3-5", "PUBCOMP before PUBREL");

@@ -1,5 +1,6 @@
 package io.covey.connection.delivery;
 
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -29,19 +30,20 @@ final class SharedDeliveries {
         receipts.put(sequence, new SentMessage(receipt, qos));
     }
 
-    /** Reports that the client has responded to a sequence with an error. */
-    void rejected(long sequence) {
-        SentMessage done = sent == null ? null : sent.remove(sequence);
-        if (done != null) {
-            done.receipt.rejected();
-        }
+    boolean contains(long sequence) {
+        return sent != null && sent.containsKey(sequence);
     }
 
-    /** Completes the receipt of a sequence that the client has acknowledged. */
-    void done(long sequence) {
+    /** Completes a sequence, with the reason of its {@link DeliveryOutcome}. */
+    void done(long sequence, String reason) {
         SentMessage done = sent == null ? null : sent.remove(sequence);
-        if (done != null) {
-            done.receipt.completed();
+        if (done == null) {
+            return;
+        }
+        switch (reason) {
+            case DeliveryOutcome.ACKNOWLEDGED -> done.receipt.completed();
+            case DeliveryOutcome.REJECTED -> done.receipt.rejected();
+            default -> done.receipt.unacknowledged(reason);
         }
     }
 

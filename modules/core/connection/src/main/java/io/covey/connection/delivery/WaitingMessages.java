@@ -3,6 +3,7 @@ package io.covey.connection.delivery;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
@@ -144,7 +145,10 @@ public final class WaitingMessages {
 
     /** Releases the memory on disconnect, and adds the receipts of the messages that other members may receive. */
     void end(List<SharedDeliveryCallback> returned) {
-        entries.stream().filter(entry -> entry.sequence() == NOT_NUMBERED).forEach(this::release);
+        entries.stream().filter(entry -> entry.sequence() == NOT_NUMBERED).forEach(entry -> {
+            release(entry);
+            reportOutcome(entry.message(), DropReport.Cause.SESSION_CLOSED);
+        });
         ended = true;
         entries.stream().map(legacy::take).filter(Objects::nonNull).forEach(returned::add);
     }
@@ -181,5 +185,12 @@ public final class WaitingMessages {
     private void reportDropped(DropReport.Cause cause, long limit, Message message) {
         effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, message);
         effects.reportLoss(DropReport.of(clientId, cause, limit, message));
+        reportOutcome(message, cause);
+    }
+
+    private void reportOutcome(Message message, DropReport.Cause cause) {
+        if (message.isTracked()) {
+            effects.reportOutcome(TrackedMessage.of(message), cause.reason());
+        }
     }
 }

@@ -160,9 +160,21 @@ public record SessionSettings(
      *
      * @param queuesQos0 whether new subscriptions of persistent sessions also queue QoS 0 messages
      * @param sparkplugAware whether the broker publishes Sparkplug certificates, and reserves their topics
+     * @param receiptFilters the Topic Filters whose messages get delivery receipts
+     * @param senderFilters the Topic Filters whose messages get User Properties that name their sender
      */
-    public record Extensions(boolean queuesQos0, boolean sparkplugAware, DelayedSettings delayed) {
+    public record Extensions(
+            boolean queuesQos0,
+            boolean sparkplugAware,
+            DelayedSettings delayed,
+            List<String> receiptFilters,
+            List<String> senderFilters) {
         public static final Extensions DEFAULT = new Extensions(false, false, DelayedSettings.DEFAULT);
+
+        /** Creates extensions that add nothing to messages. */
+        public Extensions(boolean queuesQos0, boolean sparkplugAware, DelayedSettings delayed) {
+            this(queuesQos0, sparkplugAware, delayed, List.of(), List.of());
+        }
     }
 
     /** The default settings, as documented in docs/reference/configuration.md. */

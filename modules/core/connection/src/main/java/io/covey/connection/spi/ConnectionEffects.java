@@ -1,6 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.TrackedMessage;
 import io.covey.protocol.Message;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;
@@ -53,6 +54,12 @@ public interface ConnectionEffects {
      * with an error.
      */
     void acknowledged(long sequence);
+
+    /** Like {@link #acknowledged}, with the reason of a tracked message's {@code DeliveryOutcome}. */
+    void unacknowledged(long sequence, String reason);
+
+    /** Reports the outcome of a tracked message that no bucket has queued for this client. */
+    void reportOutcome(TrackedMessage message, String reason);
 
     /**
      * Records the PUBREC for this sequence of a persistent session. {@code Connection.receivedRecorded} is called once

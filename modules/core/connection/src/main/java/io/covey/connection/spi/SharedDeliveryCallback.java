@@ -11,6 +11,11 @@ public interface SharedDeliveryCallback {
      */
     void completed();
 
+    /** Reports that the delivery has ended without an acknowledgement, with the reason of its outcome. */
+    default void unacknowledged(String reason) {
+        completed();
+    }
+
     /** Reports that the client responded with an error, so that no other member may get the message [MQTT-4.8.2-6]. */
     default void rejected() {
         completed();

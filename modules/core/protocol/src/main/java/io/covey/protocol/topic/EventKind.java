@@ -10,7 +10,9 @@ public enum EventKind {
     SUBSCRIBED("session", "subscribed"),
     UNSUBSCRIBED("session", "unsubscribed"),
     EXPIRED("session", "expired"),
-    DROPPED("message", "dropped");
+    DROPPED("message", "dropped"),
+    ACKED("message", "acked"),
+    DELIVERY_DROPPED("delivery", "dropped");
 
     private static final int SYSTEM_SHIFT = 12;
 
@@ -31,7 +33,7 @@ public enum EventKind {
 
     /** Returns the name that EMQX 5.10 and later give the topic in rules. */
     String namespacedTopic() {
-        return EventTopics.PREFIX + subject + "/" + action;
+        return EventTopics.PREFIX + (this == DELIVERY_DROPPED ? "message/delivery_dropped" : subject + "/" + action);
     }
 
     /** Returns the value of the JSON field {@code event}. */

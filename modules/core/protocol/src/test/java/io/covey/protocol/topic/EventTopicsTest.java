@@ -16,8 +16,8 @@ class EventTopicsTest {
                     """
             '#'                                   | ''                                                             | ''
             +/client_connected                    | ''                                                             | ''
-            $events/#                             | CONNECTED DISCONNECTED SUBSCRIBED UNSUBSCRIBED EXPIRED DROPPED | ''
-            $events/+                             | CONNECTED DISCONNECTED SUBSCRIBED UNSUBSCRIBED EXPIRED DROPPED | ''
+            $events/#                             | CONNECTED DISCONNECTED SUBSCRIBED UNSUBSCRIBED EXPIRED DROPPED ACKED DELIVERY_DROPPED | ''
+            $events/+                             | CONNECTED DISCONNECTED SUBSCRIBED UNSUBSCRIBED EXPIRED DROPPED ACKED DELIVERY_DROPPED | ''
             $events/session_expired               | EXPIRED                                                        | ''
             $events/session_expired/x             | ''                                                             | ''
             $SYS/#                                | ''                                                             | CONNECTED DISCONNECTED

@@ -146,7 +146,8 @@ public final class LoadHistory {
 
     private Map<String, Long> rejectionTotals() {
         Map<String, Long> totals = new TreeMap<>();
-        for (QuotaReason reason : EnumSet.complementOf(EnumSet.of(QuotaReason.TENANT, QuotaReason.UPGRADE))) {
+        for (QuotaReason reason :
+                EnumSet.complementOf(EnumSet.of(QuotaReason.TENANT, QuotaReason.UPGRADE, QuotaReason.RECEIPTS))) {
             String label = reason.name().toLowerCase(Locale.ROOT) + "_full";
             totals.put(label, (long) meters.sum(Metric.PUBLISHES_REFUSED, labels -> labels.contains(label)));
         }

@@ -119,7 +119,20 @@ public final class LimitReader {
                 new SessionSettings.Extensions(
                         configuration.get(MqttKeys.QUEUE_QOS0),
                         configuration.get(MqttKeys.SPARKPLUG_AWARE),
-                        delayed(configuration)));
+                        delayed(configuration),
+                        topicFilters(configuration, MqttKeys.RECEIPT_TOPICS),
+                        topicFilters(configuration, MqttKeys.SENDER_PROPERTY_TOPICS)));
+    }
+
+    private static List<String> topicFilters(Configuration configuration, Key<List<String>> key) {
+        for (String filter : configuration.get(key)) {
+            if (!TopicFilters.isValidFilter(filter)
+                    || filter.matches("\\$(SYS|events|sparkplug|share|queue|delayed)(/.*)?")) {
+                throw configuration.notAllowed(
+                        key, filter, "a Topic Filter outside $SYS, $events, $sparkplug, $share, $queue and $delayed");
+            }
+        }
+        return configuration.get(key);
     }
 
     private static DelayedSettings delayed(Configuration configuration) {

@@ -221,6 +221,16 @@ class ServerSettingsTest {
                         "true",
                         s -> s.node().session().extensions().sparkplugAware(),
                         true),
+                to(
+                        "mqtt.receipt-topics",
+                        "a/#",
+                        s -> s.node().session().extensions().receiptFilters(),
+                        List.of("a/#")),
+                to(
+                        "mqtt.sender-property-topics",
+                        "b/+",
+                        s -> s.node().session().extensions().senderFilters(),
+                        List.of("b/+")),
                 to("mqtt.shared.strategy", "hash_topic", s -> s.node().shared().otherwise(), SharedStrategy.HASH_TOPIC),
                 to(
                         "mqtt.shared.groups",

@@ -206,6 +206,8 @@ export default {
   'mqtt.shared.spread-after': '积压或 0.5 秒内的消息数达到此值时，将组的队列分散到各分区；0：从不分散',
   'mqtt.shared.max-inflight': '一个成员在一个组中未确认的消息数上限；消费者批量确认时请增大',
   'mqtt.queue.qos0': '是否也为持久会话排队 QoS 0 消息，其开销与 QoS 1 相同；对新的订阅生效',
+  'mqtt.receipt-topics': '为哪些主题过滤器的 QoS 1 和 2 消息生成投递回执；参见 docs/guides/integrate/receipts.md',
+  'mqtt.sender-property-topics': '为哪些主题过滤器的消息添加发送者和到达时间（用户属性）',
   'mqtt.sparkplug-aware': '是否把最新的 Sparkplug NBIRTH 和 DBIRTH 消息保留在 $sparkplug/certificates/ 之下；参见 docs/guides/integrate/sparkplug.md',
   'mqtt.auto-subscribe': '每个客户端连接时自动订阅的主题过滤器，例如 +/p2p/%c；%c 是客户端 ID',
   'mqtt.retain-as-published-clients': '按发布时原样接收 RETAIN 标志的客户端 ID（* 匹配任意字符）；用于无法请求该选项的 MQTT 3.1.1 桥接',

@@ -1,0 +1,121 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.runtime.ShardLimits;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.TrackedMessage;
+import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.UserProperty;
+import io.covey.protocol.Utf8;
+import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Adds the id for delivery receipts, and the sender, to a message's User Properties. Confined to the shard's loop. */
+public final class MessageStamps {
+    private static final String CLIENT_ID = "sender-client-id";
+    private static final String USER = "sender-username";
+    private static final String RECEIVED_AT = "received-at";
+    private static final Set<String> OF_SENDER = Set.of(CLIENT_ID, USER, RECEIVED_AT);
+    private static final Violation INVALID_ID = new Violation(
+            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+            "the User Property " + TrackedMessage.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
+                    + " characters");
+
+    private final ShardLimits limits;
+    private final ShardStatus status;
+    private final LongSupplier random;
+    private String idPrefix = "";
+    private long lastId;
+
+    public MessageStamps(ShardLimits limits, ShardStatus status, LongSupplier random) {
+        this.limits = limits;
+        this.status = status;
+        this.random = random;
+    }
+
+    /** Returns the publication, or one with the stamped message. It may have a violation or a rejection. */
+    Publication apply(MessageSource source, Publication original) {
+        SessionSettings.Extensions settings = limits.sessionSettings().extensions();
+        Message message = original.message;
+        boolean namesSender = matches(settings.senderFilters(), message.topic());
+        boolean tracks = message.qos() != QoS.AT_MOST_ONCE
+                && (matches(settings.receiptFilters(), message.topic())
+                        || (source == MessageSource.REST && original.owner.awaitsOutcomes()));
+        if ((!namesSender && !tracks)
+                || source == MessageSource.EVENT
+                || source == MessageSource.CERTIFICATE
+                || (source == MessageSource.CLIENT && SelfTestClient.matches(original.publisher))) {
+            return original;
+        }
+        SinkInput sender = original.owner.sinkInput(original);
+        List<Properties.Entry> entries = new ArrayList<>(message.properties().entries());
+        if (namesSender) {
+            nameSender(entries, original.publisher, sender);
+        }
+        tracks &= !sender.republishedBy().contains(SinkInput.RECEIPT); // a rule must not make receipts of receipts
+        String id = TrackedMessage.idOf(message.properties());
+        if (tracks && id == null) {
+            entries.add(entry(TrackedMessage.ID_PROPERTY, nextId()));
+        }
+        boolean supported = status.hasFormat(FormatVersion.RECEIPTS);
+        Message stamped =
+                message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
+        Publication publication = new Publication(
+                original.owner, stamped, original.publisher, original.token, original.packetId, original.origin);
+        // Wills and delayed messages were accepted earlier, so they must not be dropped now.
+        if (tracks && source != MessageSource.WILL && source != MessageSource.DELAYED) {
+            publication.violation =
+                    id != null && (id.isEmpty() || id.length() > TrackedMessage.ID_CHARS_MAX) ? INVALID_ID : null;
+            publication.refused = supported ? null : QuotaReason.UPGRADE;
+        }
+        return publication;
+    }
+
+    /** Returns whether a filter matches the topic, as its tenant or as a backend knows it. */
+    private static boolean matches(List<String> filters, String topic) {
+        for (int i = 0; i < filters.size(); i++) {
+            if (TopicFilters.matches(filters.get(i), topic)
+                    || (Namespace.isScoped(topic) && TopicFilters.matches(filters.get(i), Namespace.local(topic)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void nameSender(List<Properties.Entry> entries, String publisher, SinkInput sender) {
+        // Some libraries expose User Properties as case-insensitive headers.
+        entries.removeIf(entry -> entry.value() instanceof UserProperty pair
+                && OF_SENDER.contains(pair.name().toLowerCase(Locale.ROOT)));
+        entries.add(
+                entry(CLIENT_ID, SelfTestClient.matches(publisher) ? SinkInput.OPERATOR : Namespace.local(publisher)));
+        String user = sender.identity().verifiedUser();
+        if (!user.isEmpty() && Utf8.fits(user) && Utf8.isSendable(user)) {
+            entries.add(entry(USER, user));
+        }
+        entries.add(entry(RECEIVED_AT, Long.toString(sender.message().publishedAtMillis())));
+    }
+
+    private static Properties.Entry entry(String name, String value) {
+        return new Properties.Entry(Property.USER_PROPERTY, new UserProperty(name, value));
+    }
+
+    private String nextId() {
+        if (idPrefix.isEmpty()) {
+            idPrefix = Long.toHexString(random.getAsLong()) + "-";
+        }
+        return idPrefix + ++lastId;
+    }
+}
