@@ -229,7 +229,8 @@ public final class RandomGroupCommands {
                 sequences(next),
                 random.nextInt(4) == 0 ? sequences(next) : new long[0],
                 recall,
-                failures(next));
+                failures(next),
+                List.of());
         return new GroupCommand.Settle(feed.queue(), feed.connection().shard(), List.of(report));
     }
 

@@ -1,6 +1,8 @@
 package io.covey.broker.shared;
 
 import io.covey.bucket.command.LoanTag;
+import io.covey.bucket.model.DeliveryOutcome;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class LentMessage implements SharedDeliveryCallback {
     /** The User Property that shows an MQTT 5.0 member the number of a message's failed deliveries, plus one. */
     private static final String DELIVERY_COUNT = "covey-delivery-count";
+
+    private static final String INTERRUPTED = DropReport.Cause.SESSION_CLOSED.reason();
 
     /** A message passes these in order, and may omit some. {@link ConnectionLoans} lists it from SENT to TIMED_OUT. */
     enum State {
@@ -42,6 +46,8 @@ final class LentMessage implements SharedDeliveryCallback {
 
     final int slot;
     State state = State.PREFETCHED;
+    /** The reason of the {@link DeliveryOutcome} if the loan is completed now. */
+    String outcome = INTERRUPTED;
     /** When the message arrived, was sent or timed out. */
     int sinceTick;
     /** How the shard sends the message. Null until that is decided, and if the session sends it instead. */
@@ -115,11 +121,19 @@ final class LentMessage implements SharedDeliveryCallback {
 
     @Override
     public void completed() {
+        outcome = DeliveryOutcome.ACKNOWLEDGED;
+        feed.consumer.completed(this, false);
+    }
+
+    @Override
+    public void unacknowledged(String reason) {
+        outcome = reason;
         feed.consumer.completed(this, false);
     }
 
     @Override
     public void rejected() {
+        outcome = DeliveryOutcome.REJECTED;
         feed.consumer.completed(this, true);
     }
 

@@ -51,6 +51,7 @@ final class LoanFeed {
     private List<LentMessage> begun = List.of();
     private List<LentMessage> overdue = List.of();
     private List<LoanReport.Failure> failed = List.of();
+    private List<LoanReport.Unacknowledged> unacknowledged = List.of();
     private long recallFrom = NO_RECALL;
     private long[] returned = NONE;
     private int recalled;
@@ -210,6 +211,10 @@ final class LoanFeed {
             completed = Arrays.copyOf(completed, Math.max(4, completedCount * 2));
         }
         completed[completedCount++] = message.sequence;
+        if (message.message.isTracked() && !message.isTransferred() && !message.outcome.isEmpty()) {
+            unacknowledged = unacknowledged.isEmpty() ? new ArrayList<>() : unacknowledged;
+            unacknowledged.add(new LoanReport.Unacknowledged(message.sequence, message.outcome));
+        }
         release(message);
         report(2 * completedCount >= reportedWindow || (backlogged && held == 0));
     }
@@ -326,7 +331,9 @@ final class LoanFeed {
                         ? NONE
                         : overdue.stream().mapToLong(each -> each.sequence).toArray(),
                 recallInFlight ? rejections().takeRecall(recallFrom, returned, recalled) : null,
-                failed);
+                failed,
+                unacknowledged);
+        unacknowledged = List.of();
         failed = List.of();
         listed = false;
         completedCount = 0;

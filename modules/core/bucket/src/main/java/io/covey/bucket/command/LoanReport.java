@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param overdue the messages that have been unacknowledged for so long that they no longer lock their keys
  * @param recall the messages that the connection returns, or null
  * @param failed the sent messages that the client has not completed, ascending. Only for a group that limits its retries
+ * @param unacknowledged the tracked ones among the completed messages that the client has not acknowledged
  */
 public record LoanReport(
         long feed,
@@ -31,7 +32,8 @@ public record LoanReport(
         long[] transferred,
         long[] overdue,
         @Nullable Recall recall,
-        List<Failure> failed) {
+        List<Failure> failed,
+        List<Unacknowledged> unacknowledged) {
     /** State: messages wait for the client, so other members are preferred. */
     public static final int BUSY = 1;
 
@@ -61,6 +63,8 @@ public record LoanReport(
 
     /** Announces {@link #failed} in the encoding. */
     private static final int WITH_FAILED = 512;
+    /** Announces {@link #unacknowledged} in the encoding. */
+    private static final int WITH_UNACKNOWLEDGED = 1024;
 
     /** The most topics that a queue records as denied for one connection. The connection then starts a new list. */
     public static final int DENIED_TOPICS_MAX = 4_096;
@@ -123,6 +127,9 @@ public record LoanReport(
         }
     }
 
+    /** A completed message, with the reason of its {@code DeliveryOutcome}. */
+    public record Unacknowledged(long sequence, String reason) {}
+
     /** Creates a report without failed deliveries. */
     public LoanReport(
             long feed,
@@ -134,7 +141,7 @@ public record LoanReport(
             long[] transferred,
             long[] overdue,
             @Nullable Recall recall) {
-        this(feed, window, flags, received, completed, begun, transferred, overdue, recall, List.of());
+        this(feed, window, flags, received, completed, begun, transferred, overdue, recall, List.of(), List.of());
     }
 
     public boolean has(int flag) {
@@ -159,7 +166,8 @@ public record LoanReport(
     static void write(ByteWriter out, LoanReport report) {
         int flags = report.flags
                 | (report.overdue.length > 0 ? WITH_OVERDUE : 0)
-                | (report.failed.isEmpty() ? 0 : WITH_FAILED);
+                | (report.failed.isEmpty() ? 0 : WITH_FAILED)
+                | (report.unacknowledged.isEmpty() ? 0 : WITH_UNACKNOWLEDGED);
         out.varLong(report.feed).varInt(report.window).varInt(flags).varLong(report.received);
         ListCodec.writeLongs(report.completed, out);
         ListCodec.writeLongs(report.begun, out);
@@ -178,6 +186,12 @@ public record LoanReport(
         if (!report.failed.isEmpty()) {
             ListCodec.write(report.failed, Failure::write, out);
         }
+        if (!report.unacknowledged.isEmpty()) {
+            ListCodec.write(
+                    report.unacknowledged,
+                    (to, each) -> to.varLong(each.sequence).string(each.reason),
+                    out);
+        }
     }
 
     static LoanReport read(ByteReader in) {
@@ -187,14 +201,17 @@ public record LoanReport(
         return new LoanReport(
                 feed,
                 window,
-                flags & ~(WITH_OVERDUE | WITH_FAILED),
+                flags & ~(WITH_OVERDUE | WITH_FAILED | WITH_UNACKNOWLEDGED),
                 in.varLong(),
                 ListCodec.readLongs(in),
                 ListCodec.readLongs(in),
                 ListCodec.readLongs(in),
                 (flags & WITH_OVERDUE) == 0 ? NONE : ListCodec.readLongs(in),
                 in.bool() ? readRecall(in) : null,
-                (flags & WITH_FAILED) == 0 ? List.of() : ListCodec.read(in, Failure::read));
+                (flags & WITH_FAILED) == 0 ? List.of() : ListCodec.read(in, Failure::read),
+                (flags & WITH_UNACKNOWLEDGED) == 0
+                        ? List.of()
+                        : ListCodec.read(in, from -> new Unacknowledged(from.varLong(), from.string())));
     }
 
     private static Recall readRecall(ByteReader in) {

@@ -7,6 +7,7 @@ import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.queue.QueuedMessage;
@@ -67,6 +68,10 @@ final class FailedLoans {
             queue.waiting().hold(loan.entry());
             queue.waiting().drop(before);
         } else { // the declaration has changed since the member got the message
+            String reason = failure.cause() == Cause.REJECTED
+                    ? DeliveryOutcome.REJECTED
+                    : DropReport.Cause.MEMBER_LOST.reason();
+            queue.waiting().recordOutcome(holder.clientId(), loan.entry().held().message(), reason);
             queue.waiting().drop(loan.entry());
             loans.release(holder, loan);
         }

@@ -8,6 +8,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.DeliveryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
@@ -162,8 +163,12 @@ final class QueueLoans {
 
     /** Applies a report. Returns the response, or null if the shard needs none. */
     Result.Settled.@Nullable Outcome settle(LoanHolder holder, LoanReport report, long nowMillis) {
+        for (int i = 0; i < report.unacknowledged().size(); i++) {
+            LoanReport.Unacknowledged ended = report.unacknowledged().get(i);
+            acknowledge(holder, ended.sequence(), ended.reason());
+        }
         for (long sequence : report.completed()) {
-            acknowledge(holder, sequence);
+            acknowledge(holder, sequence, DeliveryOutcome.ACKNOWLEDGED);
         }
         failures.apply(holder, report, nowMillis);
         long firstTransfer = context.outbox().lastNumber() + 1;
@@ -208,10 +213,13 @@ final class QueueLoans {
                         orderedEpoch);
     }
 
-    private void acknowledge(LoanHolder holder, long sequence) {
+    private void acknowledge(LoanHolder holder, long sequence, String reason) {
         Loan loan = holder.find(sequence);
         if (loan == null || loan.state == State.RETURNED) {
             return;
+        }
+        if (loan.entry != null) {
+            queue.waiting().recordOutcome(holder.clientId(), loan.entry.held().message(), reason);
         }
         complete(holder, loan);
         holder.completed++;
@@ -442,6 +450,9 @@ final class QueueLoans {
                 if (entry == null) {
                     context.transfers().remove(loan.transfer);
                 } else if (holder.has(LoanReport.LEAVING) && loan.state != State.RETURNED) {
+                    queue.waiting()
+                            .recordOutcome(
+                                    holder.clientId(), entry.held().message(), DropReport.Cause.GROUP_ENDED.reason());
                     queue.waiting().drop(entry);
                 } else {
                     queue.waiting().lose(entry, DropReport.Cause.GROUP_ENDED, 0);
