@@ -11,6 +11,7 @@ import io.covey.testkit.client.SimulatedEventReader;
 import io.covey.testkit.client.SimulatedFeature;
 import io.covey.testkit.client.SimulatedFleet;
 import io.covey.testkit.client.SimulatedJobs;
+import io.covey.testkit.client.SimulatedReceipts;
 import io.covey.testkit.client.SimulatedTenants;
 import io.covey.testkit.cluster.FaultInjector;
 import io.covey.testkit.cluster.SimulatedGrid;
@@ -247,6 +248,9 @@ public final class ClusterSimulation {
         }
         if (SimulatedTenants.arePartOf(seed, tampering, scenario, workers)) {
             return new SimulatedTenants(world, tampering);
+        }
+        if (SimulatedReceipts.arePartOf(seed, tampering, scenario, workers)) {
+            return new SimulatedReceipts(world, scenario, tampering);
         }
         if (SimulatedBroadcasts.arePartOf(seed, tampering, scenario)) {
             return new SimulatedBroadcasts(world, scenario, tampering);

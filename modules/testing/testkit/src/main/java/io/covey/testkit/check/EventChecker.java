@@ -36,6 +36,9 @@ public final class EventChecker {
     }
 
     public void received(String json) {
+        if (json.contains("\"outcome\":")) {
+            return; // delivery receipts have no order, and their own check
+        }
         Matcher fields = EVENT.matcher(json);
         if (!fields.matches()) {
             throw new History.InvariantViolated(reader + " received a malformed event: " + json);

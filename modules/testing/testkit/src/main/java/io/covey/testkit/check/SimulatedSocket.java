@@ -201,13 +201,19 @@ public final class SimulatedSocket implements ClientConnection {
             throw new History.InvariantViolated("[MQTT-3.3.2-5]: host " + process.host() + " sent to " + clientId
                     + " an expired message: " + new String(message.payload(), StandardCharsets.UTF_8));
         }
-        Properties properties = message.expiresAtMillis() == Message.NEVER
-                ? Properties.EMPTY
-                : Properties.builder()
-                        .add(Property.MESSAGE_EXPIRY_INTERVAL, Math.max(0, left + 999) / 1_000)
-                        .build();
+        Properties.Builder properties = Properties.builder();
+        if (message.expiresAtMillis() != Message.NEVER) {
+            properties.add(Property.MESSAGE_EXPIRY_INTERVAL, Math.max(0, left + 999) / 1_000);
+        }
+        message.properties().userProperties().forEach(pair -> properties.addUserProperty(pair.name(), pair.value()));
         send(new Publish(
-                dup, delivery.qos(), delivery.retain(), message.topic(), packetId, properties, message.payload()));
+                dup,
+                delivery.qos(),
+                delivery.retain(),
+                message.topic(),
+                packetId,
+                properties.build(),
+                message.payload()));
     }
 
     @Override

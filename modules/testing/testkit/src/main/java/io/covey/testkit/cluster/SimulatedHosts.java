@@ -26,6 +26,7 @@ import io.covey.testkit.check.SimulatedSocket;
 import io.covey.testkit.check.SingleOwnerChecker;
 import io.covey.testkit.check.VersionHistory;
 import io.covey.testkit.client.SimulatedClient;
+import io.covey.testkit.client.SimulatedReceipts;
 import io.covey.testkit.scenario.BugInjector;
 import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.scenario.SimulationAddOn;
@@ -202,7 +203,8 @@ public final class SimulatedHosts implements SimulatedGrid.Host, SimulatedClient
         }
         Node node = new Node(
                 NodeSettings.clustered(processes.length, processes.length / 2 + 1)
-                        .with(sharedPolicies),
+                        .with(sharedPolicies)
+                        .with(SimulatedReceipts.SETTINGS),
                 process.id(),
                 loops,
                 shard -> new SimulatedGateway(

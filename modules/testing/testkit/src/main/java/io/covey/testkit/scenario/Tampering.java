@@ -103,6 +103,10 @@ public enum Tampering {
     PREPARED_UNSUBSCRIBED,
     /** A bucket queues the previous broadcast in place of a new one. */
     BROADCAST_REPLACED,
+    /** The tracked messages that expire on disk or are deleted from it get no outcomes. */
+    OUTCOME_OMITTED,
+    /** A delivery that the receiver has rejected counts as acknowledged. */
+    REJECTION_ACKNOWLEDGED,
     /** A merging node gives a quorum to a side that another quorum has left behind. */
     STALE_SIDE_RESUMES;
 
@@ -144,6 +148,7 @@ public enum Tampering {
     public boolean concernsDisks() {
         return switch (this) {
             case REPLICA_WITHOUT_CHUNKS,
+                    OUTCOME_OMITTED,
                     LOAD_SKIPS_MESSAGE,
                     STALE_LOAD_APPLIED,
                     GARBAGE_DELETED_EARLY,
