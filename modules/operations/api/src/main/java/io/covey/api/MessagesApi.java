@@ -37,6 +37,15 @@ public final class MessagesApi {
             .error(409, "The broker has rejected some of the messages")
             .build(PublishBatch.class, BatchResult.class);
 
+    public static final Endpoint<WaitRequest, WaitResult> PUBLISH_AND_WAIT = Endpoint.post("/api/v1/publish/wait")
+            .id("postPublishWait")
+            .summary("Publish a message, and wait for its acknowledgement or response")
+            .description("The timeout is also the message's expiry. After it, the outcome is unknown: the receiver may"
+                    + " have the message. Waiting for a response needs the role operate.")
+            .error(409, "The broker has rejected the message")
+            .error(429, "Too many requests are waiting on this node")
+            .build(WaitRequest.class, WaitResult.class);
+
     public static final Endpoint<SubscribeQuery, MessageView> SUBSCRIBE = Endpoint.get("/api/v1/subscribe")
             .id("getSubscribe")
             .summary("Stream the messages that match a Topic Filter as server-sent events")
@@ -69,6 +78,26 @@ public final class MessagesApi {
             @Doc("the reason code of PUBACK: success, or no_matching_subscribers") String reason,
             @Doc("whether any subscription matches; null at QoS 0, which has no acknowledgement") @Nullable
                     Boolean receivers) {}
+
+    /** The request of {@link #PUBLISH_AND_WAIT}. */
+    @Body
+    public record WaitRequest(
+            @JsonUnwrapped MessageInput message,
+            @Doc("for the response of an MQTT 3 client, name its topic in properties.responseTopic")
+                    @OneOf({"ack", "response"})
+                    @Default("ack")
+                    String until,
+            @Range(min = 1, max = 3_600) @Default("30") int timeoutSeconds,
+            @Doc("the receiver whose outcome counts; by default, the first outcome of any") @OmitIfNull @Nullable
+                    String clientId) {}
+
+    /** The response of {@link #PUBLISH_AND_WAIT}. */
+    public record WaitResult(
+            @Doc("the message's id, as in delivery receipts") String id,
+            @OneOf({"acknowledged", "responded", "rejected", "dropped", "unknown"}) String outcome,
+            @Doc("why the message was dropped, or why the outcome is unknown") @Nullable String reason,
+            @Doc("the receiver, if it is known") @Nullable String clientId,
+            @OmitIfNull @Nullable MessageView response) {}
 
     /** The request of {@link #PUBLISH_BATCH}. */
     @Body

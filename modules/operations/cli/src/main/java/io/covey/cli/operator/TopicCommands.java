@@ -24,10 +24,12 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -190,13 +192,24 @@ public final class TopicCommands {
                 description = "set the RETAIN flag; an empty payload deletes the retained message")
         boolean retain;
 
+        @Mixin
+        WaitOptions waiting = new WaitOptions();
+
+        @Override
+        Duration timeout() {
+            return super.timeout().plus(waiting.duration());
+        }
+
         @Override
         public Integer call() throws InterruptedException {
             String topic = AdminCommand.required(either(topicArgument, topicOption, "--topic"), "a topic");
             String message = either(messageArgument, messageOption, "--message");
             String payload = message == null ? Base64.getEncoder().encodeToString(input()) : message;
-            MessageInput input =
-                    new MessageInput(topic, payload, message == null ? "base64" : "text", qos, retain, null);
+            MessageInput input = new MessageInput(
+                    topic, payload, message == null ? "base64" : "text", qos, retain, waiting.properties());
+            if (waiting.isRequested()) {
+                return waiting.publish(client(), input, json());
+            }
             ApiResponse<PublishResult> response = client().send(MessagesApi.PUBLISH, new PublishRequest(input, 0));
             if (json()) {
                 System.out.println(response.text());

@@ -49,8 +49,11 @@ public final class AccessGuard {
     private static final Grant ALL = Grant.of(ManagementRole.OPERATE);
 
     /** The requests that the publish role may send. */
-    private static final Set<String> PUBLISHER_REQUESTS =
-            Set.of(MessagesApi.PUBLISH.toString(), MessagesApi.PUBLISH_BATCH.toString(), ClusterApi.ME.toString());
+    private static final Set<String> PUBLISHER_REQUESTS = Set.of(
+            MessagesApi.PUBLISH.toString(),
+            MessagesApi.PUBLISH_BATCH.toString(),
+            MessagesApi.PUBLISH_AND_WAIT.toString(),
+            ClusterApi.ME.toString());
 
     private final ManagementAccess access;
     private final BrokerMetrics metrics;

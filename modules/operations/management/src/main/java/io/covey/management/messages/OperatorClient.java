@@ -46,6 +46,11 @@ public final class OperatorClient extends InProcessClient {
 
         /** Reports that the connection was closed or refused. Not called after {@link #disconnect}. */
         void ended(String why);
+
+        /** Returns whether the client's messages get delivery receipts, whatever their topics. */
+        default boolean awaitsOutcomes() {
+            return false;
+        }
     }
 
     private OperatorClient(EventLoop loop, Listener owner) {
@@ -126,6 +131,11 @@ public final class OperatorClient extends InProcessClient {
                 ? Properties.EMPTY
                 : Properties.builder().add(Property.REASON_STRING, detail).build();
         send(new PubAck(0, reason.isError() ? reason : ReasonCode.SUCCESS, properties));
+    }
+
+    @Override
+    public boolean awaitsOutcomes() {
+        return owner.awaitsOutcomes();
     }
 
     @Override

@@ -41,6 +41,7 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     private int window;
     private int lastPacketId;
     private boolean completed;
+    private boolean tracked;
 
     /**
      * The broker's response to one message.
@@ -71,6 +72,18 @@ public final class OperatorPublisher implements OperatorClient.Listener {
      */
     public static void begin(Node node, EventLoop loop, List<Publish> messages, Consumer<Outcome> done) {
         OperatorClient.connect(node, loop, new OperatorPublisher(messages, done));
+    }
+
+    /** Like {@link #begin}, for one message that gets delivery receipts. */
+    static void beginTracked(Node node, EventLoop loop, Publish message, Consumer<Outcome> done) {
+        OperatorPublisher publisher = new OperatorPublisher(List.of(message), done);
+        publisher.tracked = true;
+        OperatorClient.connect(node, loop, publisher);
+    }
+
+    @Override
+    public boolean awaitsOutcomes() {
+        return tracked;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.covey.api.MessagesApi.PublishBatch;
 import io.covey.api.MessagesApi.PublishRequest;
 import io.covey.api.MessagesApi.PublishResult;
 import io.covey.auth.grant.Grant;
+import io.covey.auth.grant.ManagementRole;
 import io.covey.broker.Node;
 import io.covey.broker.publish.Violation;
 import io.covey.connection.publish.DelayedTopic;
@@ -19,6 +20,7 @@ import io.covey.management.http.Routes;
 import io.covey.management.messages.OperatorPublisher.Outcome;
 import io.covey.management.messages.OperatorPublisher.Result;
 import io.covey.management.query.RunningBroker;
+import io.covey.observability.Meters;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
@@ -43,7 +45,10 @@ public final class PublishRoutes implements Routes {
 
     private final RunningBroker broker;
 
-    public PublishRoutes(RunningBroker broker) {
+    private final WaitingPublishes waiting;
+
+    public PublishRoutes(RunningBroker broker, Meters meters) {
+        this.waiting = new WaitingPublishes(broker, meters);
         this.broker = broker;
     }
 
@@ -51,6 +56,7 @@ public final class PublishRoutes implements Routes {
     public void mount(Router router) {
         new ApiRouter(router)
                 .on(MessagesApi.PUBLISH, this::publishOne)
+                .on(MessagesApi.PUBLISH_AND_WAIT, this::publishAndWait)
                 .on(MessagesApi.PUBLISH_BATCH, this::publishBatch);
     }
 
@@ -61,16 +67,33 @@ public final class PublishRoutes implements Routes {
             Result result = outcome.results().get(0);
             if (result == null) {
                 reply.error(RunningBroker.UNAVAILABLE, outcome.failure());
-            } else if (!result.detail().isEmpty()) {
-                boolean isTemporary = result.reason() == ReasonCode.QUOTA_EXCEEDED;
-                reply.error(isTemporary ? RunningBroker.UNAVAILABLE : BAD_REQUEST, rejection(result.detail()));
             } else if (result.reason().isError()) {
-                reply.error(CONFLICT, rejection(result.reason().toString()));
+                reject(reply, result);
             } else {
                 boolean hasReceivers = result.reason() != ReasonCode.NO_MATCHING_SUBSCRIBERS;
                 reply.send(new PublishResult(label(result), message.qos() == QoS.AT_MOST_ONCE ? null : hasReceivers));
             }
         });
+    }
+
+    private void publishAndWait(MessagesApi.WaitRequest request, Reply<MessagesApi.WaitResult> reply) {
+        AuditLog.setWhat(reply.context(), "publishes to " + request.message().topic());
+        Publish message = read(new PublishRequest(request.message(), request.timeoutSeconds()), reply);
+        if (request.until().equals("response")
+                && AccessGuard.grant(reply.context()).role() != ManagementRole.OPERATE) {
+            throw new ApiException(FORBIDDEN, "this token may not read messages, so it can wait only until ack");
+        }
+        waiting.begin(request, message, reply);
+    }
+
+    /** Responds with the error for a message that the broker has rejected. */
+    static void reject(Reply<?> reply, Result result) {
+        if (result.detail().isEmpty()) {
+            reply.error(CONFLICT, rejection(result.reason().toString()));
+        } else {
+            boolean isTemporary = result.reason() == ReasonCode.QUOTA_EXCEEDED;
+            reply.error(isTemporary ? RunningBroker.UNAVAILABLE : BAD_REQUEST, rejection(result.detail()));
+        }
     }
 
     private void publishBatch(PublishBatch batch, Reply<BatchResult> reply) {

@@ -323,7 +323,7 @@ public final class ManagementPort {
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 new TopicRoutes(vertx, node, rpc),
-                new PublishRoutes(node),
+                new PublishRoutes(node, metrics.meters()),
                 new ValidationRoutes(reports),
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
