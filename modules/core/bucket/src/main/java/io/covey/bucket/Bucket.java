@@ -437,6 +437,11 @@ public final class Bucket {
         return bucket;
     }
 
+    /** Returns the administrative records, for the summary of a backup file. */
+    public AdminRecordIndex adminRecords() {
+        return state.retained().admin();
+    }
+
     /** Returns the state, for a {@link Redistribution}. */
     public BucketState state() {
         return state;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param encryption whether the traffic between nodes is encrypted; any mode but DISABLED needs a secret
  * @param zone the node's failure domain, or the empty string if it has none
  * @param formatLimit the newest {@link FormatVersion} that the node accepts
+ * @param isDrill whether the node runs a restore drill
  */
 public record ClusterSettings(
         String clusterName,
@@ -30,7 +31,8 @@ public record ClusterSettings(
         @Nullable String nodeName,
         MemberEncryption.Mode encryption,
         String zone,
-        int formatLimit) {
+        int formatLimit,
+        boolean isDrill) {
     /** The maximum backup count that Hazelcast supports. */
     public static final int BACKUP_COUNT_MAX = 6;
 
@@ -251,7 +253,8 @@ public record ClusterSettings(
                 null,
                 MemberEncryption.Mode.DISABLED,
                 "",
-                FormatVersion.NEWEST);
+                FormatVersion.NEWEST,
+                false);
     }
 
     /** Creates settings without a node name, secret or TLS. */
@@ -262,7 +265,18 @@ public record ClusterSettings(
     /** Returns these settings with a secret. */
     public ClusterSettings withSecret(@Nullable Secret known) {
         return new ClusterSettings(
-                clusterName, address, members, buckets, timing, known, tls, nodeName, encryption, zone, formatLimit);
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                known,
+                tls,
+                nodeName,
+                encryption,
+                zone,
+                formatLimit,
+                isDrill);
     }
 
     /** Returns these settings with the given event bus TLS, or without TLS for null. */
@@ -278,31 +292,93 @@ public record ClusterSettings(
                 nodeName,
                 encryption,
                 zone,
-                formatLimit);
+                formatLimit,
+                isDrill);
     }
 
     /** Returns these settings with a node name. */
     public ClusterSettings withNodeName(String name) {
         return new ClusterSettings(
-                clusterName, address, members, buckets, timing, secret, tls, name, encryption, zone, formatLimit);
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                secret,
+                tls,
+                name,
+                encryption,
+                zone,
+                formatLimit,
+                isDrill);
     }
 
     /** Returns these settings with an encryption mode. */
     public ClusterSettings withEncryption(MemberEncryption.Mode mode) {
         return new ClusterSettings(
-                clusterName, address, members, buckets, timing, secret, tls, nodeName, mode, zone, formatLimit);
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                secret,
+                tls,
+                nodeName,
+                mode,
+                zone,
+                formatLimit,
+                isDrill);
     }
 
     /** Returns these settings with a zone. */
     public ClusterSettings withZone(String name) {
         return new ClusterSettings(
-                clusterName, address, members, buckets, timing, secret, tls, nodeName, encryption, name, formatLimit);
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                secret,
+                tls,
+                nodeName,
+                encryption,
+                name,
+                formatLimit,
+                isDrill);
     }
 
     /** Returns these settings with a limit for the format version. */
     public ClusterSettings withFormatLimit(int limit) {
         return new ClusterSettings(
-                clusterName, address, members, buckets, timing, secret, tls, nodeName, encryption, zone, limit);
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                secret,
+                tls,
+                nodeName,
+                encryption,
+                zone,
+                limit,
+                isDrill);
+    }
+
+    /** Returns these settings for a restore drill, or for normal operation. */
+    public ClusterSettings withDrill(boolean drill) {
+        return new ClusterSettings(
+                clusterName,
+                address,
+                members,
+                buckets,
+                timing,
+                secret,
+                tls,
+                nodeName,
+                encryption,
+                zone,
+                formatLimit,
+                drill);
     }
 
     /** Returns whether the event bus uses TLS with certificates that derive from the secret, not the operator's. */

@@ -45,6 +45,9 @@ public final class Configuration {
     /** The source of a value that was set through the management port. */
     public static final String RUNTIME_OVERRIDE = "a change at run time";
 
+    /** The source of a value that a restore drill imposes. */
+    public static final String DRILL = "the restore drill";
+
     /** Finds URLs inside the values of keys that are not URL keys. */
     private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
@@ -59,6 +62,13 @@ public final class Configuration {
     /** Returns one-line warnings about likely errors that do not prevent startup. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Returns a copy with these values, which must be valid, and which the given source has imposed. */
+    public Configuration with(Map<String, String> imposed, String source) {
+        Map<String, Value> all = new TreeMap<>(values);
+        imposed.forEach((key, text) -> all.put(key, new Value(text, source)));
+        return new Configuration(all, warnings);
     }
 
     /** Returns the value of a key. */

@@ -60,6 +60,26 @@ public final class ConfigurationLoader {
             Map<String, String> environment,
             List<String> assignments,
             Map<String, String> changes) {
+        ConfigurationLoader loader = read(file, environment, assignments, changes);
+        loader.fillDefaults();
+        return new Configuration(loader.values, loader.warnings);
+    }
+
+    /** Like {@link #load(Path, Map, List, Map)}, but the result has only the keys that are set, and may lack required ones. */
+    public static Configuration loadExplicit(
+            @Nullable Path file,
+            Map<String, String> environment,
+            List<String> assignments,
+            Map<String, String> changes) {
+        ConfigurationLoader loader = read(file, environment, assignments, changes);
+        return new Configuration(loader.values, loader.warnings);
+    }
+
+    private static ConfigurationLoader read(
+            @Nullable Path file,
+            Map<String, String> environment,
+            List<String> assignments,
+            Map<String, String> changes) {
         ConfigurationLoader loader =
                 new ConfigurationLoader(environment.getOrDefault("HOME", System.getProperty("user.home")));
         if (file != null) {
@@ -73,8 +93,7 @@ public final class ConfigurationLoader {
         OtherBroker.warnings(environment.keySet()).forEach(loader.warnings::add);
         assignments.forEach(loader::readAssignment);
         changes.forEach((key, value) -> loader.put(key, value, Configuration.RUNTIME_OVERRIDE));
-        loader.fillDefaults();
-        return new Configuration(loader.values, loader.warnings);
+        return loader;
     }
 
     /**

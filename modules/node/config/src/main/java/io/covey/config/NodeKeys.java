@@ -22,6 +22,11 @@ public final class NodeKeys {
                     + " that file and reloaded within 30 s; empty: none")
             .path("");
 
+    public static final Key<Boolean> DRILL = KEYS.define("node.drill")
+            .describe("run a restored copy that cannot affect the original: sinks are paused, and sources, bridges and"
+                    + " online backups are disabled; must be equal on all nodes")
+            .bool(false);
+
     public static final Key<String> LOG_LEVEL = KEYS.define("log.level")
             .describe("minimum severity of log messages")
             .knownAs("log.console.level", "", "log_type")

@@ -48,6 +48,11 @@ public final class StorageKeys {
             .tuning()
             .size(64L << 20, 0, 1L << 40);
 
+    public static final Key<Duration> BACKUP_MAX_AGE = KEYS.define("storage.backup-max-age")
+            .describe("age of the last online backup above which `covey status` warns and CoveyBackupOverdue fires;"
+                    + " 0: no backups are expected")
+            .duration(Unit.SECONDS, 0, 0, 366 * 86_400);
+
     public static final Key<String> RECOVERY = KEYS.define("storage.recovery")
             .describe("strict: do not start with corrupt files unless an intact replica exists; salvage: start"
                     + " with the data that precedes the corruption, and drop queued messages that no node can read")

@@ -369,6 +369,13 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
         meters.register(Metric.CONFIGURATION_VALID, () -> isValid.getAsBoolean() ? 1 : 0);
     }
 
+    /** Registers the age of the last backup with its limit, and whether this node runs a restore drill. */
+    public void addBackups(LongSupplier ageSeconds, long limitSeconds, boolean isDrill) {
+        meters.register(Metric.BACKUP_AGE_SECONDS, ageSeconds::getAsLong);
+        meters.register(Metric.BACKUP_AGE_LIMIT_SECONDS, () -> isDrill ? 0 : limitSeconds);
+        meters.register(Metric.DRILL, () -> isDrill ? 1 : 0);
+    }
+
     /** Registers the agreed cluster size and the replica count of the StatefulSet. */
     public void addScaling(IntSupplier size, IntSupplier wanted) {
         meters.register(Metric.CLUSTER_SIZE, size::getAsInt);

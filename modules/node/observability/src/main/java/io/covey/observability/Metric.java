@@ -822,6 +822,14 @@ public enum Metric {
             "A rate near 1: the load exceeds the cluster's CPU, disk or network. Add capacity, and rebalance.",
             "loop"),
 
+    BACKUP_AGE_SECONDS(
+            Kind.GAUGE,
+            "covey_backup_age_seconds",
+            "time since `covey backup` last completed an online backup; -1 if this node knows of none",
+            "Above covey_backup_age_limit_seconds: check the job that takes the backups."),
+    BACKUP_AGE_LIMIT_SECONDS(
+            Kind.GAUGE, "covey_backup_age_limit_seconds", "storage.backup-max-age; 0 in a restore drill", ""),
+    DRILL(Kind.GAUGE, "covey_drill", "1 if this node runs a restore drill (`node.drill`)", ""),
     STORAGE_LOG_BYTES(
             Kind.GAUGE,
             "covey_storage_log_bytes",

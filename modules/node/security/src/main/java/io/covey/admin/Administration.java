@@ -47,6 +47,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private final ApiTokens tokens;
     private final Overrides overrides;
     private final AuditEntries audit;
+    private final LastBackup lastBackup;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread created = new Thread(task, "covey-admin");
         created.setDaemon(true);
@@ -95,6 +96,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
         this.tokens = new ApiTokens(store, node::formatVersion);
         this.overrides = new Overrides(store, node);
         this.audit = new AuditEntries(store);
+        this.lastBackup = new LastBackup(store, node::formatVersion);
         var unused = thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -299,6 +301,10 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
 
     public StateImport newImport() {
         return new StateImport(users, tokens);
+    }
+
+    public LastBackup lastBackup() {
+        return lastBackup;
     }
 
     public AuditEntries audit() {

@@ -51,6 +51,15 @@ public final class ClusterApi {
             .streams("application/octet-stream", "the backup file")
             .build(Void.class, Void.class);
 
+    /** The header of a {@link #BACKUP} response with eight hexadecimal digits that a restored copy does not share. */
+    public static final String CLUSTER_ID_HEADER = "covey-cluster-id";
+
+    public static final Endpoint<Void, BackupStatus> CONFIRM_BACKUP = Endpoint.post("/api/v1/backup/confirm")
+            .id("postBackupConfirm")
+            .summary("Record that a backup file is verified and stored")
+            .error(409, "The cluster runs a restore drill")
+            .build(Void.class, BackupStatus.class);
+
     public static final Endpoint<Void, DrainProgress> DRAIN_PROGRESS = Endpoint.get("/api/v1/node/drain")
             .id("getNodeDrain")
             .summary("Get the progress of this node's drain")
@@ -98,7 +107,15 @@ public final class ClusterApi {
                     @OmitIfNull
                     @Nullable
                     Boolean quorumLost,
+            @OmitIfNull @Nullable BackupStatus backup,
             Missing missing) {}
+
+    /** The response of {@link #CONFIRM_BACKUP}, and the value of {@link ClusterStatus#backup}. */
+    public record BackupStatus(
+            @Doc("the age of the last confirmed backup; omitted if this node knows of none") @OmitIfNull @Nullable
+                    Long ageSeconds,
+            @Doc("storage.backup-max-age") long ageSecondsMax,
+            @Doc("whether the cluster runs a restore drill") boolean drill) {}
 
     /** An element of {@link ClusterStatus#zones}. */
     public record Zone(

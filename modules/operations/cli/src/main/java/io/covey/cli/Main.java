@@ -3,6 +3,7 @@ package io.covey.cli;
 import io.covey.cli.files.AccessCommand;
 import io.covey.cli.files.PasswordCommand;
 import io.covey.cli.files.RuleCommand;
+import io.covey.cli.kubernetes.UpgradeCheck;
 import io.covey.cli.mosquitto.ImportCommand;
 import io.covey.cli.operator.AclCommand;
 import io.covey.cli.operator.AuditCommand;
@@ -284,12 +285,23 @@ public final class Main {
                         + " node's variables, certificates and other files")
         boolean fileOnly;
 
+        @CommandLine.Option(
+                names = "--upgrade",
+                paramLabel = "DIR",
+                description =
+                        "for the Helm chart's hook: also check the release in this directory against the running pods")
+        @Nullable
+        Path upgrade;
+
         @Override
         public void run() {
             if (fileOnly) {
                 checkFile();
             } else {
                 checkAll();
+            }
+            if (upgrade != null) {
+                UpgradeCheck.run(upgrade, warning -> Terminal.err(spec).println("covey: " + warning));
             }
         }
 

@@ -157,6 +157,9 @@ public final class ServerProcess {
                 Runtime.getRuntime().availableProcessors(),
                 Runtime.getRuntime().maxMemory() >> 20);
         LOG.info("limits; {}", settings.limits());
+        if (settings.configuration().get(NodeKeys.DRILL)) {
+            LOG.warn("restore drill: sinks are paused, and sources, bridges and online backups are disabled");
+        }
         MemoryLayout memory = MemoryLayout.of(settings);
         LOG.info("memory; {}", memory.describe());
         if (!memory.warning().isEmpty()) {

@@ -87,6 +87,9 @@ public final class FormatVersion {
     /** A spill moves a slice of the queues to disk, and never increases the bucket's size. */
     public static final int SLICED_SPILLS = 13;
 
+    /** An administrative record has the time of the last online backup. */
+    public static final int LAST_BACKUP = 13;
+
     /** A Tick publishes due wills before it expires other sessions and messages. */
     public static final int WILLS_FIRST = 13;
 

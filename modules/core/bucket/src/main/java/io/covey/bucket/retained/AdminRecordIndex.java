@@ -5,6 +5,7 @@ import io.covey.bucket.model.AdminRecords;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Indexes the {@code AdminRecords} by version, so that nodes can read what has changed. Only counts spread users. */
@@ -45,6 +46,25 @@ public final class AdminRecordIndex {
 
     public long bytes() {
         return bytes + spreadBytes;
+    }
+
+    /** Returns the number of stored users. Visits all records but the spread ones. */
+    public int users() {
+        return spread + permanent("user").size();
+    }
+
+    /** Returns the payloads of a kind's records that never expire, by key. Visits all records but the spread ones. */
+    public Map<String, byte[]> permanent(String kind) {
+        String prefix = AdminRecords.PREFIX + kind + "/";
+        Map<String, byte[]> found = new TreeMap<>();
+        for (RetainedValue value : byVersion.values()) {
+            if (value.topic().startsWith(prefix) && value.message().expiresAtMillis() == Message.NEVER) {
+                found.put(
+                        value.topic().substring(prefix.length()),
+                        value.message().payload());
+            }
+        }
+        return found;
     }
 
     /** Returns whether the record with this topic may grow by so many bytes. */

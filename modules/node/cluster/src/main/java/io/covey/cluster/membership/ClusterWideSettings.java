@@ -24,6 +24,7 @@ public record ClusterWideSettings(Map<String, String> values) {
         values.put("cluster.backup-count", Integer.toString(settings.buckets().backupCount()));
         values.put("cluster.partitions", Integer.toString(settings.buckets().partitionCount()));
         values.put("cluster.event-bus.certificate-file", settings.tls() == null ? "missing" : "set");
+        values.put("node.drill", Boolean.toString(settings.isDrill()));
         return new ClusterWideSettings(values);
     }
 

@@ -9,9 +9,10 @@ import io.covey.bucket.BucketStatistics;
  * @param partitions the partition count of the node or cluster that the backup was taken from
  * @param buckets how many of these partitions are in the file
  */
-public record BackupContents(int partitions, int buckets, long sessions, long queued, long retained, long delayed) {
+public record BackupContents(
+        int partitions, int buckets, long sessions, long queued, long retained, long delayed, long users) {
     static BackupContents empty(int partitions) {
-        return new BackupContents(partitions, 0, 0, 0, 0, 0);
+        return new BackupContents(partitions, 0, 0, 0, 0, 0, 0);
     }
 
     BackupContents plus(Bucket bucket) {
@@ -22,7 +23,8 @@ public record BackupContents(int partitions, int buckets, long sessions, long qu
                 sessions + held.sessions().all(),
                 queued + held.queues().messages(),
                 retained + held.retained().messages(),
-                delayed + held.delayed());
+                delayed + held.delayed(),
+                users + bucket.adminRecords().users());
     }
 
     /** Returns whether the file has every partition. */
@@ -33,6 +35,7 @@ public record BackupContents(int partitions, int buckets, long sessions, long qu
     /** Returns the counts as a phrase for the operator. */
     public String summary() {
         return sessions + " sessions, " + queued + " queued messages"
+                + (users == 0 ? "" : ", " + users + " stored users")
                 + (delayed == 0 ? "" : ", " + delayed + " delayed messages") + " and " + retained
                 + " retained messages in " + buckets + " of " + partitions + " partitions";
     }

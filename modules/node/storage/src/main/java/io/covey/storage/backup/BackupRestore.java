@@ -16,6 +16,17 @@ import java.util.List;
 
 /** Creates a node's directory from a {@link BackupFile}. */
 public final class BackupRestore {
+    /** The empty file that marks a directory as restored for a drill. */
+    public static final String DRILL_FILE = "drill";
+
+    /**
+     * The directory to create.
+     *
+     * @param cluster the cluster's name, or the empty string for a standalone node
+     * @param partitions the new partition count, or 0 for that of the backup
+     */
+    public record Target(Path directory, String node, String cluster, int partitions, boolean isDrill) {}
+
     private BackupRestore() {}
 
     /**
@@ -34,19 +45,32 @@ public final class BackupRestore {
      * @param partitions the new count, or 0 for that of the backup
      */
     public static RestoreResult restore(Path file, Path directory, String node, String cluster, int partitions) {
+        return restore(file, new Target(directory, node, cluster, partitions, false));
+    }
+
+    /** Like {@link #restore(Path, Path, String, String)}, with all options. */
+    public static RestoreResult restore(Path file, Target target) {
         if (!Files.exists(file)) {
             throw new StorageException("cannot restore " + file + ": no such file");
         }
+        try (InputStream in = Files.newInputStream(file)) {
+            return restore(in, file.toString(), target);
+        } catch (IOException failure) {
+            throw failed(file.toString(), target, failure);
+        }
+    }
+
+    /** Like {@link #restore(Path, Target)}, but reads a stream, which error messages call {@code source}. */
+    public static RestoreResult restore(InputStream in, String source, Target target) {
+        Path directory = target.directory();
         List<Path> created = missingPaths(directory.toAbsolutePath().resolve(NioDisk.LOCK));
-        try (InputStream in = Files.newInputStream(file);
-                NioDisk disk = NioDisk.open(directory)) {
+        try (NioDisk disk = NioDisk.open(directory)) {
             try {
                 return restore(
-                        new BackupReader(in, file.toString()),
+                        new BackupReader(in, source),
                         disk,
-                        new RedistributingSink(disk, directory, partitions),
-                        node,
-                        cluster);
+                        new RedistributingSink(disk, directory, target.partitions()),
+                        target);
             } catch (IOException | RuntimeException | OutOfMemoryError failure) {
                 for (Path path : created) {
                     Files.delete(path);
@@ -54,9 +78,13 @@ public final class BackupRestore {
                 throw failure;
             }
         } catch (IOException failure) {
-            throw new StorageException(
-                    "cannot restore " + file + " to " + directory + ": " + NioDisk.reason(failure), failure);
+            throw failed(source, target, failure);
         }
+    }
+
+    private static StorageException failed(String source, Target target, IOException failure) {
+        return new StorageException(
+                "cannot restore " + source + " to " + target.directory() + ": " + NioDisk.reason(failure), failure);
     }
 
     /** Returns the path and its ancestors as far as they do not exist, the deepest first. */
@@ -70,8 +98,8 @@ public final class BackupRestore {
         return missing;
     }
 
-    private static RestoreResult restore(
-            BackupReader reader, Disk disk, RedistributingSink sink, String node, String cluster) throws IOException {
+    private static RestoreResult restore(BackupReader reader, Disk disk, RedistributingSink sink, Target target)
+            throws IOException {
         ChunkDatabases databases = disk.chunkDatabases();
         if (!disk.list().isEmpty() || !databases.list().isEmpty()) {
             throw new StorageException(disk + " is not empty; move it away, or restore to another directory");
@@ -81,7 +109,11 @@ public final class BackupRestore {
             try (sink) {
                 result = sink.finish(reader.readTo(sink));
             }
-            new NodeIdentity(node, cluster, result.partitions()).write(disk);
+            if (target.isDrill()) { // before the identity, without which no node starts
+                disk.create(DRILL_FILE).close();
+                disk.forceDirectory();
+            }
+            new NodeIdentity(target.node(), target.cluster(), result.partitions()).write(disk);
             return result;
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             for (String name : disk.list()) { // the directory was empty and is locked, so all files are ours

@@ -28,6 +28,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
     private final Disk disk;
     private final Path directory;
     private final int wanted;
+    private final Map<String, byte[]> overrides = new TreeMap<>();
     /** The partitions of the backup whose snapshots {@link #finish} must read again. */
     private final BitSet unfinished = new BitSet();
 
@@ -70,6 +72,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
 
     @Override
     public void bucket(int partition, Bucket bucket, byte[] bytes) throws IOException {
+        overrides.putAll(bucket.adminRecords().permanent("setting"));
         router = redistribution.scan(partition, bucket);
         unfinished.set(partition, changesCount || Redistribution.hasDeduplicationRecords(bucket));
         snapshot(partition).write(disk, bucket.version(), bytes, bytes.length);
@@ -120,7 +123,8 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
         if (changesCount) {
             mergeAll(backup);
         }
-        return new RestoreResult(backup, fragmentCounts.length, largestBucketBytes, redistribution.droppedMessages());
+        return new RestoreResult(
+                backup, fragmentCounts.length, largestBucketBytes, redistribution.droppedMessages(), overrides);
     }
 
     private void split(int partition, Bucket bucket) throws IOException {
@@ -166,6 +170,7 @@ final class RedistributingSink implements BackupReader.Sink, AutoCloseable {
         }
         if (merged.sessions() != backup.sessions()
                 || merged.retained() != backup.retained()
+                || merged.users() != backup.users()
                 || merged.queued() + redistribution.droppedMessages() != backup.queued()) {
             throw new IOException("internal error: redistributed " + merged.summary() + " from " + backup.summary());
         }

@@ -1,5 +1,7 @@
 package io.covey.storage.backup;
 
+import java.util.Map;
+
 /**
  * What a restore has written.
  *
@@ -8,5 +10,11 @@ package io.covey.storage.backup;
  * @param largestBucketBytes the size in memory of its largest partition
  * @param droppedMessages the messages of Shared Subscriptions that only connections without a persistent session could
  *     have received; counted only if the partition count has changed
+ * @param overrides the records of the runtime overrides, by configuration key
  */
-public record RestoreResult(BackupContents backup, int partitions, long largestBucketBytes, long droppedMessages) {}
+public record RestoreResult(
+        BackupContents backup,
+        int partitions,
+        long largestBucketBytes,
+        long droppedMessages,
+        Map<String, byte[]> overrides) {}

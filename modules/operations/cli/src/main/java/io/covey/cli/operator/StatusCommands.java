@@ -25,6 +25,7 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
 import io.vertx.core.json.Json;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,6 +83,9 @@ public final class StatusCommands {
                 nodes.forEach(StatusCommand::printReasons);
                 printStopSafety(cluster);
                 printFormat(nodes);
+                if (cluster.backup() != null) { // release 0.3 does not report it
+                    System.out.println(backupLine(cluster.backup()));
+                }
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> MemoryLines.of(node.name(), node.memory())
                         .forEach(line -> System.out.println(printable(line))));
@@ -124,6 +128,20 @@ public final class StatusCommands {
                 System.out.println("Format version: " + version
                         + (version < supported ? " (" + supported + " is supported; " + waitsFor + ")" : ""));
             }
+        }
+
+        private static String backupLine(ClusterApi.BackupStatus backup) {
+            Long age = backup.ageSeconds();
+            if (backup.drill()) {
+                return "Restore drill: sinks are paused, and sources, bridges and backups are disabled";
+            }
+            if (age == null) {
+                return "Last backup: none known to this node";
+            }
+            Duration since = Duration.ofSeconds(age);
+            boolean isOverdue = backup.ageSecondsMax() > 0 && age > backup.ageSecondsMax();
+            return "Last backup: " + since.toHours() + " h " + since.toMinutesPart() + " min ago"
+                    + (isOverdue ? " (overdue: older than storage.backup-max-age)" : "");
         }
 
         private static void printPlugins(NodeStatus node) {

@@ -12,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,11 @@ public final class Download extends InputStream {
                                 + " s; check the node's health, or raise --timeout"
                         : "the response of " + connection.getURL() + " is truncated or missing: " + failure.getMessage()
                                 + "; check the node's log");
+    }
+
+    /** Returns a header of the response, or the empty string. */
+    public String header(String name) {
+        return Objects.requireNonNullElse(connection.getHeaderField(name), "");
     }
 
     @Override

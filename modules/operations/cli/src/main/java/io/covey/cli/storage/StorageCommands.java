@@ -6,18 +6,28 @@ import io.covey.api.ClusterApi;
 import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.Download;
 import io.covey.cli.rest.ManagementAddress;
+import io.covey.cli.terminal.ConfigurationOptions;
 import io.covey.cli.terminal.Terminal;
 import io.covey.config.ConfigurationException;
+import io.covey.config.ConfigurationLoader;
+import io.covey.server.settings.Drill;
 import io.covey.storage.backup.BackupContents;
 import io.covey.storage.backup.BackupFile;
 import io.covey.storage.backup.BackupRestore;
 import io.covey.storage.backup.RestoreResult;
 import io.covey.storage.recovery.StorageCheck;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -28,6 +38,8 @@ import picocli.CommandLine.Spec;
 
 /** The commands that inspect, back up and restore a node's data. */
 public final class StorageCommands {
+    private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
+
     private StorageCommands() {}
 
     /** {@code covey doctor}: exit status 0 if a node can start from the directory without data loss, otherwise 1. */
@@ -72,9 +84,25 @@ public final class StorageCommands {
         @Option(
                 names = "--to",
                 paramLabel = "FILE",
-                required = true,
                 description = "the backup file; it is replaced atomically, but with --data it must not exist")
-        Path file = Path.of("backup");
+        @Nullable
+        Path file;
+
+        @CommandLine.Mixin
+        StoreOptions store = new StoreOptions();
+
+        @Option(
+                names = "--keep",
+                paramLabel = "N",
+                description = "how many files of this cluster to keep in --store (default: all)")
+        @Nullable
+        Integer keep;
+
+        @Option(
+                names = "--staging",
+                paramLabel = "DIR",
+                description = "holds the file until rclone has uploaded it (default: the temporary directory)")
+        Path staging = TEMPORARY;
 
         @Option(
                 names = "--timeout",
@@ -83,8 +111,19 @@ public final class StorageCommands {
         int timeoutSeconds = 60;
 
         @Override
-        public Integer call() {
-            BackupContents contents = data.isEmpty() ? download() : readDirectories();
+        public Integer call() throws InterruptedException {
+            if (file == null ? store.location == null || !data.isEmpty() : store.location != null) {
+                throw new ConfigurationException("expected either --to FILE or, for a running node, --store LOCATION");
+            }
+            if (keep != null && (keep < 1 || file != null)) {
+                throw new ConfigurationException(
+                        "--keep: '" + keep + "' is not allowed; expected 1 or more, with --store");
+            }
+            if (file == null) {
+                addToStore();
+                return 0;
+            }
+            BackupContents contents = data.isEmpty() ? download(file) : readDirectories(file);
             Terminal.out(spec).println("wrote " + contents.summary() + " to " + file);
             if (!contents.isComplete()) {
                 Terminal.err(spec)
@@ -94,23 +133,63 @@ public final class StorageCommands {
             return 0;
         }
 
-        private BackupContents readDirectories() {
+        private BackupContents readDirectories(Path target) {
             if (node.hasExplicitOptions()) {
                 throw new ConfigurationException("--data reads stopped nodes and cannot be combined with --management,"
                         + " --credentials or --ca-file");
             }
-            return BackupFile.write(data, file);
+            return BackupFile.write(data, target);
         }
 
-        private BackupContents download() {
+        private BackupContents download(Path target) throws InterruptedException {
+            try (Download response = request()) {
+                BackupContents contents = save(response, target);
+                confirm(response);
+                return contents;
+            }
+        }
+
+        /** Deletes old files only after the new one is stored. */
+        private void addToStore() throws InterruptedException {
+            BackupStore files = store.open(staging);
+            try (Download response = request()) {
+                BackupName name =
+                        BackupName.of(store.prefix, Instant.now(), response.header(ClusterApi.CLUSTER_ID_HEADER));
+                BackupContents contents = files.add(name.file(), target -> save(response, target));
+                Terminal.out(spec)
+                        .println("wrote " + contents.summary() + " to " + name.file() + " in " + store.location);
+                confirm(response);
+                for (String old : keep == null ? List.<String>of() : name.expired(files.list(), keep)) {
+                    files.delete(old);
+                    Terminal.out(spec).println("deleted " + old);
+                }
+            } catch (IOException failure) {
+                throw store.failed(failure);
+            }
+        }
+
+        private BackupContents save(Download response, Path target) {
+            return BackupFile.save(response, "the response of " + node.base(), target);
+        }
+
+        /** Resets the age of the last backup. The file is usable even if that fails. */
+        private void confirm(Download response) throws InterruptedException {
+            if (response.header(ClusterApi.CLUSTER_ID_HEADER).isEmpty()) {
+                return; // a node of Covey 0.3 or earlier
+            }
+            try {
+                node.client(Duration.ofSeconds(timeoutSeconds)).send(ClusterApi.CONFIRM_BACKUP);
+            } catch (ConfigurationException failure) {
+                Terminal.err(spec).println("covey: the cluster has not recorded this backup: " + failure.getMessage());
+            }
+        }
+
+        private Download request() {
             if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
                 throw new ConfigurationException("--timeout: '" + timeoutSeconds + "' is not allowed; expected 1 to "
                         + TIMEOUT_SECONDS_MAX + " seconds");
             }
-            String name = "the response of " + node.base();
-            try (Download response = node.download(ClusterApi.BACKUP.path(), Duration.ofSeconds(timeoutSeconds))) {
-                return BackupFile.save(response, name, file);
-            }
+            return node.download(ClusterApi.BACKUP.path(), Duration.ofSeconds(timeoutSeconds));
         }
     }
 
@@ -127,8 +206,23 @@ public final class StorageCommands {
         @Nullable
         CommandSpec spec;
 
-        @Option(names = "--from", paramLabel = "FILE", required = true, description = "the backup file")
+        @Option(
+                names = "--from",
+                paramLabel = "FILE",
+                required = true,
+                description = "the backup file; with --store, its name or latest")
         Path file = Path.of("backup");
+
+        @CommandLine.Mixin
+        StoreOptions store = new StoreOptions();
+
+        @CommandLine.Mixin
+        ConfigurationOptions configuration = new ConfigurationOptions();
+
+        @Option(
+                names = "--drill",
+                description = "restore a copy that always runs with node.drill, and so cannot affect the original")
+        boolean drill;
 
         @Option(names = "--data", paramLabel = "DIR", required = true, description = "an empty or new directory")
         Path data = Path.of("data");
@@ -162,7 +256,7 @@ public final class StorageCommands {
                         "--partitions: '" + partitions + "' is not allowed; expected 1 to " + PARTITIONS_MAX);
             }
             RestoreResult result =
-                    BackupRestore.restore(file, data, node, cluster, partitions == null ? 0 : partitions);
+                    restore(new BackupRestore.Target(data, node, cluster, partitions == null ? 0 : partitions, drill));
             BackupContents contents = result.backup();
             PrintWriter out = Terminal.out(spec);
             out.println("restored " + contents.summary() + " to " + data);
@@ -177,11 +271,53 @@ public final class StorageCommands {
                             ? "this directory is for a standalone node; for a cluster node, restore with --cluster NAME"
                                     + " (its cluster.name, covey by default)"
                             : "stop all nodes, start this one first, then start the others with empty directories");
+            if (drill) {
+                out.println("this is a drill: no sink, source or bridge will connect"
+                        + (cluster.isEmpty() ? "" : "; start the other nodes with node.drill=true"));
+            } else {
+                printConnections(result, out);
+            }
             if (!contents.isComplete()) {
                 Terminal.err(spec).println("covey: the backup is incomplete; the missing partitions start empty");
                 return OperatorCommand.INCOMPLETE;
             }
             return 0;
+        }
+
+        private RestoreResult restore(BackupRestore.Target target) {
+            if (store.location == null) {
+                return BackupRestore.restore(file, target);
+            }
+            BackupStore files = store.open(TEMPORARY);
+            try {
+                String name = store.select(file.toString(), files.list());
+                Terminal.out(spec).println("restoring " + name);
+                try (InputStream in = files.open(name)) {
+                    return BackupRestore.restore(in, name, target);
+                }
+            } catch (IOException failure) {
+                throw store.failed(failure);
+            }
+        }
+
+        private void printConnections(RestoreResult result, PrintWriter out) {
+            Map<String, String> overrides = new TreeMap<>();
+            result.overrides()
+                    .forEach((key, json) -> overrides.put(key, new JsonObject(Buffer.buffer(json)).getString("value")));
+            try {
+                Path path = configuration.source().path();
+                List<String> connections = Drill.connections(
+                        ConfigurationLoader.loadExplicit(path, System.getenv(), configuration.assignments, overrides));
+                out.println("sinks, sources and bridges that will connect, from the backup"
+                        + (path == null ? " (--config adds those of a file)" : " and " + path)
+                        + (connections.isEmpty() ? ": none" : ":"));
+                connections.forEach(connection -> out.println("  " + printable(connection)));
+            } catch (ConfigurationException invalid) {
+                Terminal.err(spec)
+                        .println("covey: cannot list the sinks, sources and bridges that will connect: "
+                                + invalid.getMessage());
+            }
+            out.println("if the original is still running, restore with --drill instead");
         }
 
         private static void printRedistribution(RestoreResult result, PrintWriter out) {

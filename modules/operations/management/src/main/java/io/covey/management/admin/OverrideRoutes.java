@@ -104,6 +104,13 @@ public final class OverrideRoutes implements Routes {
 
     /** Overrides keys on all nodes. */
     public void change(Reply<SettingsChanged> reply, Map<String, String> changes) {
+        Configuration effective = settings.effective();
+        changes.forEach((key, value) -> {
+            if (Configuration.DRILL.equals(effective.source(key))
+                    && !effective.text(key).equals(value)) {
+                throw new ApiException(key + ": must stay " + effective.text(key) + " in a restore drill");
+            }
+        });
         // Raising the log level is how an operator diagnoses a node that cannot reach the stored state.
         boolean diagnoses = changes.keySet().equals(Set.of(NodeKeys.LOG_LEVEL.name())) && !requests.state.isReachable();
         AuditLog.setWhat(reply.context(), "changes " + String.join(", ", changes.keySet()));

@@ -266,6 +266,7 @@ public final class ClusterRoutes implements Routes {
                     blockers,
                     needed,
                     isQuorumLost(all, silent, needed, metrics.meters().sum(Metric.LEASE_HELD) > 0),
+                    BackupRoutes.status(metrics.meters()),
                     Missing.ofNodes(silent)));
         });
     }

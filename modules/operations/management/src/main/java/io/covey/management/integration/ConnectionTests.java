@@ -4,6 +4,7 @@ import io.covey.api.ConnectionTestApi.TestRequest;
 import io.covey.api.ConnectionTestApi.TestResult;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
+import io.covey.config.NodeKeys;
 import io.covey.management.admin.RunningSettings;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
@@ -47,6 +48,9 @@ final class ConnectionTests {
 
     private static CompletionStage<TestResult> start(
             RunningSettings settings, TestRequest request, Function<Configuration, CompletionStage<TestResult>> test) {
+        if (settings.effective().get(NodeKeys.DRILL)) {
+            throw new ApiException("connection tests are disabled in a restore drill");
+        }
         try {
             return test.apply(request.values().isEmpty() ? settings.effective() : settings.preview(request.values()));
         } catch (ConfigurationException invalid) {

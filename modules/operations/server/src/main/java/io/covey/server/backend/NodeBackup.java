@@ -4,6 +4,7 @@ import io.covey.local.OnlineBackup;
 import io.covey.local.QueueSpill;
 import io.covey.management.cluster.BackupRoutes;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +33,10 @@ public final class NodeBackup implements BackupRoutes.Source {
             if (spill == null) {
                 throw new IOException("the node is starting or stopping");
             }
+            String clusterId = HexFormat.of().toHexDigits(backend.dataId().hashCode());
             try {
                 OnlineBackup backup = OnlineBackup.begin(partitions, backend.backupMembers(), spill::suppliers);
-                return new BackupRoutes.Content(backup::next, backup::close);
+                return new BackupRoutes.Content(clusterId, backup::next, backup::close);
             } catch (IOException failure) {
                 if (System.nanoTime() - begun >= RETRY_NANOS_MAX) {
                     throw failure;

@@ -108,6 +108,15 @@ final class PodShutdown {
         if (cluster.blocker().isEmpty()) {
             return true;
         }
+        int running = cluster.running().size();
+        if (running < replicas && running - 1 <= replicas / 2) {
+            // The missing pod may be unable to join with the revision that this one would get too.
+            log(
+                    "delaying the restart",
+                    "reason=the other nodes would have no quorum; correct the values if necessary, then delete the pod that is not ready");
+            waitingSinceMillis = elapsedMillis;
+            return false;
+        }
         if (hasTimedOut(waitingSinceMillis, elapsedMillis)) {
             LOG.warn("timed out waiting until it is safe to stop this node; reason={}", cluster.blocker());
             return true;

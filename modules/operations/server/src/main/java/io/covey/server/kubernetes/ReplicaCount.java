@@ -1,6 +1,7 @@
 package io.covey.server.kubernetes;
 
 import io.covey.protocol.pacing.LogThrottle;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -12,13 +13,14 @@ final class ReplicaCount {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.server.ReplicaCount");
 
-    private final ScaleClient client;
+    private final KubernetesApi api;
+    private final StatefulSet set;
     private final LogThrottle failureLog = new LogThrottle(TimeUnit.MINUTES.toNanos(1));
     private volatile int last = UNKNOWN;
-    private boolean wasPermitted;
 
-    ReplicaCount(ScaleClient client) {
-        this.client = client;
+    ReplicaCount(KubernetesApi api, StatefulSet set) {
+        this.api = api;
+        this.set = set;
     }
 
     /** Returns the result of the last query. Does not block. */
@@ -30,11 +32,12 @@ final class ReplicaCount {
     synchronized int query() {
         int now;
         try {
-            now = client.replicas();
-            wasPermitted = true;
-        } catch (IOException failure) {
-            // Uninstalling a release deletes the service account and its role together with the StatefulSet.
-            now = wasPermitted && failure instanceof ScaleClient.DeniedException ? 0 : UNKNOWN;
+            // A count of 0 is omitted, and a deleted StatefulSet has none.
+            now = api.get("apis/apps/v1", "statefulsets/" + set.name() + "/scale", "Scale")
+                    .getJsonObject("spec", new JsonObject())
+                    .getInteger("replicas", 0);
+        } catch (IOException | ClassCastException failure) {
+            now = UNKNOWN; // also for 401, because Kubernetes does not renew a terminating pod's token
             if (failureLog.tryAcquire(System.nanoTime())) {
                 LOG.warn(
                         "cannot read the StatefulSet's replica count; reason={}; allow this pod to reach the Kubernetes"

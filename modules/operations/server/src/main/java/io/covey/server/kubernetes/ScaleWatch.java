@@ -35,7 +35,7 @@ public final class ScaleWatch {
     public ScaleWatch(StatefulSet set, String node, Supplier<@Nullable ClusterNode> joined) {
         this.set = set;
         this.node = node;
-        this.count = new ReplicaCount(ScaleClient.inPod(set));
+        this.count = new ReplicaCount(KubernetesApi.inPod(), set);
         this.joined = joined;
     }
 

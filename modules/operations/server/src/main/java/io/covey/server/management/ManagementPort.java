@@ -142,6 +142,10 @@ public final class ManagementPort {
         this.metrics = metrics;
         this.listeners = new ListenerStatuses(settings);
         this.localToken = new LocalToken(settings.configuration());
+        metrics.addBackups(
+                administration.state().lastBackup()::ageSeconds,
+                settings.configuration().seconds(StorageKeys.BACKUP_MAX_AGE),
+                settings.configuration().get(NodeKeys.DRILL));
     }
 
     /** Enables the routes that show and change settings. Call it before {@link #open}. */
@@ -330,7 +334,7 @@ public final class ManagementPort {
                 new SubscriptionRoutes(vertx, node, rpc),
                 new DelayedRoutes(vertx, node),
                 new ListenerRoutes(rpc, listeners::all),
-                new BackupRoutes(vertx, backup),
+                new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
                 new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
                 new RuleRoutes(settings.nodeName(), settings.plugins().functions()),
                 new RefusalRoutes(histories)));

@@ -7,6 +7,7 @@ import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.NodeKeys;
 import io.covey.management.admin.RunningSettings;
+import io.covey.server.settings.Drill;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class Reload implements Runnable, RunningSettings {
 
     private final Function<Map<String, String>, Configuration> source;
     private final Reloadable target;
+    private final boolean isDrill;
 
     /** The active value of each key: the startup value, except for the ACL keys, which a reload updates. */
     private final Map<String, String> started = new HashMap<>();
@@ -83,6 +85,7 @@ public final class Reload implements Runnable, RunningSettings {
         this.source = source;
         this.target = target;
         this.effective = started;
+        this.isDrill = started.get(NodeKeys.DRILL);
         started.keys().forEach(key -> this.started.put(key, started.text(key)));
         setLevel(started);
     }
@@ -273,7 +276,8 @@ public final class Reload implements Runnable, RunningSettings {
                     String.join(",", orphans));
             all.keySet().removeAll(orphans);
         }
-        return source.apply(all);
+        Configuration loaded = source.apply(all);
+        return isDrill ? Drill.isolate(loaded) : loaded;
     }
 
     private static void requireChangeable(Set<String> keys) {

@@ -7,6 +7,7 @@ import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
+import io.covey.config.NodeKeys;
 import io.covey.grid.MemberEncryption;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class ClusterReader {
                             EventBusCertificate.of(configuration))
                     .withEncryption(encryption(configuration))
                     .withZone(zone(configuration))
+                    .withDrill(configuration.get(NodeKeys.DRILL))
                     .withFormatLimit(formatLimit(configuration));
         } catch (IllegalArgumentException notAllowed) {
             throw new ConfigurationException("cluster: " + notAllowed.getMessage());

@@ -83,7 +83,7 @@ public record ServerSettings(
             Configuration configuration, Map<String, String> passwords, Map<String, Plugin> supplied) {
         Plugins plugins = Plugins.load(configuration, nameOf(configuration), supplied);
         try {
-            return read(configuration, passwords, plugins);
+            return read(Drill.resolve(configuration), passwords, plugins);
         } catch (RuntimeException invalid) {
             plugins.close();
             throw invalid;

@@ -119,4 +119,17 @@ class PodShutdownTest {
                 .isFalse();
         assertThat(drain.attempts).isZero();
     }
+
+    @Test
+    void aRestartingPodNeverTakesTheQuorumWithIt() {
+        PodShutdown pod = shutdown("mq-2");
+        assertThat(pod.mayStop(3, new ClusterState(true, List.of("mq-0", "mq-2"), "a node is down"), HOUR))
+                .isFalse();
+        assertThat(pod.mayStop(3, new ClusterState(true, THREE, "migrating"), HOUR + 1_000))
+                .isFalse();
+        assertThat(pod.mayStop(3, HEALTHY, HOUR + 2_000)).isTrue();
+
+        ClusterState fourOfFive = new ClusterState(true, List.of("mq-0", "mq-1", "mq-2", "mq-3"), "a node is down");
+        assertThat(shutdown("mq-2").mayStop(5, fourOfFive, 90_000)).isTrue();
+    }
 }

@@ -41,7 +41,7 @@ class ReplicaCountTest {
         Map<String, String> environment = Map.of(
                 "KUBERNETES_SERVICE_HOST", InetAddress.getLoopbackAddress().getHostAddress(),
                 "KUBERNETES_SERVICE_PORT", String.valueOf(server.getAddress().getPort()));
-        count = new ReplicaCount(new ScaleClient("http", environment, account, new StatefulSet("mq")));
+        count = new ReplicaCount(new KubernetesApi("http", environment, account), new StatefulSet("mq"));
     }
 
     @AfterEach
@@ -74,16 +74,17 @@ class ReplicaCountTest {
     }
 
     @Test
-    void aDeletedStatefulSetOrRoleMeansThatAllPodsStop() {
+    void aDeletedStatefulSetMeansThatAllPodsStop() {
         assertThat(query(403, "{}")).as("never permitted").isEqualTo(ReplicaCount.UNKNOWN);
         assertThat(query(404, "{\"kind\":\"Status\",\"reason\":\"NotFound\"}")).isZero();
-        assertThat(query(403, "{}")).isZero();
     }
 
     @Test
     void anyOtherFailureIsNotTakenForACount() {
         assertThat(query(200, FIVE)).isEqualTo(5);
 
+        assertThat(query(401, "{}")).as("an expired token").isEqualTo(ReplicaCount.UNKNOWN);
+        assertThat(query(403, "{}")).isEqualTo(ReplicaCount.UNKNOWN);
         assertThat(query(429, "{}")).isEqualTo(ReplicaCount.UNKNOWN);
         assertThat(query(500, FIVE)).isEqualTo(ReplicaCount.UNKNOWN);
         assertThat(query(404, "<html>a proxy</html>")).isEqualTo(ReplicaCount.UNKNOWN);

@@ -2,6 +2,7 @@
 export default {
   'node.name': '此节点在日志和指标中的名称；为空：cluster.host:cluster.port',
   'node.event-loops': '服务客户端的事件循环数；0：CPU 核数的一半',
+  'node.drill': '以恢复演练方式运行副本，不影响原集群：暂停 Sink，停用 Source、桥接和在线备份；所有节点必须一致',
   'node.config-source': '提供配置文件更新的文件；通过 `covey check` 的版本会在 30 秒内覆盖配置文件并重新加载；空：不使用',
   'log.level': '日志的最低级别',
   'log.format': '日志格式；json：每行一个 JSON 对象',
@@ -105,6 +106,7 @@ export default {
   'storage.spill': '长队列是否从内存转移到磁盘；false：队列受 mqtt.memory-limit 限制；storage.durability=memory 时忽略',
   'storage.max-size': '此节点磁盘上排队消息的最大总量，包括备份副本；其文件可能占用 1.5 倍空间；0：卷容量的一半与未被其他数据占用空间的 60 % 中的较小者',
   'storage.copy-delay': '节点因 SIGTERM 停止后，其他节点开始复制其排队消息之前的宽限期；其间这些消息少一个在线副本；0：立即复制',
+  'storage.backup-max-age': '最近一次在线备份超过此时长后，`covey status` 发出警告并触发 CoveyBackupOverdue；0：不要求备份',
   'storage.recovery': 'strict：文件损坏且没有完好副本时不启动；salvage：使用损坏位置之前的数据启动，并丢弃所有节点都无法读取的排队消息',
   'storage.copy-rate': '分区迁移后向此节点复制排队消息的速率上限',
   'storage.reserve': '最小可用磁盘空间；低于此值时拒绝 QoS 1 和 2 消息；一个此值一半大小的文件为届时仍必需的写入预留空间',

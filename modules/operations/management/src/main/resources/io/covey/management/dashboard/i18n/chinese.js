@@ -1158,6 +1158,7 @@ const messages = {
   'audit.postBridgesByNameTest': '测试桥接 {subject} 的连接。',
   'audit.postClientsActions': '对多个客户端执行操作。',
   'audit.postClientsClientidActions': '对客户端 {subject} 执行操作。',
+  'audit.postBackupConfirm': '记录一次完整的备份。',
   'audit.deleteNode': '从集群中移除节点 {subject}。',
   'audit.postNodeDrain': '排空该节点。',
   'audit.patchConfiguration': '覆盖配置项。',

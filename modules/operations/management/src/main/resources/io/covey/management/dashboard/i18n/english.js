@@ -1159,6 +1159,7 @@ const messages = {
   'audit.postBridgesByNameTest': 'Tests the connection of the bridge {subject}.',
   'audit.postClientsActions': 'Runs an action on several clients.',
   'audit.postClientsClientidActions': 'Runs an action on the client {subject}.',
+  'audit.postBackupConfirm': 'Records a complete backup.',
   'audit.deleteNode': 'Removes the node {subject} from the cluster.',
   'audit.postNodeDrain': 'Drains the node.',
   'audit.patchConfiguration': 'Overrides settings.',

@@ -22,45 +22,41 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the replica count of a StatefulSet from the Kubernetes API, with the pod's service account. Thread-safe. */
-final class ScaleClient {
+/** Reads objects of the pod's namespace from the Kubernetes API, with the pod's service account. Thread-safe. */
+public final class KubernetesApi {
     private static final int TIMEOUT_MILLIS = 3_000;
-    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
 
     private final String scheme;
     private final Map<String, String> environment;
     private final Path account;
-    private final StatefulSet set;
 
     /** Cached, because connections are reused only with the same factory. */
     private volatile @Nullable SSLSocketFactory tls;
 
-    /** The API server does not accept the service account, or the account lacks the permission. */
-    static final class DeniedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        DeniedException(String message) {
-            super(message);
-        }
-    }
-
     /** @param account the directory with the files {@code token}, {@code namespace} and {@code ca.crt} */
-    ScaleClient(String scheme, Map<String, String> environment, Path account, StatefulSet set) {
+    public KubernetesApi(String scheme, Map<String, String> environment, Path account) {
         this.scheme = scheme;
         this.environment = environment;
         this.account = account;
-        this.set = set;
     }
 
-    static ScaleClient inPod(StatefulSet set) {
-        return new ScaleClient("https", System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"), set);
+    public static KubernetesApi inPod() {
+        return new KubernetesApi("https", System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
     }
 
-    /** Returns the replica count, which is 0 if the StatefulSet was deleted. Blocks. */
-    int replicas() throws IOException {
-        HttpURLConnection request = (HttpURLConnection) address().toURL().openConnection(Proxy.NO_PROXY);
+    /**
+     * Returns an object or a list, or an empty object if the API server reports that it does not exist. Blocks.
+     *
+     * @param group such as {@code api/v1} or {@code apis/apps/v1}
+     * @param resource such as {@code statefulsets/NAME}, optionally with an unencoded query
+     * @param kind the expected kind
+     */
+    public JsonObject get(String group, String resource, String kind) throws IOException {
+        HttpURLConnection request =
+                (HttpURLConnection) address(group, resource).toURL().openConnection(Proxy.NO_PROXY);
         try {
-            return replicas(request);
+            return parse(send(request, resource), kind);
         } catch (IOException failure) {
             tls = null; // the CA may have been rotated
             request.disconnect();
@@ -68,7 +64,7 @@ final class ScaleClient {
         }
     }
 
-    private int replicas(HttpURLConnection request) throws IOException {
+    private byte[] send(HttpURLConnection request, String resource) throws IOException {
         if (request instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(socketFactory());
         }
@@ -78,43 +74,42 @@ final class ScaleClient {
         request.setRequestProperty("Accept", "application/json");
         request.setRequestProperty("Authorization", "Bearer " + read("token")); // the kubelet rotates the file
         int status = request.getResponseCode();
-        if (status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN) {
-            throw new DeniedException("HTTP " + status + ": the service account may not get statefulsets/scale");
-        }
+
         if (status != HttpURLConnection.HTTP_OK && status != HttpURLConnection.HTTP_NOT_FOUND) {
-            throw new IOException("HTTP " + status);
+            throw new IOException("HTTP " + status + " for " + resource);
         }
         try (InputStream body =
                 status == HttpURLConnection.HTTP_OK ? request.getInputStream() : request.getErrorStream()) {
-            return parse(body == null ? new byte[0] : body.readNBytes(RESPONSE_BYTES_MAX));
+            return body == null ? new byte[0] : body.readNBytes(RESPONSE_BYTES_MAX);
         }
     }
 
-    /** Accepts only the API server's own objects, so that the response of a proxy is not taken for a count of 0. */
-    private static int parse(byte[] body) throws IOException {
+    /** Accepts only the API server's own objects, so that the response of a proxy is not taken for a deleted object. */
+    private static JsonObject parse(byte[] body, String kind) throws IOException {
         try {
             JsonObject object = new JsonObject(Buffer.buffer(body));
-            if ("Scale".equals(object.getValue("kind"))) {
-                return object.getJsonObject("spec", new JsonObject()).getInteger("replicas", 0); // 0 is omitted
+            if (kind.equals(object.getValue("kind"))) {
+                return object;
             }
             if ("NotFound".equals(object.getValue("reason"))) {
-                return 0;
+                return new JsonObject();
             }
-            throw new IOException("the response is not a Scale object");
+            throw new IOException("the response is not a " + kind + " object");
         } catch (DecodeException | ClassCastException invalid) {
-            throw new IOException("the response is not a Scale object", invalid);
+            throw new IOException("the response is not a " + kind + " object", invalid);
         }
     }
 
-    private URI address() throws IOException {
+    private URI address(String group, String resource) throws IOException {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null) {
             throw new IOException("KUBERNETES_SERVICE_HOST is not set");
         }
-        String path = "/apis/apps/v1/namespaces/" + read("namespace") + "/statefulsets/" + set.name() + "/scale";
+        String[] parts = resource.split("\\?", 2);
+        String path = "/" + group + "/namespaces/" + read("namespace") + "/" + parts[0];
         try {
             int port = Integer.parseInt(environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
-            return new URI(scheme, null, host, port, path, null, null);
+            return new URI(scheme, null, host, port, path, parts.length > 1 ? parts[1] : null, null);
         } catch (URISyntaxException | NumberFormatException invalid) {
             throw new IOException("invalid address of the API server: " + invalid.getMessage(), invalid);
         }
