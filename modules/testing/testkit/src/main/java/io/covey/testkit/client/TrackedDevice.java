@@ -17,7 +17,6 @@ import io.covey.testkit.client.SimulatedClient.SessionOptions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.rocksdb.util.Environment;
 
 /** A receiver of {@link SimulatedReceipts}. It makes short visits, some with Clean Start, and records its responses. */
 final class TrackedDevice extends SimulatedClient {
