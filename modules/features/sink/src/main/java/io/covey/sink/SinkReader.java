@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** Reads and validates the configuration of one sink. */
 final class SinkReader {
-    private static final String REPUBLISH = "republish";
+    static final String REPUBLISH = "republish";
     private static final int NAME_CHARS_MAX = 64;
     private static final List<Key<?>> SELECTION_KEYS = List.of(
             SinkKeys.SQL,

@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
 final class SinkReplay extends SinkQueueReplay {
     private static final int RECEIVE_MAXIMUM = 256;
 
+    /** Stands for a letter that a republish sink would only drop. */
+    private static final QueueEntries.Append EXPIRED = new QueueEntries.Append("", List.of());
+
     private final SinkSettings sink;
     private final String dataId;
     private final LongSupplier random;
@@ -91,6 +94,10 @@ final class SinkReplay extends SinkQueueReplay {
         } catch (IllegalArgumentException unreadable) {
             return new QueueEntries.Append(sink.queueOf(""), List.of(entry)); // its worker reports the problem again
         }
+        if (sink.type.equals(SinkReader.REPUBLISH)
+                && row.expiresAtMillis() <= port.loop().clusterMillis()) {
+            return EXPIRED;
+        }
         String queue = sink.queueOf(row.record().clientId());
         if (!row.record().row().isPassThrough() || sink.selection.sql().isEmpty()) {
             return new QueueEntries.Append(queue, List.of(entry));
@@ -116,7 +123,9 @@ final class SinkReplay extends SinkQueueReplay {
     }
 
     private void countOutcome(QueueEntries.Append append) {
-        if (append.messages().isEmpty()) {
+        if (append.equals(EXPIRED)) {
+            expired++;
+        } else if (append.messages().isEmpty()) {
             filtered++;
         } else if (append.queue().equals(QueueId.deadLettersOf(sink.name))) {
             failed++;

@@ -14,6 +14,7 @@ import io.covey.rules.Template;
 import io.covey.source.log.SourceRecord;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -89,7 +90,9 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
             throw new IllegalArgumentException("cannot publish to '" + excerpt(name) + "'; expected " + problem);
         }
         boolean unchanged = payload.parts().isEmpty() && row.isPassThrough();
-        byte[] body = record.value() == null ? EMPTY : payload.parts().isEmpty() ? row.body() : bytes(original, row);
+        byte[] body = record.value() == null
+                ? EMPTY
+                : unchanged ? record.value() : payload.parts().isEmpty() ? row.body() : bytes(original, row);
         return namespace(original, row)
                 .message(new Message(
                         name, body, qos, retain, properties(record, unchanged), nowMillis, expiresAtMillis));
@@ -119,6 +122,7 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
 
     private static String text(Template template, String key, Row original, Row row) {
         StringBuilder out = new StringBuilder();
+        BitSet empty = null;
         for (Template.Part part : template.parts()) {
             Object value = part instanceof Template.Placeholder placeholder
                     ? value(placeholder, original, row)
@@ -126,9 +130,34 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
             if (value == null) {
                 throw new IllegalArgumentException("the record has no value for " + part + " in the " + key);
             }
-            out.append(Template.textOf(value));
+            String text = Template.textOf(value);
+            if (value instanceof byte[] || (part instanceof Template.Placeholder && hasControlCharacter(text))) {
+                throw new IllegalArgumentException("the value of " + part + " in the " + key
+                        + " is binary; convert it in the rule, for example with bin2hexstr");
+            }
+            if (text.isEmpty()) {
+                empty = empty == null ? new BitSet() : empty;
+                empty.set(out.length());
+            }
+            out.append(text);
+        }
+        if (empty != null
+                && empty.stream()
+                        .anyMatch(at -> (at == 0 || out.charAt(at - 1) == '/')
+                                && (at == out.length() || out.charAt(at) == '/'))) {
+            throw new IllegalArgumentException(
+                    "an empty value leaves a level of the " + key + " '" + excerpt(out.toString()) + "' empty");
         }
         return out.toString();
+    }
+
+    private static boolean hasControlCharacter(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isISOControl(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private byte[] bytes(Row original, Row row) {

@@ -2,6 +2,8 @@ package io.covey.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import io.covey.broker.publish.SinkInput;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
@@ -13,6 +15,9 @@ import io.covey.rules.Rule;
 import io.covey.rules.RuleException;
 import io.covey.rules.RuleInput;
 import io.covey.source.log.SourceRecord;
+import io.kubernetes.client.openapi.JSON;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +36,8 @@ final class RecordConverter {
     /** A record that has passed this many sources counts as a loop. */
     private static final int VIA_MAX = 16;
 
+    private static final int SCHEMA_PREFIX_BYTES = 5;
+    private static final JsonFactory JSON = new JsonFactory();
     private static final byte[] EMPTY = {};
 
     final MessageTemplate template;
@@ -147,12 +154,28 @@ final class RecordConverter {
         return false;
     }
 
+    /** Removes the magic byte and the schema id of a Schema Registry serializer, if a JSON object or array follows. */
+    private static byte[] withoutSchemaId(byte[] value) {
+        if (value.length <= SCHEMA_PREFIX_BYTES
+                || value[0] != 0
+                || (value[SCHEMA_PREFIX_BYTES] != '{' && value[SCHEMA_PREFIX_BYTES] != '[')) {
+            return value;
+        }
+        byte[] document = Arrays.copyOfRange(value, SCHEMA_PREFIX_BYTES, value.length);
+        try (JsonParser parser = JSON.createParser(document)) {
+            parser.nextToken();
+            return parser.skipChildren().nextToken() == null ? document : value;
+        } catch (IOException binary) {
+            return value; // Avro has the same prefix
+        }
+    }
+
     private static RuleInput inputOf(SourceRecord record, Context context) {
         Map<String, Object> headers = record.headers().isEmpty() ? Map.of() : new LinkedHashMap<>();
         record.headers().forEach(header -> headers.put(header.name(), header.value()));
         Message content = new Message(
                 record.topic(),
-                Objects.requireNonNullElse(record.value(), EMPTY),
+                withoutSchemaId(Objects.requireNonNullElse(record.value(), EMPTY)),
                 QoS.AT_LEAST_ONCE,
                 false,
                 Properties.EMPTY,

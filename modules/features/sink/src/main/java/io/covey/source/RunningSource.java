@@ -7,6 +7,7 @@ import io.covey.source.log.RecordLog;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +32,8 @@ final class RunningSource implements RecordLog.Listener {
     private RecordLog.@Nullable Reader reader;
     private volatile boolean connecting = true;
     private volatile String problem = "";
+    private volatile String stopped = "";
+    private volatile String waiting = "";
     private volatile List<RecordLog.PartitionLag> partitions = List.of();
 
     RunningSource(Source source, List<SinkPort> ports, Sources.Environment environment, AtomicLong nodeBytes) {
@@ -41,7 +44,9 @@ final class RunningSource implements RecordLog.Listener {
     }
 
     synchronized void start() {
-        reader = source.settings().log.open(this, source.settings().policy.paused());
+        reader = source.settings()
+                .log
+                .open(this, environment.store(), source.settings().policy.paused());
     }
 
     /** Returns a future that completes when the offsets are committed and the group is left, or that has timed out. */
@@ -80,6 +85,19 @@ final class RunningSource implements RecordLog.Listener {
     }
 
     @Override
+    public void stopped(String reason) {
+        if (!reason.isEmpty() && !reason.equals(stopped)) {
+            LOG.warn("source needs a decision; source={} reason={}", source.settings().name, reason);
+        }
+        stopped = reason;
+    }
+
+    @Override
+    public void waiting(String reason) {
+        waiting = reason;
+    }
+
+    @Override
     public void measured(List<RecordLog.PartitionLag> now) {
         partitions = now;
     }
@@ -98,12 +116,22 @@ final class RunningSource implements RecordLog.Listener {
                 .filter(timestamp -> timestamp >= 0)
                 .min()
                 .orElse(wallMillis);
+        String failure = Stream.concat(Stream.of(problem), active.stream().map(PartitionWorker::problem))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
+        Map.Entry<SourceStatus.State, String> state = Stream.of(
+                        Map.entry(SourceStatus.State.STOPPED, stopped),
+                        Map.entry(SourceStatus.State.RETRYING, failure),
+                        Map.entry(
+                                SourceStatus.State.WAITING,
+                                source.settings().policy.paused() ? "" : waiting))
+                .filter(each -> !each.getValue().isEmpty())
+                .findFirst()
+                .orElse(Map.entry(connecting ? SourceStatus.State.CONNECTING : SourceStatus.State.RUNNING, ""));
         return new SourceStatus.Reading(
-                connecting,
-                Stream.concat(Stream.of(problem), active.stream().map(PartitionWorker::problem))
-                        .filter(text -> !text.isEmpty())
-                        .findFirst()
-                        .orElse(""),
+                state.getKey(),
+                state.getValue(),
                 active.stream()
                         .map(worker -> worker.topic + "-" + worker.partition)
                         .toList(),

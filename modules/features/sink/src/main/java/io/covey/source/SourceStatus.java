@@ -20,24 +20,34 @@ public record SourceStatus(
         Counters counters,
         DeadLetters deadLetters) {
 
+    /** The lower-case names are those of the REST API. */
+    public enum State {
+        /** The operator must decide where or whether to read. */
+        STOPPED,
+        RETRYING,
+        /** Records wait, for example behind an open transaction. */
+        WAITING,
+        CONNECTING,
+        RUNNING
+    }
+
     /**
      * What this node reads now.
      *
-     * @param connecting whether the first request to Kafka is still in flight
      * @param problem why this node cannot read or publish, or empty
      * @param assigned this node's partitions, as {@code TOPIC-PARTITION}
      * @param lagMillis the age of the oldest record that this node has fetched and not finished, or 0
      * @param partitions the latest offsets of all partitions; every node reports the same
      */
     public record Reading(
-            boolean connecting,
+            State state,
             String problem,
             List<String> assigned,
             long bufferedBytes,
             long lagMillis,
             List<RecordLog.PartitionLag> partitions) {
 
-        static final Reading NONE = new Reading(false, "", List.of(), 0, 0, List.of());
+        static final Reading NONE = new Reading(State.RUNNING, "", List.of(), 0, 0, List.of());
 
         /** Returns the offsets that the group has not committed yet, in all partitions. */
         public long lag() {

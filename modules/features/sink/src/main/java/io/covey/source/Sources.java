@@ -3,6 +3,8 @@ package io.covey.source;
 import io.covey.broker.Node;
 import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.source.log.RecordLog;
+import io.covey.source.log.SourceStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sources of one process: runs them while the node serves, and handles the operator's requests. No method blocks.
+ * The sources of one process: runs them while the node serves, and handles the operator's requests.
  * Thread-safe.
  */
 public final class Sources {
@@ -42,7 +44,11 @@ public final class Sources {
      * @param random seeds the random functions of rules
      */
     public record Environment(
-            String nodeName, LongSupplier wallMillis, DeadLetterMonitor deadLetters, LongSupplier random) {}
+            String nodeName,
+            LongSupplier wallMillis,
+            SourceStore store,
+            DeadLetterMonitor deadLetters,
+            LongSupplier random) {}
 
     public Sources(List<SourceSettings> settings, Environment environment) {
         this.environment = environment;
@@ -138,6 +144,21 @@ public final class Sources {
                 started.start();
             }
         }
+    }
+
+    /** Returns the settings of a source, or null. */
+    private synchronized @Nullable SourceSettings settingsOf(String name) {
+        Source source = sources.get(name);
+        return source == null ? null : source.settings();
+    }
+
+    /** Runs {@link RecordLog#continueFrom}. This is the only method that blocks. */
+    public List<String> continueFrom(String name, RecordLog.ContinueFrom choice) {
+        SourceSettings settings = settingsOf(name);
+        if (settings == null || !settings.policy.enabled()) {
+            throw new IllegalArgumentException("the source " + name + " is not enabled on this node");
+        }
+        return settings.log.continueFrom(choice, environment.store());
     }
 
     /** Returns the size of the unpublished records of all sources. */

@@ -23,6 +23,8 @@ final class StepRunner {
 
     private static final Backoff RETRY_MICROS = new Backoff(20_000, 5_000_000);
 
+    private static final int WINDOW_MAX = 1 << 16;
+
     private final SourceSettings settings;
     private final SourceMonitor monitor;
     private final SinkPort port;
@@ -37,6 +39,9 @@ final class StepRunner {
     private EventLoop.@Nullable Cancellable retry;
     private long incarnation;
     private int attempts;
+    /** The most messages of the next write. It starts again at 1 after a rejection, and doubles. */
+    private int window = WINDOW_MAX;
+
     private boolean writing;
     private @Nullable Runnable stopped;
 
@@ -136,14 +141,13 @@ final class StepRunner {
         port.loop().submit(this::proceed);
     }
 
-    /** A retry is a single message, so that a receiver that is nearly full gets no later one ahead of it. */
     private void publish() {
         long floor = steps.element().number();
         long nowMillis = port.loop().clusterMillis();
-        List<SinkPort.Numbered> messages = new ArrayList<>(attempts == 0 ? steps.size() : 1);
+        List<SinkPort.Numbered> messages = new ArrayList<>(Math.min(window, steps.size()));
         for (Step step : steps) {
             SinkInput input = step.input();
-            if (input == null || (attempts > 0 && !messages.isEmpty())) {
+            if (input == null || messages.size() == window) {
                 break;
             }
             String source = RecordConverter.isFromSink(step.record()) ? sinkRecordIssuer : issuer;
@@ -181,6 +185,7 @@ final class StepRunner {
 
         @Override
         public void published() {
+            window = Math.min(WINDOW_MAX, 2 * window);
             count(size);
             proceedLater();
         }
@@ -236,6 +241,7 @@ final class StepRunner {
 
     private void backOff(String reason) {
         attempts = Math.min(attempts + 1, Integer.MAX_VALUE - 1);
+        window = 1;
         monitor.retried.increment();
         if (stopped != null) {
             proceedLater();

@@ -24,12 +24,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts values to the types of the statement's parameters. It lasts for one transaction, because tables change. */
 final class SqlParameters {
 
     private static final int MYSQL_TABLE_ACCESS_DENIED = 1142;
+
+    /** The driver qualifies and quotes the name of a type outside the search path. */
+    private static final Pattern QUALIFIED_ARRAY = Pattern.compile("^\".*\"\\.\"(_.*)\"$");
 
     private static final String BASE_TYPE = "WITH RECURSIVE chain AS ("
             + "SELECT typname, typbasetype FROM pg_type WHERE oid = to_regtype(?::text) UNION ALL "
@@ -66,7 +70,9 @@ final class SqlParameters {
             ParameterMetaData described = statement.getParameterMetaData();
             for (int i = 0; i < types.length; i++) {
                 String type = described.getParameterTypeName(i + 1);
-                types[i] = described.getParameterType(i + 1) == Types.DISTINCT ? baseTypeOf(type) : type;
+                types[i] = described.getParameterType(i + 1) == Types.DISTINCT
+                        ? baseTypeOf(type)
+                        : QUALIFIED_ARRAY.matcher(type).replaceFirst("$1");
             }
         }
     }

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.PartitionFeed;
 import io.covey.source.log.RecordLog;
+import io.covey.source.log.RecordLog.ContinueFrom;
 import io.covey.source.log.SourceRecord;
+import io.covey.source.log.SourceStore;
 import io.covey.testkit.scenario.SimulationAddOn;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,12 +162,17 @@ final class SimulatedLog implements RecordLog {
     }
 
     @Override
-    public Reader open(Listener listener, boolean paused) {
+    public Reader open(Listener listener, SourceStore store, boolean paused) {
         readers.add(listener);
         return () -> {
             readers.remove(listener);
             return CompletableFuture.completedFuture(null);
         };
+    }
+
+    @Override
+    public List<String> continueFrom(ContinueFrom choice, SourceStore store) {
+        throw new IllegalArgumentException("the simulated offsets are never ambiguous");
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.covey.rules.Template;
 import io.covey.sink.SinkSettings;
 import io.covey.sink.Sinks;
 import io.covey.source.log.SourceRecord;
+import io.covey.source.log.SourceStore;
 import io.covey.targets.QueueIdentity;
 import io.covey.targets.SinkExtensions;
 import io.covey.targets.SinkRecord;
@@ -185,6 +186,7 @@ final class SimulatedSources implements SimulationAddOn {
                 new Sources.Environment(
                         "node",
                         () -> world().nowMicros() / 1_000,
+                        SourceStore.inMemory(),
                         new DeadLetterMonitor(() -> 1L << 41),
                         world().random()::nextLong));
         return new Incarnation() {

@@ -12,6 +12,7 @@ import io.covey.rules.FunctionTable;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.SourceRecord;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,32 @@ class SourceSettingsTest {
         assertThat(Checkpoint.resume(10, stored.metadata(), "id", () -> 1)).isEqualTo(stored);
         assertThat(Checkpoint.resume(10, "", "id", () -> 1)).isEqualTo(new Checkpoint(10, "id", 1));
         assertThat(Checkpoint.resume(4, stored.metadata(), "id", () -> 1)).isEqualTo(new Checkpoint(4, "id", 1));
-        assertThat(Checkpoint.resume(10, stored.metadata(), "new", () -> 1)).isEqualTo(new Checkpoint(0, "new", 1));
+        assertThat(Checkpoint.resume(10, stored.metadata(), "new", () -> 1)).isEqualTo(new Checkpoint(10, "new", 1));
+        assertThat(Checkpoint.parse(stored.metadata() + " cluster 7")).isEqualTo(stored);
+    }
+
+    @Test
+    void jsonAfterASchemaRegistryPrefixIsReadable() {
+        String framed = "\0\0\0\0\7{\"to\":\"fan\"}";
+        String avro = "\0\0\0\0\7{x";
+
+        assertThat(convert(record(framed), "topics=", "sql=SELECT payload.to AS d FROM \"commands\""))
+                .containsExactly("devices/pump {\"d\":\"fan\"}");
+        assertThat(convert(record(framed), "topic=${payload.to}")).containsExactly("fan " + framed);
+        assertThat(convert(record(framed), "payload=${payload}")).containsExactly("devices/pump {\"to\":\"fan\"}");
+        assertThat(convert(record(avro), "payload=${payload}")).containsExactly("devices/pump " + avro);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', an empty value", "fffe, is binary", "0102, is binary", "0000002a, is binary"})
+    void aKeyThatGivesAnUnusableTopicFails(String hex, String reason) {
+        SourceRecord record =
+                new SourceRecord("commands", 0, 0, NOW, HexFormat.of().parseHex(hex), new byte[0], List.of());
+
+        assertThat(convert(record)).singleElement().asString().contains(reason);
+        assertThat(convert(record, "topics=", "sql=SELECT bin2hexstr(key) AS id FROM \"commands\"", "topic=d${id}"))
+                .singleElement()
+                .asString()
+                .startsWithIgnoringCase("d" + hex + " ");
     }
 }

@@ -99,6 +99,20 @@ class PostgresTargetTest extends SqlTargetContract {
     }
 
     @Test
+    void aJsonArrayFitsAnArrayOfAnEnumOutsideTheSearchPath() throws Exception {
+        database.run("CREATE SCHEMA plant; CREATE TYPE plant.\"Mode\" AS ENUM ('on', 'off');"
+                + " GRANT USAGE ON SCHEMA plant TO PUBLIC");
+        createTable("modes plant.\"Mode\"[]");
+
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${payload.modes})")) {
+            assertThat(sink.write(List.of(message(1, "c", "{\"modes\":[\"on\",\"off\"]}"))))
+                    .isEqualTo(WriteResult.DELIVERED);
+        }
+
+        assertThat(database.rows("SELECT modes::text FROM t")).containsExactly("{on,off}");
+    }
+
+    @Test
     void aJsonArrayFitsAnArrayColumn() throws Exception {
         createTable("grid bigint[], words text[]");
         String words = "[\"a,b\",\"NULL\",null,\"\\\"}\\\\\"]";

@@ -70,8 +70,7 @@ public final class SourceKeys {
             .text("");
 
     public static final Key<String> START = KEYS.define("sources.*.start")
-            .describe("where to read a partition without a committed offset; latest: from the time at which the"
-                    + " source starts")
+            .describe("where a source begins a topic that it has never read")
             .reloadable()
             .choice("earliest", List.of("earliest", "latest"));
 

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private static final long TIMEOUT_MILLIS = 4_000;
     private static final String NOT_LOADED = "not loaded yet";
     private static final String BRIDGE_ID = "bridges";
+    private static final String SOURCE_PREFIX = "sources/";
     private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
 
     private final boolean isClustered;
@@ -190,6 +192,24 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
             thread.execute(this::trySync);
         }
         return dataId;
+    }
+
+    /** Returns the cached state of a source, or the empty string. */
+    public String sourceState(String key) {
+        JsonObject stored = store.get(RecordKind.IDENTITY, SOURCE_PREFIX + key);
+        return stored == null ? "" : stored.getString("state");
+    }
+
+    /** Changes the state of a source atomically, and returns the new one. */
+    public CompletableFuture<String> changeSourceState(String key, UnaryOperator<String> update) {
+        return change(() -> {
+            String next = update.apply(sourceState(key));
+            if (!next.equals(sourceState(key))) {
+                store.write(List.of(
+                        Change.put(RecordKind.IDENTITY, SOURCE_PREFIX + key, new JsonObject().put("state", next))));
+            }
+            return next;
+        });
     }
 
     private void storeBridgeId() {

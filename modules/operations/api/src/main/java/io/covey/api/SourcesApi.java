@@ -43,6 +43,15 @@ public final class SourcesApi {
             .error(404, NOT_FOUND)
             .build(SourcePath.class, SettingsChanged.class);
 
+    public static final Endpoint<ContinueRequest, SourceContinued> CONTINUE = Endpoint.post(
+                    "/api/v1/sources/{name}/continue")
+            .id("postSourcesNameContinue")
+            .summary("Choose where a stopped source continues")
+            .description("Only partitions whose position is ambiguous move.")
+            .error(404, NOT_FOUND)
+            .error(409, "The source is not stopped, or the choice does not apply")
+            .build(ContinueRequest.class, SourceContinued.class);
+
     public static final Endpoint<TestRequest, TestResult> TEST = Endpoint.post("/api/v1/sources/{name}/test")
             .id("postSourcesNameTest")
             .summary(
@@ -70,7 +79,8 @@ public final class SourcesApi {
             @Doc("the Kafka topics") List<String> topics,
             @Doc("the rule, or empty if the source has only topics") String sql,
             @Doc("the consumer group") String group,
-            @OneOf({"connecting", "running", "retrying", "paused", "partly_paused", "disabled"}) String state,
+            @OneOf({"connecting", "running", "waiting", "retrying", "stopped", "paused", "partly_paused", "disabled"})
+                    String state,
             boolean enabled,
             @Doc("whether every node that responded has paused the source") boolean paused,
             @Doc("why a node cannot read or publish now, or empty") @PayloadData(PayloadData.HIDDEN) String problem,
@@ -107,6 +117,16 @@ public final class SourcesApi {
                     lost + other.lost);
         }
     }
+
+    /** The request of {@link #CONTINUE}. */
+    public record ContinueRequest(
+            String name,
+            @Doc("the group's offsets, the oldest records, or the current ends")
+                    @OneOf({"committed", "earliest", "latest"})
+                    String from) {}
+
+    /** The response of {@link #CONTINUE}. */
+    public record SourceContinued(@Doc("as TOPIC-PARTITION") List<String> partitions) {}
 
     /** The request of {@link #SHOW}. */
     public record SourcePath(String name) {}

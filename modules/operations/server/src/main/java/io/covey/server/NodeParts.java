@@ -15,6 +15,7 @@ import io.covey.server.health.ConnectionReport;
 import io.covey.server.health.NodeHealth;
 import io.covey.server.health.NodeStatistics;
 import io.covey.server.health.ReadinessProbe;
+import io.covey.server.integration.ClusterSourceStore;
 import io.covey.server.integration.NodeBridges;
 import io.covey.server.integration.NodeGroups;
 import io.covey.server.integration.NodeSinks;
@@ -95,12 +96,15 @@ final class NodeParts {
         this.sinks = new NodeSinks(settings, backend);
         metrics.addSinks(sinks::report);
         this.groups = new NodeGroups(settings.configuration());
-        this.sources = new NodeSources(settings, sinks.deadLetters());
+        this.administration = new NodeAdministration(running, settings.cluster() != null);
+        this.sources = new NodeSources(
+                settings,
+                sinks.deadLetters(),
+                new ClusterSourceStore(administration.state(), administration::formatVersion, backend::dataId));
         metrics.addSinks(sources::report);
         load.account().measureSources(sources.sources()::bufferedBytes);
         metrics.addAccount(load.account());
         metrics.addPlugins(settings.plugins().meters());
-        this.administration = new NodeAdministration(running, settings.cluster() != null);
         this.validations = new Validations(
                 settings.configuration(), settings.plugins().functions(), settings.nodeName(), metrics.meters());
         load.dropOnlyIf(() -> administration.state().pending().isEmpty());

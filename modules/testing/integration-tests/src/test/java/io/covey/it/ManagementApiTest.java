@@ -182,6 +182,8 @@ class ManagementApiTest {
                 200 POST /sources/copy/test
                 200 POST /sources/copy/pause
                 200 POST /sources/copy/resume
+                409 POST /sources/copy/continue?from=latest
+                400 POST /sources/copy/continue?from=nowhere
                 200 DELETE /configuration?key=sources.copy
                 200 POST /sources/copy/dead-letters/replay
                 200 DELETE /sources/copy/dead-letters

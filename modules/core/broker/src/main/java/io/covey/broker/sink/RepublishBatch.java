@@ -121,6 +121,11 @@ public final class RepublishBatch implements Publication.Owner {
                 started++;
                 certificates.store(next);
                 fanOut.startCounted(next, clock.nowMillis());
+                if (next.rejection() != null && started < publications.size()) { // by a full sink
+                    finished += publications.size() - started - 1;
+                    started = publications.size();
+                    finished(next);
+                }
             } else {
                 // The rest waits for the retry, so that it does not overtake this message.
                 finished += publications.size() - started - 1;

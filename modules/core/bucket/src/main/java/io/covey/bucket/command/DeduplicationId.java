@@ -26,6 +26,9 @@ public record DeduplicationId(String source, long incarnation, long number, long
 
     public static final String EVENT_PREFIX = "e:";
 
+    /** See {@link #rejection}. */
+    public static final String REJECTION_SUFFIX = "!";
+
     private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
 
     /** Returns the origin of a QoS 2 publish of a persistent session. */
@@ -78,6 +81,13 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return new DeduplicationId(source, incarnation, other, floor);
     }
 
+    /** Returns whether the publish was read from Kafka. The prefixes of sinks and republishing may precede that of sources. */
+    public boolean isOfSource() {
+        int at = source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0;
+        return source.startsWith(
+                SOURCE_PREFIX, source.startsWith(REPUBLISH_PREFIX, at) ? at + REPUBLISH_PREFIX.length() : at);
+    }
+
     /** Serializes an origin, which may be null. */
     public static void write(@Nullable DeduplicationId origin, ByteWriter out) {
         out.bool(origin != null);
@@ -95,6 +105,6 @@ public record DeduplicationId(String source, long incarnation, long number, long
 
     /** Returns the id under which a bucket records that it has rejected the transfer with this id. */
     public DeduplicationId rejection() {
-        return new DeduplicationId(source + "!", incarnation, number, floor);
+        return new DeduplicationId(source + REJECTION_SUFFIX, incarnation, number, floor);
     }
 }

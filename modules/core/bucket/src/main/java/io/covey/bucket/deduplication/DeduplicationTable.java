@@ -3,6 +3,8 @@ package io.covey.bucket.deduplication;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -44,6 +46,8 @@ public final class DeduplicationTable {
 
     private long unfinishedBytes;
     private long evicted;
+    /** False while no record can be one of {@link #rejectInOrder}. It only saves lookups, so it is not replicated. */
+    private boolean mayHaveRejections;
 
     public DeduplicationTable(MemoryAccount memoryAccount) {
         this.memoryAccount = memoryAccount;
@@ -134,6 +138,51 @@ public final class DeduplicationTable {
         put(origin.source(), seen, nowMillis);
     }
 
+    /** Returns whether a publish is from a Kafka source, which retries whole batches. Its duplicates count as matched. */
+    public boolean isRetriedInOrder(DeduplicationId origin) {
+        return origin.isOfSource() && memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
+    }
+
+    /**
+     * Returns why to reject a publish, or null. That of a Kafka source is also rejected if it would overtake an unfinished
+     * one that was rejected here [message ordering].
+     *
+     * @param own the quota that the publish itself exceeds, or null
+     */
+    public @Nullable QuotaReason rejectInOrder(
+            @Nullable DeduplicationId origin, @Nullable QuotaReason own, long nowMillis) {
+        if (origin == null || (own == null && !mayHaveRejections) || !isRetriedInOrder(origin)) {
+            return own;
+        }
+        DeduplicationId rejection = origin.rejection();
+        if (own == null && !followsRejected(origin, rejection.source())) {
+            return null;
+        }
+        mayHaveRejections = true;
+        record(rejection, nowMillis);
+        return own == null ? QuotaReason.QUEUE : own;
+    }
+
+    private boolean followsRejected(DeduplicationId origin, String key) {
+        SourceRecord rejected = find(key);
+        if (rejected == null) {
+            return false;
+        }
+        if (rejected.size == 0
+                || rejected.incarnation != origin.incarnation()
+                || rejected.numbers[rejected.size - 1] < origin.floor()) {
+            remove(key);
+            return false;
+        }
+        // Rejected publishes are applied in order, so the latest earlier one decides.
+        int place = Arrays.binarySearch(rejected.numbers, 0, rejected.size, origin.number());
+        int previous = place >= 0 ? place - 1 : -place - 2;
+        return previous >= 0
+                && rejected.numbers[previous] >= origin.floor()
+                && !isDuplicate(new DeduplicationId(
+                        origin.source(), origin.incarnation(), rejected.numbers[previous], origin.floor()));
+    }
+
     /** Advances a source's low watermark and discards its numbers below it. */
     public void raiseFloor(Command.AdvanceWatermark raise, long nowMillis) {
         former.raiseFloor(raise, nowMillis);
@@ -196,6 +245,7 @@ public final class DeduplicationTable {
         seen.size = numbers.length;
         put(source, seen, usedAtMillis);
         former.restored(source);
+        mayHaveRejections |= source.endsWith(DeduplicationId.REJECTION_SUFFIX);
     }
 
     /** Returns the records from before a change of the partition count. */

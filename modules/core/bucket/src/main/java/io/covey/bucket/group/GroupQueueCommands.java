@@ -61,7 +61,7 @@ public final class GroupQueueCommands {
         QueueName name = append.queue();
         if (name.part() == QueueName.HOME) {
             return groups.findServed(name.name()) instanceof Group group
-                    ? queue(group.queue, append, nowMillis)
+                    ? queue(group.queue, origins, append, nowMillis)
                     : redirect(NOT_MATCHED, List.of(name.name()), null, nowMillis);
         }
         GroupPart part = groups.parts.get(name);
@@ -72,14 +72,15 @@ public final class GroupQueueCommands {
         if (origin != null && part.origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : NOT_MATCHED;
         }
-        Result.Appended appended = queue(part.queue, append, nowMillis);
+        Result.Appended appended = queue(part.queue, part.origins, append, nowMillis);
         if (origin != null && appended.refused() == null) {
             part.origins.record(origin, nowMillis);
         }
         return appended;
     }
 
-    private Result.Appended queue(GroupQueue queue, GroupCommand.Append append, long nowMillis) {
+    private Result.Appended queue(
+            GroupQueue queue, DeduplicationTable table, GroupCommand.Append append, long nowMillis) {
         MemoryAccount memory = context.memory();
         Message message = append.message();
         QuotaReason quotaReason = message.isTracked() && memory.outcomes().isFull()
@@ -88,6 +89,7 @@ public final class GroupQueueCommands {
         if (quotaReason == null && queue.rejects(message, nowMillis)) {
             quotaReason = QuotaReason.QUEUE;
         }
+        quotaReason = table.rejectInOrder(append.origin(), quotaReason, nowMillis);
         if (quotaReason != null) {
             memory.countRejected();
             return new Result.Appended(List.of(), 1, 0, quotaReason);

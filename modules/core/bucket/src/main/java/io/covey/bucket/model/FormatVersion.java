@@ -111,6 +111,12 @@ public final class FormatVersion {
     /** Messages can be tracked, and buckets record their outcomes for delivery receipts. */
     public static final int RECEIPTS = 13;
 
+    /** Sources record which topics they have read, and name their cluster in their commits. */
+    public static final int SOURCE_HISTORY = 13;
+
+    /** A bucket that has rejected a source's message rejects the later ones of its partition until the retry. */
+    public static final int ORDERED_REJECTIONS = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageQueues {
     private static final Result.Appended NOT_MATCHED = new Result.Appended(List.of(), 0, 0, null);
+    private static final Result.Appended ALREADY_QUEUED = new Result.Appended(List.of(), 1, 0, null);
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -68,7 +69,8 @@ public final class MessageQueues {
     public Result.Appended append(Command.Append append, long nowMillis) {
         DeduplicationId origin = append.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
-            return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : NOT_MATCHED;
+            Result.Appended untracked = origins.isRetriedInOrder(origin) ? ALREADY_QUEUED : NOT_MATCHED;
+            return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : untracked;
         }
         Message message = append.message();
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]
@@ -99,6 +101,7 @@ public final class MessageQueues {
         QuotaReason quotaReason = sharedQueues.rejects(append, matched, shared)
                 ? QuotaReason.TENANT
                 : quotaReason(message, matched, shared, broadcast == null ? 0 : broadcast.bytes(), nowMillis);
+        quotaReason = origins.rejectInOrder(origin, quotaReason, nowMillis);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.Appended(List.of(), count, 0, quotaReason);

@@ -72,6 +72,7 @@ public final class SinkQueues {
             }
         }
         QuotaReason quotaReason = memoryAccount.checkMessageQuota(append.sizeBytes());
+        quotaReason = origins.rejectInOrder(origin, quotaReason, nowMillis);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.SinksAppended(nowMillis, List.of(), quotaReason);

@@ -4,10 +4,15 @@ import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.SourceKeys;
 import io.covey.source.log.RecordLog;
+import io.covey.source.log.RecordLog.ContinueFrom;
+import io.covey.source.log.SourceStore;
 import io.covey.targets.KafkaConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -16,6 +21,7 @@ import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
@@ -136,10 +142,34 @@ public final class KafkaLog implements RecordLog {
     }
 
     @Override
-    public Reader open(Listener listener, boolean paused) {
-        KafkaReader reader = new KafkaReader(this, listener, paused);
+    public Reader open(Listener listener, SourceStore store, boolean paused) {
+        KafkaReader reader = new KafkaReader(this, listener, store, paused);
         reader.start();
         return reader;
+    }
+
+    @Override
+    public List<String> continueFrom(ContinueFrom choice, SourceStore store) {
+        connection.reloadCredentials();
+        try (KafkaMetadata metadata = new KafkaMetadata(this, new CompletableFuture<>())) {
+            Map<String, TopicDescription> found = metadata.describeTopics();
+            if (store.clusterId().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "this requires format version 13; pause the source, and reset its offsets in Kafka");
+            }
+            metadata.await(store.refresh());
+            Collection<TopicPartition> partitions = new GroupOwnership(this, metadata, store, found).release(choice)
+                    ? KafkaMetadata.partitionsOf(found)
+                    : new StartOffsets(this, metadata, store).choose(choice, found);
+            return partitions.stream().map(TopicPartition::toString).sorted().toList();
+        } catch (KafkaException failed) {
+            throw new IllegalStateException(connection.reason(failed), failed);
+        }
+    }
+
+    /** Returns the key of this source and group in the {@link SourceStore}. A group's name may have any character. */
+    String storeKey() {
+        return name + "/" + UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -149,7 +179,8 @@ public final class KafkaLog implements RecordLog {
             Map<String, TopicDescription> found = metadata.describeTopics();
             String problem = metadata.problemOf(found);
             if (problem.isEmpty()) {
-                metadata.await(metadata.measure(found));
+                metadata.committed();
+                problem = KafkaMetadata.unreachable(found, metadata.await(metadata.ranges(found)));
             }
             return problem;
         } catch (KafkaException failed) {

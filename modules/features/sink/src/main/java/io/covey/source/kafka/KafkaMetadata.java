@@ -1,6 +1,5 @@
 package io.covey.source.kafka;
 
-import io.covey.source.log.RecordLog;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -8,10 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -23,7 +24,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.WakeupException;
 
@@ -62,42 +65,99 @@ final class KafkaMetadata implements AutoCloseable {
         return missing.isEmpty() ? "" : "no such topic in Kafka: " + String.join(", ", missing);
     }
 
-    /** Returns an offset of each partition. Unlike that of the consumer, the end includes open transactions. Blocks. */
-    Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
-        return await(list(partitions, which, IsolationLevel.READ_UNCOMMITTED));
+    /** The offsets of a partition. Records from {@code readableEnd} on wait for an open transaction. */
+    record Range(long beginning, long readableEnd, long end) {}
+
+    static List<TopicPartition> partitionsOf(Map<String, TopicDescription> topics) {
+        return partitionsOf(topics, each -> true);
     }
 
-    private CompletableFuture<Map<TopicPartition, Long>> list(
-            Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel level) {
-        ListOffsetsResult result = admin.listOffsets(
-                partitions.stream().collect(Collectors.toMap(Function.identity(), partition -> which)),
-                new ListOffsetsOptions(level).timeoutMs(log.connection.timeoutMillis()));
-        return toFuture(result.all()).thenApply(offsets -> offsets.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().offset())));
-    }
-
-    /** Measures the lag of all partitions of these topics, without blocking. */
-    CompletableFuture<List<RecordLog.PartitionLag>> measure(Map<String, TopicDescription> topics) {
-        List<TopicPartition> partitions = topics.values().stream()
-                .flatMap(topic ->
-                        topic.partitions().stream().map(each -> new TopicPartition(topic.name(), each.partition())))
+    private static List<TopicPartition> partitionsOf(
+            Map<String, TopicDescription> topics, Predicate<TopicPartitionInfo> wanted) {
+        return topics.values().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(wanted)
+                        .map(each -> new TopicPartition(topic.name(), each.partition())))
                 .toList();
-        var committed = toFuture(admin.listConsumerGroupOffsets(log.group).partitionsToOffsetAndMetadata());
-        var beginnings = list(partitions, OffsetSpec.earliest(), log.isolation());
-        var ends = list(partitions, OffsetSpec.latest(), log.isolation());
-        return CompletableFuture.allOf(committed, beginnings, ends).thenApply(all -> partitions.stream()
-                .map(partition -> {
-                    OffsetAndMetadata own = committed.join().get(partition);
-                    long offset = own == null ? -1 : own.offset();
-                    long end = ends.join().getOrDefault(partition, 0L);
-                    long next = offset < 0 && log.startsAtLatest
-                            ? end
-                            : Math.max(offset, beginnings.join().getOrDefault(partition, 0L));
-                    return new RecordLog.PartitionLag(
-                            partition.topic(), partition.partition(), offset, end, Math.max(0, end - next));
-                })
-                .toList());
+    }
+
+    /** Names the first of some partitions, and counts the others. */
+    static String nameOf(Collection<TopicPartition> partitions) {
+        return partitions.stream()
+                        .map(TopicPartition::toString)
+                        .sorted()
+                        .findFirst()
+                        .orElseThrow()
+                + (partitions.size() > 1 ? " and " + (partitions.size() - 1) + " more" : "");
+    }
+
+    /** Describes the partitions that have no range, or returns the empty string. */
+    static String unreachable(Map<String, TopicDescription> topics, Map<TopicPartition, Range> ranges) {
+        List<TopicPartition> missing = partitionsOf(topics).stream()
+                .filter(each -> !ranges.containsKey(each))
+                .toList();
+        return missing.isEmpty() ? "" : "no leader responds for partition " + nameOf(missing);
+    }
+
+    /** Queries the offsets without blocking. The result lacks the partitions whose leader is missing or silent. */
+    CompletableFuture<Map<TopicPartition, Range>> ranges(Map<String, TopicDescription> topics) {
+        List<TopicPartition> led = partitionsOf(
+                topics, each -> each.leader() != null && !each.leader().isEmpty());
+        List<ListOffsetsResult> results = List.of(
+                list(led, OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED),
+                list(led, OffsetSpec.latest(), log.isolation()),
+                list(led, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED));
+        Map<TopicPartition, Range> ranges = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(led.stream()
+                        .map(partition -> rangeOf(partition, results)
+                                .thenAccept(range -> ranges.put(partition, range))
+                                .exceptionallyCompose(failure -> failure.getCause() instanceof RetriableException
+                                        ? CompletableFuture.completedFuture(null)
+                                        : CompletableFuture.failedFuture(failure)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> ranges);
+    }
+
+    private static CompletableFuture<Range> rangeOf(TopicPartition partition, List<ListOffsetsResult> results) {
+        List<CompletableFuture<Long>> offsets = results.stream()
+                .map(each -> toFuture(each.partitionResult(partition)).thenApply(found -> found.offset()))
+                .toList();
+        return CompletableFuture.allOf(offsets.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> new Range(
+                        offsets.get(0).join(),
+                        offsets.get(1).join(),
+                        offsets.get(2).join()));
+    }
+
+    /** Times out before {@link #await} does, so that the other partitions have a result. */
+    private ListOffsetsResult list(Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel level) {
+        return admin.listOffsets(
+                partitions.stream().collect(Collectors.toMap(Function.identity(), partition -> which)),
+                new ListOffsetsOptions(level).timeoutMs(log.connection.timeoutMillis() / 2));
+    }
+
+    /** Queries the group's offsets without blocking. */
+    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> requestCommitted() {
+        return toFuture(admin.listConsumerGroupOffsets(log.group).partitionsToOffsetAndMetadata())
+                .thenApply(all -> all.entrySet().stream()
+                        .filter(each -> each.getValue() != null)
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    /** Returns the group's offsets. Blocks. */
+    Map<TopicPartition, OffsetAndMetadata> committed() {
+        return await(requestCommitted());
+    }
+
+    /** Returns whether the group has members. It must have committed offsets. Blocks. */
+    boolean hasMembers() {
+        return await(toFuture(admin.describeConsumerGroups(List.of(log.group)).all())).values().stream()
+                .anyMatch(group -> !group.members().isEmpty());
+    }
+
+    /** Returns the id of the Kafka cluster. Blocks. */
+    String kafkaId() {
+        return String.valueOf(await(toFuture(admin.describeCluster().clusterId())));
     }
 
     private static <T> CompletableFuture<T> toFuture(KafkaFuture<T> future) {

@@ -2,6 +2,7 @@ package io.covey.source.kafka;
 
 import io.covey.protocol.pacing.Backoff;
 import io.covey.source.log.RecordLog;
+import io.covey.source.log.SourceStore;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,14 +26,15 @@ final class KafkaReader implements RecordLog.Reader {
     private final KafkaLog log;
     private final RecordLog.Listener listener;
     private final boolean paused;
-    private final long startedMillis = System.currentTimeMillis();
+    private final SourceStore store;
     private final SecureRandom random = new SecureRandom();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable SourceConsumer member;
 
-    KafkaReader(KafkaLog log, RecordLog.Listener listener, boolean paused) {
+    KafkaReader(KafkaLog log, RecordLog.Listener listener, SourceStore store, boolean paused) {
+        this.store = store;
         this.log = log;
         this.listener = listener;
         this.paused = paused;
@@ -77,16 +79,20 @@ final class KafkaReader implements RecordLog.Reader {
         log.connection.reloadCredentials();
         try (KafkaMetadata metadata = new KafkaMetadata(log, closing)) {
             TopicWatch topics = new TopicWatch(log, metadata, listener);
+            StartOffsets offsets = new StartOffsets(log, metadata, store);
+            offsets.register(topics.described(), paused);
             if (paused || topics.existing().isEmpty()) {
+                listener.stopped("");
                 topics.reportHealthy();
                 while (!closing.isDone() && topics.areUnchanged(TopicWatch.IDLE_MILLIS)) {
                     sleep(TopicWatch.IDLE_MILLIS);
                 }
             } else {
-                consume(topics, new StartOffsets(log, metadata, startedMillis, random::nextLong));
+                consume(metadata, topics, offsets);
             }
         } catch (KafkaException failed) {
             if (!closing.isDone()) {
+                listener.stopped("");
                 listener.checked(log.connection.reason(failed));
             }
         } catch (RuntimeException bug) {
@@ -95,8 +101,15 @@ final class KafkaReader implements RecordLog.Reader {
         }
     }
 
-    private void consume(TopicWatch topics, StartOffsets offsets) {
-        try (SourceConsumer joined = new SourceConsumer(log, topics, offsets, listener)) {
+    private void consume(KafkaMetadata metadata, TopicWatch topics, StartOffsets offsets) {
+        GroupOwnership ownership = new GroupOwnership(log, metadata, store, topics.described());
+        while (!ownership.mayJoin(listener)) {
+            sleep(TopicWatch.IDLE_MILLIS / 2);
+            if (closing.isDone() || !topics.areUnchanged(TopicWatch.IDLE_MILLIS)) {
+                return;
+            }
+        }
+        try (SourceConsumer joined = new SourceConsumer(log, metadata, topics, offsets, ownership, listener)) {
             member = joined;
             joined.readUntil(closing);
         } finally {

@@ -57,7 +57,14 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     /** Records are published only if their topic had its id this recently. No topic is recreated and refilled faster. */
     private static final int TOPIC_AGE_MILLIS = 250;
 
+    /** Unchanged offsets are committed this often, so that they do not expire and show that this cluster is live. */
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long CLAIM_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final KafkaLog log;
+    private final KafkaMetadata metadata;
+    private final GroupOwnership ownership;
     private final TopicWatch topics;
     private final StartOffsets offsets;
     private final RecordLog.Listener listener;
@@ -67,12 +74,27 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
 
     private long committedNanos = System.nanoTime();
+    private long heartbeatNanos = System.nanoTime();
+    private long claimDueNanos = System.nanoTime();
+    private String signature;
+    /** The query for the next claim. The claimed partitions are read meanwhile. */
+    private @Nullable CompletableFuture<Map<TopicPartition, KafkaMetadata.Range>> ranges;
+
     private boolean committing;
     private boolean joined;
     private @Nullable KafkaException commitFailure;
 
-    SourceConsumer(KafkaLog log, TopicWatch topics, StartOffsets offsets, RecordLog.Listener listener) {
+    SourceConsumer(
+            KafkaLog log,
+            KafkaMetadata metadata,
+            TopicWatch topics,
+            StartOffsets offsets,
+            GroupOwnership ownership,
+            RecordLog.Listener listener) {
         this.log = log;
+        this.metadata = metadata;
+        this.ownership = ownership;
+        this.signature = ownership.signature();
         this.topics = topics;
         this.offsets = offsets;
         this.listener = listener;
@@ -94,7 +116,7 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
                 ConsumerRecords<byte[], byte[]> records =
                         consumer.poll(unchecked || pauseFullPartitions() ? POLL_WHILE_FULL : POLL);
                 boolean advances = !records.nextOffsets().isEmpty() || !unclaimed.isEmpty();
-                if (!topics.areUnchanged(advances ? TOPIC_AGE_MILLIS : TopicWatch.IDLE_MILLIS)) {
+                if (!topics.areUnchanged(advances ? TOPIC_AGE_MILLIS : TopicWatch.IDLE_MILLIS) || !heartbeat()) {
                     return;
                 }
                 flowing = offer(records);
@@ -171,29 +193,58 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         consumer.pause(partitions);
         partitions.forEach(partition -> consumer.seek(partition, 0)); // a poll needs a position, even while paused
         unclaimed.addAll(partitions);
+        ranges = null; // their previous reader may have committed beyond these ends
+        claimDueNanos = System.nanoTime();
         joined = true;
     }
 
-    private void claim() {
-        if (!unclaimed.isEmpty()) {
-            Map<TopicPartition, StartOffsets.Start> starts =
-                    offsets.of(unclaimed, consumer.committed(unclaimed), topics.existing());
-            Map<TopicPartition, OffsetAndMetadata> claims = new HashMap<>();
-            starts.forEach((partition, start) -> claims.put(partition, toCommit(start.checkpoint())));
-            try {
-                consumer.commitSync(claims);
-            } catch (RebalanceInProgressException notYet) {
-                LOG.debug("a rebalance delays the start of partitions; source={}", log.name, notYet);
-                return;
-            }
-            committed.putAll(claims);
-            starts.forEach(this::start);
-            unclaimed.clear();
+    /** Returns false if the source must leave the group to another cluster. */
+    private boolean heartbeat() {
+        if (System.nanoTime() - heartbeatNanos < HEARTBEAT_NANOS) {
+            return true;
         }
-        if (joined) {
+        heartbeatNanos = System.nanoTime();
+        signature = ownership.signature();
+        committed.clear();
+        offsets.register(topics.described(), false);
+        return ownership.mayStay();
+    }
+
+    private void claim() {
+        if (ranges != null && ranges.isDone()) {
+            Map<TopicPartition, KafkaMetadata.Range> reachable = metadata.await(ranges);
+            ranges = null;
+            claimDueNanos = System.nanoTime() + CLAIM_RETRY_NANOS;
+            reachable.keySet().retainAll(unclaimed);
+            if (ownership.mayStay()) {
+                claim(offsets.plan(reachable, consumer.committed(reachable.keySet()), topics.described()));
+            }
+        } else if (ranges == null && !unclaimed.isEmpty() && System.nanoTime() - claimDueNanos >= 0) {
+            ranges = metadata.ranges(topics.described());
+        }
+        if (joined && ranges == null) {
             joined = false;
             topics.reportHealthy();
+            if (unclaimed.isEmpty()) {
+                listener.stopped("");
+            }
         }
+    }
+
+    private void claim(StartOffsets.Plan plan) {
+        listener.stopped(plan.stopped());
+        Map<TopicPartition, OffsetAndMetadata> claims = new HashMap<>();
+        plan.starts().forEach((partition, start) -> claims.put(partition, toCommit(start.checkpoint())));
+        try {
+            consumer.commitSync(claims);
+        } catch (RebalanceInProgressException notYet) {
+            LOG.debug("a rebalance delays the start of partitions; source={}", log.name, notYet);
+            return;
+        }
+        offsets.claimed(claims.keySet(), topics.described());
+        committed.putAll(claims);
+        plan.starts().forEach(this::start);
+        unclaimed.removeAll(claims.keySet());
     }
 
     private void start(TopicPartition partition, StartOffsets.Start start) {
@@ -204,8 +255,8 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         feeds.put(partition, listener.assigned(partition.topic(), partition.partition(), start.checkpoint()));
     }
 
-    private static OffsetAndMetadata toCommit(Checkpoint checkpoint) {
-        return new OffsetAndMetadata(checkpoint.offset(), checkpoint.metadata());
+    private OffsetAndMetadata toCommit(Checkpoint checkpoint) {
+        return new OffsetAndMetadata(checkpoint.offset(), checkpoint.metadata() + signature);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> uncommitted(Map<TopicPartition, PartitionFeed> some) {
@@ -267,7 +318,8 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
         Map<TopicPartition, PartitionFeed> stopped = new HashMap<>(feeds);
         stopped.keySet().retainAll(partitions);
         feeds.keySet().removeAll(stopped.keySet());
-        unclaimed.removeAll(partitions);
+        joined |= unclaimed.removeAll(partitions); // the status may be about these
+
         CompletableFuture.allOf(
                         stopped.values().stream().map(PartitionFeed::stop).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, HANDOVER.toMillis(), TimeUnit.MILLISECONDS)

@@ -28,6 +28,8 @@ final class TopicWatch {
     private final int partitionCount;
     private final String missing;
 
+    private final LagMeter lag;
+    private Map<String, TopicDescription> described;
     private long checkedNanos = System.nanoTime();
     private long measuredNanos;
     private CompletableFuture<?> measuring = CompletableFuture.completedFuture(null);
@@ -40,6 +42,8 @@ final class TopicWatch {
         this.metadata = metadata;
         this.listener = listener;
         Map<String, TopicDescription> found = metadata.describeTopics();
+        this.lag = new LagMeter(log.startsAtLatest, listener);
+        this.described = found;
         this.ids = idsOf(found);
         this.partitionCount = found.values().stream()
                 .mapToInt(topic -> topic.partitions().size())
@@ -48,7 +52,7 @@ final class TopicWatch {
         measure(found);
     }
 
-    private static Map<String, String> idsOf(Map<String, TopicDescription> topics) {
+    static Map<String, String> idsOf(Map<String, TopicDescription> topics) {
         Map<String, String> ids = new TreeMap<>();
         topics.forEach((name, topic) -> ids.put(name, String.valueOf(topic.topicId())));
         return ids;
@@ -57,6 +61,11 @@ final class TopicWatch {
     /** Returns the id of each topic that existed at the start. */
     Map<String, String> existing() {
         return ids;
+    }
+
+    /** Returns the topics as of the last check. */
+    Map<String, TopicDescription> described() {
+        return described;
     }
 
     int partitionCount() {
@@ -85,6 +94,7 @@ final class TopicWatch {
                     found.keySet());
             return false;
         }
+        described = found;
         if (healthy) {
             reportHealthy();
         } else if (!measuringProblem.isEmpty()) { // the consumer waits silently for a coordinator
@@ -99,14 +109,16 @@ final class TopicWatch {
     /** Does not block, so that a partition without a leader is reported, and does not stop the others. */
     private void measure(Map<String, TopicDescription> found) {
         measuredNanos = System.nanoTime();
-        measuring = metadata.measure(found).whenComplete((partitions, failure) -> {
-            if (failure == null) {
-                measuringProblem = "";
-                listener.measured(partitions);
-            } else {
-                measuringProblem = "cannot read the offsets from "
-                        + log.connection.reason(Objects.requireNonNullElse(failure.getCause(), failure));
-            }
-        });
+        measuring = metadata.requestCommitted()
+                .thenAcceptBoth(metadata.ranges(found), (committed, ranges) -> lag.measured(found, committed, ranges))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        measuringProblem = "";
+
+                    } else {
+                        measuringProblem = "cannot read the offsets from "
+                                + log.connection.reason(Objects.requireNonNullElse(failure.getCause(), failure));
+                    }
+                });
     }
 }

@@ -1,6 +1,7 @@
 package io.covey.source.log;
 
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Checkpoint(long offset, String topicId, long generation) {
 
-    private static final Pattern METADATA = Pattern.compile("covey1 (\\d{1,18}) (\\S+) (\\p{XDigit}{16})");
+    private static final Pattern METADATA =
+            Pattern.compile("covey1 (\\d{1,18}) (\\S+) (\\p{XDigit}{16})(?: (\\S+) \\d+)?");
 
     /** Returns the checkpoint in the metadata of a committed offset, or null if no source has written it. */
     public static @Nullable Checkpoint parse(String metadata) {
@@ -27,6 +29,12 @@ public record Checkpoint(long offset, String topicId, long generation) {
                 : null;
     }
 
+    /** Returns the id of the cluster that has committed this metadata, or the empty string if it has none. */
+    public static String clusterOf(String metadata) {
+        Matcher parts = METADATA.matcher(metadata);
+        return parts.matches() ? Objects.requireNonNullElse(parts.group(4), "") : "";
+    }
+
     /**
      * Returns where to continue after a committed offset. Commit the result before publishing any record.
      *
@@ -35,11 +43,11 @@ public record Checkpoint(long offset, String topicId, long generation) {
      */
     public static Checkpoint resume(long offset, String metadata, String topicId, LongSupplier random) {
         Checkpoint stored = parse(metadata);
-        if (stored != null && !stored.topicId.equals(topicId)) {
-            return new Checkpoint(0, topicId, random.getAsLong()); // a late commit for the deleted topic
-        }
+
         // Some tools keep the metadata when they move an offset.
-        return stored != null && stored.offset == offset ? stored : new Checkpoint(offset, topicId, random.getAsLong());
+        return stored != null && stored.offset == offset && stored.topicId.equals(topicId)
+                ? stored
+                : new Checkpoint(offset, topicId, random.getAsLong());
     }
 
     /** Returns the checkpoint of the same generation at another offset. */

@@ -15,6 +15,12 @@ public interface RecordLog {
         /** Reports why the log cannot be read completely, or the empty string if it can. */
         void checked(String problem);
 
+        /** Reports what the operator must decide before all partitions are read, or the empty string. */
+        void stopped(String reason);
+
+        /** Reports what records wait for although nothing has failed, or the empty string. */
+        void waiting(String reason);
+
         /** Reports the offsets of all partitions, whichever node reads them. */
         void measured(List<PartitionLag> partitions);
 
@@ -30,6 +36,13 @@ public interface RecordLog {
      */
     record PartitionLag(String topic, int partition, long committed, long end, long lag) {}
 
+    /** Where an operator lets a stopped source continue. */
+    enum ContinueFrom {
+        COMMITTED,
+        EARLIEST,
+        LATEST
+    }
+
     /** A running member of the group. */
     interface Reader {
 
@@ -42,7 +55,15 @@ public interface RecordLog {
      *
      * @param paused whether it only measures the lag, without joining the group
      */
-    Reader open(Listener listener, boolean paused);
+    Reader open(Listener listener, SourceStore store, boolean paused);
+
+    /**
+     * Stores the operator's decision, and returns the partitions that it concerns. Blocks.
+     *
+     * @throws IllegalArgumentException if the decision does not apply
+     * @throws IllegalStateException if the log or the store is unavailable
+     */
+    List<String> continueFrom(ContinueFrom choice, SourceStore store);
 
     /** Tests the connection, the topics and the group without joining it. Returns the problem, or the empty string. Blocks. */
     String test();

@@ -49,15 +49,26 @@ public final class SourcesCommand extends AdminCommand {
             description = "test the connection, the topics and the group from one node, without reading")
     boolean test;
 
+    @Option(
+            names = "--continue-from",
+            paramLabel = "POSITION",
+            description = "where a stopped source continues: committed, earliest or latest")
+    @Nullable
+    String continueFrom;
+
     @Mixin
     DeadLetterOptions deadLetters = new DeadLetterOptions();
 
     @Override
     public Integer call() throws InterruptedException {
-        long actions = deadLetters.countActions() + (pause ? 1 : 0) + (resume ? 1 : 0) + (test ? 1 : 0);
+        long actions = deadLetters.countActions()
+                + (pause ? 1 : 0)
+                + (resume ? 1 : 0)
+                + (test ? 1 : 0)
+                + (continueFrom == null ? 0 : 1);
         if (actions > 1 || (actions == 1 && name == null)) {
             throw new ConfigurationException("expected the name of a source and one of --pause, --resume, --test,"
-                    + " --dead-letters, --replay and --purge");
+                    + " --continue-from, --dead-letters, --replay and --purge");
         }
         if (name == null) {
             return list(client().send(SourcesApi.LIST));
@@ -65,6 +76,9 @@ public final class SourcesCommand extends AdminCommand {
         if (pause || resume) {
             return reportPause(
                     client().send(pause ? SourcesApi.PAUSE : SourcesApi.RESUME, new SourcePath(name)), name, pause);
+        }
+        if (continueFrom != null) {
+            return continueFrom(name, continueFrom);
         }
         if (test) {
             ApiResponse<TestResult> response = client().send(SourcesApi.TEST, new TestRequest(name, Map.of()));
@@ -76,6 +90,13 @@ public final class SourcesCommand extends AdminCommand {
             return show(client().send(SourcesApi.SHOW, new SourcePath(name)));
         }
         return deadLetters.run(this, DeadLettersApi.OF_SOURCES, name);
+    }
+
+    private int continueFrom(String source, String position) throws InterruptedException {
+        ApiResponse<SourcesApi.SourceContinued> response =
+                client().send(SourcesApi.CONTINUE, new SourcesApi.ContinueRequest(source, position));
+        print(response, response.value().partitions().size() + " partitions will continue from " + position);
+        return 0;
     }
 
     private static Table<SourceSummary> table(List<SourceSummary> sources) {
@@ -106,6 +127,9 @@ public final class SourcesCommand extends AdminCommand {
 
     private static void printWarnings(SourceSummary source) {
         String prefix = "covey: source " + source.name();
+        if (source.state().equals("stopped")) {
+            System.err.println(prefix + " has stopped: " + printable(source.problem()));
+        }
         if (source.deadLettersFull()) {
             System.err.println(prefix + " has exceeded dead-letter-bytes; replay or purge its dead letters");
         }

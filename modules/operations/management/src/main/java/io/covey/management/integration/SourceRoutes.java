@@ -7,6 +7,7 @@ import io.covey.api.SourcesApi.SourceList;
 import io.covey.api.SourcesApi.SourcePath;
 import io.covey.config.SourceKeys;
 import io.covey.management.admin.OverrideRoutes;
+import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -17,8 +18,10 @@ import io.covey.rpc.ClusterRpc;
 import io.covey.rpc.ExpectedNodes;
 import io.covey.rpc.RpcMethod;
 import io.covey.source.Sources;
+import io.covey.source.log.RecordLog;
 import io.vertx.ext.web.Router;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ public final class SourceRoutes implements Routes {
     private static final RpcMethod<ReportRequest, Reports> SOURCES =
             new RpcMethod<>("sources", ReportRequest.class, Reports.class);
     private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
@@ -58,7 +62,10 @@ public final class SourceRoutes implements Routes {
 
     @Override
     public void mount(Router router) {
-        ApiRouter api = new ApiRouter(router).on(SourcesApi.LIST, this::list).on(SourcesApi.SHOW, this::show);
+        ApiRouter api = new ApiRouter(router)
+                .on(SourcesApi.LIST, this::list)
+                .on(SourcesApi.SHOW, this::show)
+                .on(SourcesApi.CONTINUE, this::continueFrom);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
             api.on(SourcesApi.PAUSE, (path, reply) -> changeable.change(reply, paused(path.name(), true)))
@@ -112,10 +119,37 @@ public final class SourceRoutes implements Routes {
         });
     }
 
-    private Map<String, String> paused(String name, boolean paused) {
+    private void continueFrom(SourcesApi.ContinueRequest request, Reply<SourcesApi.SourceContinued> reply) {
+        requireConfigured(request.name());
+        RecordLog.ContinueFrom choice =
+                RecordLog.ContinueFrom.valueOf(request.from().toUpperCase(Locale.ROOT));
+        reply.context()
+                .vertx()
+                .executeBlocking(() -> sources.continueFrom(request.name(), choice), false)
+                .onSuccess(partitions -> {
+                    AuditLog.setWhat(
+                            reply.context(), partitions.size() + " partitions continue from " + request.from());
+                    reply.send(new SourcesApi.SourceContinued(partitions));
+                })
+                .onFailure(failure -> {
+                    if (failure instanceof IllegalArgumentException) {
+                        reply.error(CONFLICT, String.valueOf(failure.getMessage()));
+                    } else if (failure instanceof IllegalStateException) {
+                        reply.error(RunningBroker.UNAVAILABLE, String.valueOf(failure.getMessage()));
+                    } else {
+                        reply.fail(failure);
+                    }
+                });
+    }
+
+    private void requireConfigured(String name) {
         if (sources.status().stream().noneMatch(status -> status.name().equals(name))) {
             throw new ApiException(NOT_FOUND, "this node has no source named '" + name + "'");
         }
+    }
+
+    private Map<String, String> paused(String name, boolean paused) {
+        requireConfigured(name);
         return Map.of(SourceKeys.PAUSED.named(name).name(), Boolean.toString(paused));
     }
 }

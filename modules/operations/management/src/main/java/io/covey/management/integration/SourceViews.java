@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -26,7 +27,8 @@ final class SourceViews {
     record SourceReport(SourceSummary summary, SourceNode part, List<SourcePartition> partitions) {}
 
     /** The states that prevail when nodes differ, most important first. */
-    private static final List<String> STATES = List.of("retrying", "connecting", "running", "disabled");
+    private static final List<String> STATES =
+            List.of("stopped", "retrying", "waiting", "connecting", "running", "disabled");
 
     private SourceViews() {}
 
@@ -84,10 +86,7 @@ final class SourceViews {
         if (!status.enabled()) {
             return "disabled";
         }
-        if (!status.reading().problem().isEmpty()) {
-            return "retrying";
-        }
-        return status.reading().connecting() ? "connecting" : "running";
+        return status.reading().state().name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the report with the latest offsets. Those of a node that cannot reach Kafka are old. */
@@ -119,6 +118,7 @@ final class SourceViews {
                 all.stream().anyMatch(SourceSummary::enabled),
                 all.stream().allMatch(SourceSummary::paused),
                 all.stream()
+                        .sorted(Comparator.comparingInt(each -> STATES.indexOf(each.state())))
                         .map(SourceSummary::problem)
                         .filter(text -> !text.isEmpty())
                         .findFirst()

@@ -8,6 +8,7 @@ import io.covey.server.settings.ServerSettings;
 import io.covey.source.SourceSettings;
 import io.covey.source.SourceStatus;
 import io.covey.source.Sources;
+import io.covey.source.log.SourceStore;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -25,12 +26,16 @@ public final class NodeSources {
     private final ServerSettings settings;
     private final Sources sources;
 
-    public NodeSources(ServerSettings settings, DeadLetterMonitor deadLetters) {
+    public NodeSources(ServerSettings settings, DeadLetterMonitor deadLetters, SourceStore store) {
         this.settings = settings;
         this.sources = new Sources(
                 settings.sources(),
                 new Sources.Environment(
-                        settings.nodeName(), System::currentTimeMillis, deadLetters, new SecureRandom()::nextLong));
+                        settings.nodeName(),
+                        System::currentTimeMillis,
+                        store,
+                        deadLetters,
+                        new SecureRandom()::nextLong));
     }
 
     public Sources sources() {

@@ -42,16 +42,33 @@ public final class KafkaServer implements AutoCloseable {
 
     private final int[] ports = LoopbackPorts.free(2);
     private final Path file;
+    private final String clusterId;
     private Process process;
 
-    public KafkaServer(Path directory) throws IOException, InterruptedException {
+    /** @param properties lines that are added to the broker's configuration, or override it */
+    public KafkaServer(Path directory, String... properties) throws IOException, InterruptedException {
+        this(Uuid.randomUuid().toString(), directory, String.join("\n", properties));
+    }
+
+    private KafkaServer(String clusterId, Path directory, String properties) throws IOException, InterruptedException {
+        this.clusterId = clusterId;
         file = Files.writeString(
-                directory.resolve("kafka.properties"), CONFIGURATION.formatted(directory, ports[0], ports[1]));
-        process = java("kafka.tools.StorageTool", "format", "-t", "" + Uuid.randomUuid(), "-c", file.toString());
+                directory.resolve("kafka.properties"),
+                (CONFIGURATION + properties).formatted(directory, ports[0], ports[1]));
+        process = java("kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file.toString());
         if (process.waitFor() != 0) {
             throw new IOException("cannot format Kafka's directory: " + Files.readString(log()));
         }
         start();
+    }
+
+    /** Starts the broker with id 2 of this cluster. */
+    public KafkaServer secondBroker(Path directory) throws IOException, InterruptedException {
+        return new KafkaServer(
+                clusterId,
+                directory,
+                "process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://127.0.0.1:%3$d\n"
+                        + "controller.quorum.voters=1@127.0.0.1:" + ports[0]);
     }
 
     private Path log() {

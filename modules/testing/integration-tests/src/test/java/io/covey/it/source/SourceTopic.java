@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -58,6 +59,26 @@ public final class SourceTopic implements AutoCloseable {
         admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
                 .all()
                 .get();
+    }
+
+    /** Adds a second partition on this broker. */
+    void addPartition(int broker) throws InterruptedException {
+        Waiting.untilDone(
+                "the broker has registered",
+                () -> assertThat(admin.describeCluster().nodes().get()).anyMatch(node -> node.id() == broker));
+        admin.createPartitions(Map.of(name, NewPartitions.increaseTo(2, List.of(List.of(broker)))))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+    }
+
+    void sendTo(int partition, String value) throws Exception {
+        send(new ProducerRecord<>(name, partition, "a", value.getBytes(UTF_8)));
+    }
+
+    void deleteGroup() throws Exception {
+        admin.deleteConsumerGroups(List.of(group())).all().get();
     }
 
     void delete() throws Exception {

@@ -368,7 +368,7 @@ export default {
   'sources.*.retain': '消息是否为保留消息；此时墓碑记录会删除保留消息',
   'sources.*.expiry': '消息的有效期，从记录的时间戳起算；0 表示不过期',
   'sources.*.group': '消费者组，不得与其他程序共用；为空时为 covey-source- 加数据源名称',
-  'sources.*.start': '没有已提交偏移量的分区从何处开始读取；latest：从数据源启动的时刻开始',
+  'sources.*.start': '数据源从何处开始读取它从未读过的主题',
   'sources.*.enabled': '数据源是否连接 Kafka',
   'sources.*.paused': '是否暂停读取；暂停的数据源会退出消费者组，但仍测量积压',
   'sources.*.max-attempts': '被配额拒绝的消息在尝试多少次后成为死信；0 表示一直重试',

@@ -28,6 +28,8 @@ export const STATES = {
   connecting: ['info', t('sinks.connecting')],
   running: ['good', t('sinks.running')],
   retrying: ['warning', t('sinks.retrying')],
+  waiting: ['warning', t('sources.waiting')],
+  stopped: ['warning', t('sources.stopped')],
   paused: ['info', t('sinks.paused')],
   partly_paused: ['warning', t('sinks.partlyPaused')],
   full: ['bad', t('sinks.full')],
