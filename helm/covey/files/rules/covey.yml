@@ -451,7 +451,7 @@ groups:
           severity: warning
         annotations:
           summary: "Source {{ $labels.source }} cannot read or publish"
-          description: "Kafka is unreachable, a topic is missing, or a receiver is full. The records wait in Kafka. covey sources shows the cause."
+          description: "Kafka is unreachable, a topic is missing, a receiver is full, a transaction stays open, or the source needs a decision. The records wait in Kafka. covey sources shows the cause."
 
       - alert: CoveySourceLagging
         expr: max by (namespace, job, source) (covey_source_lag_seconds{job="covey"}) > 300

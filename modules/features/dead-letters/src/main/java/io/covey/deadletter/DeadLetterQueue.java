@@ -52,7 +52,7 @@ public final class DeadLetterQueue {
         this.replay = replay;
     }
 
-    /** Lists the oldest dead letters: at most {@code max}, {@link #LISTED_MAX} and about 1 MiB. */
+    /** Lists the oldest dead letters: at most {@code max}, {@link #LISTED_MAX} and 1 to 8 MiB. */
     public CompletableFuture<Listing> list(int max) {
         return command(new MaintenanceCommand.ReadQueue(id, false, Math.max(1, Math.min(max, LISTED_MAX))))
                 .thenApply(Result.QueueContents.class::cast)

@@ -67,9 +67,10 @@ public final class DeadLettersApi {
 
     /** The response of {@link DeadLetterEndpoints#list}. */
     public record DeadLetterList(
-            @Doc("at most about 1 MiB; a row that this release cannot read has only failedAt and reason")
-                    List<DeadLetterView> deadLetters,
-            @Doc("the number of all dead letters, listed or not") long total) {}
+            @Doc("a row that this release cannot read has only failedAt and reason") List<DeadLetterView> deadLetters,
+            @Doc("the number of all dead letters, listed or not") long total,
+            @Doc("whether their size has ended the list before limit: about 8 MiB, or 1 MiB from disk or of a bridge")
+                    boolean truncated) {}
 
     /** An element of {@link DeadLetterList#deadLetters}. */
     public record DeadLetterView(

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageQueues {
     private static final Result.Appended NOT_MATCHED = new Result.Appended(List.of(), 0, 0, null);
-    private static final Result.Appended ALREADY_QUEUED = new Result.Appended(List.of(), 1, 0, null);
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -69,8 +68,9 @@ public final class MessageQueues {
     public Result.Appended append(Command.Append append, long nowMillis) {
         DeduplicationId origin = append.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
-            Result.Appended untracked = origins.isRetriedInOrder(origin) ? ALREADY_QUEUED : NOT_MATCHED;
-            return append.message().isTracked() ? Result.Appended.TRACKED_DUPLICATE : untracked;
+            return append.message().isTracked() || origins.isRetriedInOrder(origin)
+                    ? Result.Appended.TRACKED_DUPLICATE
+                    : NOT_MATCHED;
         }
         Message message = append.message();
         // [MQTT-4.5.0-1] [MQTT-3.3.2-3] [MQTT311-3.1.2-5]

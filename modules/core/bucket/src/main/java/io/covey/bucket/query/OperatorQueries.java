@@ -22,6 +22,9 @@ import java.util.Objects;
 /** Runs the management API's queue reads and queue purges. */
 public final class OperatorQueries {
 
+    /** Jobs are often large, and an operator needs all causes. This applies to the dead letters in memory. */
+    private static final int DEAD_LETTER_BYTES_MAX = 8 << 20;
+
     private final SessionTable sessions;
 
     public OperatorQueries(SessionTable sessions) {
@@ -36,7 +39,13 @@ public final class OperatorQueries {
         }
         DeliveryQueue queue = durable.queue();
         List<QueueEntry> entries = new ArrayList<>();
-        queue.list(read.onlyWaiting(), read.max(), MaintenanceCommand.ReadQueue.BYTES_MAX, entries);
+        boolean areDeadLetters =
+                durable.session().isSinkQueue() && read.clientId().endsWith("/dead-letters");
+        queue.list(
+                read.onlyWaiting(),
+                read.max(),
+                areDeadLetters ? DEAD_LETTER_BYTES_MAX : MaintenanceCommand.ReadQueue.BYTES_MAX,
+                entries);
         // A connected client may consume the head as fast as it is loaded, so any entries are good enough.
         boolean isComplete = entries.size() == read.max() || durable.session().owner() != null && !entries.isEmpty();
         return !isComplete && PinnedHead.isShort(queue.backlog())

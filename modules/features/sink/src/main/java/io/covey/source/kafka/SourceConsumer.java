@@ -54,8 +54,11 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     /** The limit for each step of a handover: the writes in flight, the commit, and leaving the group. */
     private static final Duration HANDOVER = Duration.ofSeconds(1);
 
-    /** Records are published only if their topic had its id this recently. No topic is recreated and refilled faster. */
+    /** Records that flow without a gap are published if their topic had its id this recently. */
     private static final int TOPIC_AGE_MILLIS = 250;
+
+    /** After such a gap, the id is checked first. No topic is recreated and refilled faster. */
+    private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Unchanged offsets are committed this often, so that they do not expire and show that this cluster is live. */
     private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -76,6 +79,7 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
     private long committedNanos = System.nanoTime();
     private long heartbeatNanos = System.nanoTime();
     private long claimDueNanos = System.nanoTime();
+    private long offeredNanos = System.nanoTime();
     private String signature;
     /** The query for the next claim. The claimed partitions are read meanwhile. */
     private @Nullable CompletableFuture<Map<TopicPartition, KafkaMetadata.Range>> ranges;
@@ -115,11 +119,12 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
                 boolean unchecked = flowing && polls % POLLS_PER_CHECK != 0;
                 ConsumerRecords<byte[], byte[]> records =
                         consumer.poll(unchecked || pauseFullPartitions() ? POLL_WHILE_FULL : POLL);
-                boolean advances = !records.nextOffsets().isEmpty() || !unclaimed.isEmpty();
-                if (!topics.areUnchanged(advances ? TOPIC_AGE_MILLIS : TopicWatch.IDLE_MILLIS) || !heartbeat()) {
+
+                if (!topics.areUnchanged(topicAgeMillisMax(records)) || !heartbeat()) {
                     return;
                 }
                 flowing = offer(records);
+                offeredNanos = records.nextOffsets().isEmpty() ? offeredNanos : System.nanoTime();
                 claim();
                 commitPeriodically();
             }
@@ -128,6 +133,13 @@ final class SourceConsumer implements ConsumerRebalanceListener, AutoCloseable {
                 restartGenerations(outside);
             }
         }
+    }
+
+    private int topicAgeMillisMax(ConsumerRecords<byte[], byte[]> records) {
+        if (records.nextOffsets().isEmpty()) {
+            return unclaimed.isEmpty() ? TopicWatch.IDLE_MILLIS : TOPIC_AGE_MILLIS;
+        }
+        return System.nanoTime() - offeredNanos > GAP_NANOS ? 0 : TOPIC_AGE_MILLIS;
     }
 
     /** Applies back-pressure, and returns whether a partition waits for its worker. */

@@ -84,8 +84,10 @@ final class DeadLetterOptions {
     private static void reportTruncation(DeadLetterList listing) {
         int shown = listing.deadLetters().size();
         if (listing.total() > shown) {
-            System.err.println("covey: showing the oldest " + shown + " of " + listing.total()
-                    + " dead letters; --limit lists up to 1000, or about 1 MiB");
+            System.err.println("covey: showing the oldest " + shown + " of " + listing.total() + " dead letters; "
+                    + (listing.truncated()
+                            ? "more do not fit in one response, so replay these with --limit to see the next"
+                            : "--limit lists up to 1000"));
         }
     }
 

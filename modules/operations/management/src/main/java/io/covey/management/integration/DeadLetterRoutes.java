@@ -90,7 +90,8 @@ public final class DeadLetterRoutes implements Routes {
                     letters.oldest().stream()
                             .map(letter -> view(letter, query.payloadBytes(), now))
                             .toList(),
-                    letters.total()));
+                    letters.total(),
+                    letters.oldest().size() < Math.min(query.limit(), letters.total())));
         });
     }
 

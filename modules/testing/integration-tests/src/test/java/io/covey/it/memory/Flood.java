@@ -10,7 +10,7 @@ enum Flood {
     UNREAD_OUTPUT("SlowConsumerBuffer"),
     STALLED_SESSIONS("LentDeliveries"),
     OFFLINE_QUEUES("Lane"),
-    STALLED_GROUPS("BoundLoans GroupConsumer LoanFeed RetryTracker SharedDeliveries"),
+    STALLED_GROUPS("BoundLoans GroupConsumer LoanFeed ConnectionLoans SharedDeliveries"),
     SINK_BACKLOG("RepublishBatch"),
     RETAINED(""),
     RETAINED_READS("RetainedSearch RetainedDeduplicator HeldLiveMessages"),
