@@ -84,7 +84,7 @@ class HealthyJobsTest {
                 case CONCURRENT ->
                     open.stream()
                             .limit(10)
-                            .filter(job -> job == open.get(0) || random.nextBoolean())
+                            .filter(job -> job.equals(open.get(0)) || random.nextBoolean())
                             .toList()
                             .forEach(job -> process(List.of(job), fault));
             }
