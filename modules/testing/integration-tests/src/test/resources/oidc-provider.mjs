@@ -7,7 +7,7 @@ import Provider from 'oidc-provider';
 
 const [mode, providerPort, proxyPort, keyFile, ...nodePorts] = process.argv.slice(2);
 
-/** With 300 more groups, the ID token needs several cookies. */
+/** With 300 more groups, the ID token is too large for a cookie. */
 const GROUPS = {olga: ['ops', ...Array.from({length: 300}, (_, i) => `department-${i}`)], vera: ['staff'], nina: []};
 
 function signingKey() {
@@ -30,7 +30,6 @@ function startProvider() {
     pkce: {required: () => true},
     claims: {profile: ['preferred_username', 'realm']},
     conformIdTokenClaims: false,
-    issueRefreshToken: () => true,
     rotateRefreshToken: true,
     findAccount: (_, id) => ({accountId: id, claims: () => ({sub: id, preferred_username: `${id}@example.org`, realm: {groups: GROUPS[id]}})}),
     extraTokenClaims: (_, token) => (token.kind === 'ClientCredentials' ? {realm: {groups: ['ops']}} : undefined),
@@ -53,7 +52,8 @@ function startProxy() {
   let turn = 0;
   createServer((incoming, response) => {
     const port = nodePorts[turn++ % nodePorts.length];
-    const target = {host: '127.0.0.1', port, method: incoming.method, headers: incoming.headers, path: incoming.url.replace(/^\/covey/, '')};
+    // nginx responds with 502 if the headers of a response exceed 4 KiB.
+    const target = {maxHeaderSize: 4096, host: '127.0.0.1', port, method: incoming.method, headers: incoming.headers, path: incoming.url.replace(/^\/covey/, '')};
     incoming.pipe(request(target, (result) => {
       response.writeHead(result.statusCode, result.headers);
       result.pipe(response);

@@ -128,6 +128,11 @@ final class PluginAuthProvider implements AuthProvider {
         }
 
         @Override
+        public String tenant() {
+            return client.namespace().tenant();
+        }
+
+        @Override
         public String listener() {
             return client.peer().listener();
         }

@@ -51,6 +51,8 @@ public final class Configuration {
     /** Finds URLs inside the values of keys that are not URL keys. */
     private static final Pattern URL = Pattern.compile("\\b(?:jdbc:|[A-Za-z]\\w{0,20}://)\\S+");
 
+    private static final Pattern LIST_SEPARATOR = Pattern.compile("(?<!\\\\),");
+
     private final SortedMap<String, Value> values;
     private final List<String> warnings;
 
@@ -126,12 +128,12 @@ public final class Configuration {
         return text(key).equals("true");
     }
 
-    /** Returns the non-empty items of a comma-separated list. */
+    /** Returns the non-empty items of a comma-separated list. A backslash makes a comma part of its item. */
     List<String> list(String key) {
         List<String> items = new ArrayList<>();
-        for (String item : text(key).split(",", -1)) {
+        for (String item : LIST_SEPARATOR.split(text(key), -1)) {
             if (!item.isBlank()) {
-                items.add(item.strip());
+                items.add(item.strip().replace("\\,", ","));
             }
         }
         return List.copyOf(items);

@@ -64,6 +64,11 @@ public final class ListenerKeys {
             .inVerneMq("listener.*.mountpoint")
             .text("");
 
+    public static final Key<Boolean> TENANT_MEMBERS_ONLY = KEYS.define("listeners.*.tenant-members-only")
+            .describe(
+                    "whether a client is refused unless its user or tenancy.attribute also names the listener's tenant")
+            .bool(false);
+
     public static final Key<String> CERTIFICATE_FILE = KEYS.define("listeners.*.certificate-file")
             .describe("server certificate of a TLS listener, as PEM with its intermediate certificates, or as"
                     + " PKCS#12; reloaded when it changes")

@@ -47,6 +47,24 @@ final class YamlFile {
     /** Characters that would terminate a quoted value or a list item. */
     private static final Pattern UNQUOTABLE = Pattern.compile("[\"“”„;\\n\\r]");
 
+    /** The lists whose items cannot contain a comma, by their last level. One YAML item may hold several of them. */
+    private static final Set<String> WITHOUT_COMMAS = Set.of(
+            "address",
+            "allowed-hosts",
+            "allowed-origins",
+            "auth-plugins",
+            "chain",
+            "cipher-suites",
+            "dns",
+            "members",
+            "plugins",
+            "proxy-addresses",
+            "reject-statuses",
+            "scopes",
+            "servers",
+            "tenants",
+            "tls-versions");
+
     private static final Pattern INDENTATION = Pattern.compile("^\\p{Zs}+");
 
     /**
@@ -186,7 +204,7 @@ final class YamlFile {
             if (item instanceof MappingNode mapping && !parts.isEmpty()) {
                 items.add(words(key, mapping, parts));
             } else if (item instanceof ScalarNode scalar && !isNull(item)) {
-                items.add(scalar.getValue());
+                items.add(keepsCommas(setting) ? escaped(scalar.getValue()) : scalar.getValue());
             } else {
                 String expected = setting == null
                         ? "nested keys, one per line as 'key: value'"
@@ -199,6 +217,18 @@ final class YamlFile {
             }
         }
         return String.join(setting != null && setting.type() == Setting.Type.LINES ? "; " : ",", items);
+    }
+
+    private static boolean keepsCommas(@Nullable Setting setting) {
+        return setting != null
+                && setting.type() == Setting.Type.LIST
+                && !WITHOUT_COMMAS.contains(
+                        setting.key().substring(setting.key().lastIndexOf('.') + 1));
+    }
+
+    /** Escapes the commas of an item. The space keeps a final backslash from escaping the separator. */
+    private static String escaped(String item) {
+        return item.replace(",", "\\,") + (item.endsWith("\\") ? " " : "");
     }
 
     /** Converts a list item written as a mapping to its one-line form: the quoted values in field order. */

@@ -4,6 +4,8 @@ import io.covey.auth.password.ClusterAccounts;
 import io.covey.auth.password.UserLookup;
 import io.covey.bucket.model.FormatVersion;
 import io.vertx.core.json.JsonObject;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +39,8 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private static final String NOT_LOADED = "not loaded yet";
     private static final String BRIDGE_ID = "bridges";
     private static final String SOURCE_PREFIX = "sources/";
+    private static final String SESSION_KEY = "dashboard-sessions";
+    private static final int SESSION_KEY_BYTES = 32;
     private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
 
     private final boolean isClustered;
@@ -45,6 +49,7 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
     private final Users users;
     private final UserRecords userRecords;
     private final AtomicBoolean isRevocationDue = new AtomicBoolean();
+    private final AtomicBoolean isCreatingKey = new AtomicBoolean();
     private final Bans bans;
     private final ApiTokens tokens;
     private final Overrides overrides;
@@ -210,6 +215,37 @@ public final class Administration implements ClusterAccounts, AutoCloseable {
             }
             return next;
         });
+    }
+
+    /** Returns the key that signs dashboard sessions. If there is none yet, starts creating it, and returns "". */
+    public String sessionKey() {
+        JsonObject stored = store.get(RecordKind.IDENTITY, SESSION_KEY);
+        if (stored == null
+                && pending().isEmpty()
+                && !thread.isShutdown()
+                && node.formatVersion() >= FormatVersion.SIGNED_SESSIONS
+                && isCreatingKey.compareAndSet(false, true)) {
+            var unused = change(this::createSessionKey).whenComplete((created, failure) -> {
+                isCreatingKey.set(false);
+                if (failure != null) {
+                    LOG.warn("cannot store the key for dashboard sessions, retrying; cause={}", failure.getMessage());
+                }
+            });
+        }
+        return stored == null ? "" : stored.getString("key");
+    }
+
+    private boolean createSessionKey() {
+        boolean creates = store.get(RecordKind.IDENTITY, SESSION_KEY) == null;
+        if (creates) {
+            byte[] key = new byte[SESSION_KEY_BYTES];
+            new SecureRandom().nextBytes(key);
+            store.write(List.of(Change.put(
+                    RecordKind.IDENTITY,
+                    SESSION_KEY,
+                    JsonObject.of("key", HexFormat.of().formatHex(key)))));
+        }
+        return creates;
     }
 
     private void storeBridgeId() {

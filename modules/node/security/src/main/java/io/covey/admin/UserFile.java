@@ -8,6 +8,7 @@ import io.covey.auth.password.PasswordFile;
 import io.covey.auth.password.PasswordFileException;
 import io.covey.config.ConfigurationException;
 import io.covey.config.TextFile;
+import io.covey.protocol.topic.Namespace;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -31,6 +32,9 @@ public final class UserFile {
 
     /** The maximum number of plain-text passwords in one request. */
     public static final int PASSWORDS_MAX = 10_000;
+
+    /** The attribute for the column of that name. */
+    static final String NAMESPACE = "namespace";
 
     private static final int BULK_ITERATIONS = 1_000;
     private static final String PBKDF2 = "pbkdf2-";
@@ -67,7 +71,13 @@ public final class UserFile {
             @Nullable List<String> rules,
             @Nullable List<String> roles,
             @Nullable Map<String, String> attributes,
-            @Nullable Boolean isSuperuser) {}
+            @Nullable Boolean isSuperuser,
+            String namespace) {
+        /** Returns this user under the name that is unique to its namespace. */
+        Entry scoped() {
+            return new Entry(scopedName(namespace, name), hash, rules, roles, attributes, isSuperuser, namespace);
+        }
+    }
 
     /**
      * How to read a file.
@@ -107,7 +117,8 @@ public final class UserFile {
             PasswordFile passwords = Users.parseImport(String.join("\n", lines));
             passwords
                     .names()
-                    .forEach(name -> file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null, null)));
+                    .forEach(name ->
+                            file.entries.add(new Entry(name, passwords.hashOf(name), null, null, null, null, "")));
             passwords.names().stream()
                     .filter(UserFile::looksDifferent)
                     .forEach(name -> file.warnings.add("the name '" + name
@@ -133,14 +144,14 @@ public final class UserFile {
         return isPasswordFile(head) || !(UserTable.isJson(String.join("", head)) || UserTable.isYaml(head));
     }
 
-    /** Returns the names of the users in a valid file. */
+    /** Returns the names of the users in a valid file, with the prefixes of their namespaces. */
     public static Collection<String> namesIn(String text) {
         List<String> lines = text.lines().toList();
         UserTable table = isPasswordFile(lines) ? null : UserTable.read(lines);
         try {
             return table == null
                     ? PasswordFile.parse(lines, "the import").names()
-                    : table.rows.stream().map(row -> row.get(Column.USER)).toList();
+                    : table.rows.stream().map(UserFile::scopedName).toList();
         } catch (PasswordFileException invalid) {
             throw new ConfigurationException(String.valueOf(invalid.getMessage()));
         }
@@ -156,6 +167,24 @@ public final class UserFile {
 
     public List<String> names() {
         return entries.stream().map(Entry::name).toList();
+    }
+
+    private static String scopedName(Row row) {
+        return scopedName(row.get(Column.NAMESPACE), row.get(Column.USER));
+    }
+
+    private static String scopedName(String namespace, String user) {
+        return Namespace.isValidName(namespace) && !Namespace.isScoped(user)
+                ? Namespace.of(namespace).id(user)
+                : user;
+    }
+
+    public boolean hasNamespaces() {
+        return entries.stream().anyMatch(entry -> !entry.namespace.isEmpty());
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
     }
 
     /** Returns what the import has ignored or assumed. */
@@ -176,7 +205,8 @@ public final class UserFile {
         storedHashes = storedHash.of(table.rows.stream()
                 .filter(row -> !password(row).isEmpty()
                         || row.get(Column.PASSWORD_HASH).isEmpty())
-                .map(row -> row.get(Column.USER))
+                .flatMap(row -> Stream.of(row.get(Column.USER), scopedName(row)))
+                .distinct()
                 .toList());
         Map<String, String> places = new HashMap<>();
         for (Row row : table.rows) {
@@ -185,12 +215,9 @@ public final class UserFile {
                         + " passwords; no user was imported; split the file into smaller ones");
             }
             try {
-                String earlier = places.put(row.get(Column.USER), row.place());
+                String earlier = places.put(scopedName(row), row.place());
                 if (earlier != null) {
-                    throw new ConfigurationException("duplicate user; first defined in " + earlier
-                            + (table.present.contains(Column.NAMESPACE)
-                                    ? "; user names must be unique across namespaces"
-                                    : ""));
+                    throw new ConfigurationException("duplicate user; first defined in " + earlier);
                 }
                 entries.add(entry(table, row, plain > BCRYPT_PASSWORDS_MAX));
             } catch (ConfigurationException | PasswordFileException invalid) {
@@ -224,7 +251,9 @@ public final class UserFile {
         List<String> roles = items(row.get(Column.ROLES), "[;,\\s]");
         Map<String, String> attributes = attributes(row);
         Users.checked(rules, "the user");
-        String hash = password(row).isEmpty() ? givenHash(row) : newHash(name, password(row), isBulk);
+        String hash = password(row).isEmpty()
+                ? givenHash(row)
+                : newHash(storedHashes.containsKey(scopedName(row)) ? scopedName(row) : name, password(row), isBulk);
         if (hash != null) {
             PasswordFile.requireUserName(name);
         } else if (rules.isEmpty() && roles.isEmpty() && attributes.isEmpty() && storedHashes.get(name) == null) {
@@ -236,7 +265,8 @@ public final class UserFile {
                 rules.isEmpty() && !clears(table, Column.RULES) ? null : rules,
                 roles.isEmpty() && !clears(table, Column.ROLES) ? null : roles,
                 attributes.isEmpty() && !clears(table, Column.ATTRIBUTES) ? null : attributes,
-                isSuperuser(table, row));
+                isSuperuser(table, row),
+                row.get(Column.NAMESPACE));
     }
 
     /** Returns whether an empty cell of a column removes the user's current value. */
@@ -247,7 +277,7 @@ public final class UserFile {
     private static Map<String, String> attributes(Row row) {
         Map<String, String> attributes = UserAttributes.ofCell(row.get(Column.ATTRIBUTES));
         if (!row.get(Column.NAMESPACE).isEmpty()) {
-            attributes.put("namespace", row.get(Column.NAMESPACE));
+            attributes.put(NAMESPACE, row.get(Column.NAMESPACE));
         }
         UserAttributes.checked(attributes);
         return attributes;

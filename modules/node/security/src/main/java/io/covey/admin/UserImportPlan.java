@@ -4,6 +4,7 @@ import io.covey.config.ConfigurationException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,11 @@ public final class UserImportPlan {
         this.users = users;
         this.store = store;
         this.file = file;
-        store.prefetch(file.names());
+        store.prefetch(file.entries.stream()
+                .flatMap(entry -> Stream.of(entry.name(), entry.scoped().name()))
+                .distinct()
+                .toList());
+        separateNamespaces();
         try {
             Objects.requireNonNullElse(file.roles, Map.<String, List<String>>of())
                     .forEach((name, rules) -> put(Users.roleChange(name, rules)));
@@ -67,6 +72,32 @@ public final class UserImportPlan {
                     ? invalid
                     : new ConfigurationException(message + "; no user was imported");
         }
+    }
+
+    /** Lets the first namespace keep a user name, and gives the others their prefix, so that none replaces another's user. */
+    private void separateNamespaces() {
+        if (!file.hasNamespaces()) {
+            return;
+        }
+        Map<String, String> owners = new HashMap<>();
+        file.entries.stream()
+                .filter(entry -> entry.namespace().isEmpty())
+                .forEach(entry -> owners.put(entry.name(), ""));
+        file.entries.replaceAll(entry -> {
+            UserFile.Entry scoped = entry.scoped();
+            if (store.json(RecordKind.USER, scoped.name()) != null) {
+                return scoped;
+            }
+            String owner = owners.computeIfAbsent(entry.name(), name -> users.existing(name)
+                    .getJsonObject(Users.ATTRIBUTES, new JsonObject())
+                    .getString(UserFile.NAMESPACE, entry.namespace()));
+            if (owner.equals(entry.namespace())) {
+                return entry;
+            }
+            file.warn("user names that another namespace already has are stored as $tenants/NAMESPACE/USER;"
+                    + " their clients must use a listener of that tenant, or send the whole name");
+            return scoped;
+        });
     }
 
     private void putUser(UserFile.Entry entry) {

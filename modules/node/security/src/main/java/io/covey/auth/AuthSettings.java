@@ -27,6 +27,7 @@ import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
+import io.covey.config.TenantKeys;
 import io.covey.config.UnusableFileException;
 import io.covey.outbound.HttpSettings;
 import io.covey.outbound.JdbcSettings;
@@ -228,7 +229,8 @@ public final class AuthSettings {
         return new JwtAuthProvider.Settings(
                 configuration.get(AuthKeys.JWT_FROM).equals("user-name"),
                 configuration.get(AuthKeys.JWT_USER_CLAIM),
-                claimRules());
+                claimRules(),
+                configuration.get(TenantKeys.ATTRIBUTE));
     }
 
     private List<ClaimRule> claimRules() {

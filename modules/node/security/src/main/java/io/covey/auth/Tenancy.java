@@ -6,22 +6,37 @@ import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.ListenerKeys;
 import io.covey.config.TenantKeys;
+import io.covey.protocol.pacing.LogThrottle;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decides which tenant an authenticated client belongs to [tenant isolation]. Thread-safe. */
 public final class Tenancy {
     /** The attribute in which ACL rules and sinks find a client's tenant. */
     static final String TENANT = "tenant";
 
+    /** The attribute in which an import stores the namespace that EMQX gives a client as {@code tns}. */
+    private static final String IMPORTED = "namespace";
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.covey.auth.Tenancy");
+
+    private final LogThrottle fallbackLog = new LogThrottle(TimeUnit.MINUTES.toNanos(1));
+    private final AtomicLong fallbacks = new AtomicLong();
+    private final Set<String> membersOnly;
     private final String attribute;
     private final boolean required;
     private final Map<String, Namespace> listeners;
@@ -39,7 +54,8 @@ public final class Tenancy {
         }
     }
 
-    private Tenancy(String attribute, boolean required, Map<String, Namespace> listeners) {
+    private Tenancy(String attribute, boolean required, Map<String, Namespace> listeners, Set<String> membersOnly) {
+        this.membersOnly = Set.copyOf(membersOnly);
         this.attribute = attribute;
         this.required = required;
         this.listeners = Map.copyOf(listeners);
@@ -47,23 +63,34 @@ public final class Tenancy {
 
     /** Returns the tenancy of a broker without tenants. */
     static Tenancy off() {
-        return new Tenancy("", false, Map.of());
+        return new Tenancy("", false, Map.of(), Set.of());
     }
 
     /** Reads and validates the settings. */
     static Tenancy of(Configuration configuration) {
         Map<String, Namespace> listeners = new HashMap<>();
+        Set<String> membersOnly = new HashSet<>();
         for (Configuration.Listener listener : configuration.listeners()) {
             Key<String> key = ListenerKeys.TENANT.named(listener.name());
             String tenant = configuration.get(key);
+            Key<Boolean> restricted = ListenerKeys.TENANT_MEMBERS_ONLY.named(listener.name());
+            if (configuration.get(restricted)) {
+                if (tenant.isEmpty()) {
+                    throw configuration.notAllowed(restricted, "true", "no value without " + key);
+                }
+                membersOnly.add(listener.name());
+            }
             if (Namespace.isValidName(tenant)) {
                 listeners.put(listener.name(), Namespace.of(tenant));
             } else if (!tenant.isEmpty()) {
                 throw configuration.notAllowed(key, tenant, Namespace.NAME_SYNTAX);
             }
         }
-        Tenancy tenancy =
-                new Tenancy(configuration.get(TenantKeys.ATTRIBUTE), configuration.get(TenantKeys.REQUIRED), listeners);
+        Tenancy tenancy = new Tenancy(
+                configuration.get(TenantKeys.ATTRIBUTE),
+                configuration.get(TenantKeys.REQUIRED),
+                listeners,
+                membersOnly);
         if (!tenancy.isEnabled()) {
             rejectIneffectiveKeys(configuration);
         }
@@ -150,12 +177,44 @@ public final class Tenancy {
         if (stored != null) {
             named.put("the stored user", stored);
         }
-        return named.isEmpty() ? withoutTenant(user) : agreed(named);
+        if (membersOnly.contains(listener) && named.size() == 1) {
+            return Assignment.refused("the listener accepts only members of the tenant "
+                    + ofListener(listener).tenant());
+        }
+        return named.isEmpty() ? withoutTenant(client, listener) : agreed(named);
     }
 
-    private Assignment withoutTenant(@Nullable String user) {
+    /** Returns whether this value of {@code tenancy.attribute} makes the namespaces of imported users their tenants. */
+    public static boolean readsImports(String attribute) {
+        return attribute.equals("tns") || attribute.equals(IMPORTED);
+    }
+
+    /** Returns how many clients have lacked the attribute, and were therefore put into the global namespace. */
+    public long fallbacks() {
+        return fallbacks.get();
+    }
+
+    private synchronized void reportFallback(ClientIdentity client, String listener) {
+        long total = fallbacks.incrementAndGet();
+        if (fallbackLog.tryAcquire(System.nanoTime())) {
+            LOG.warn(
+                    "a client has no tenant, and shares the global namespace; address={} listener={} tenancy.attribute={}"
+                            + " attributes={} total={}; correct the attribute, and set tenancy.required=true",
+                    client.address(),
+                    listener,
+                    attribute,
+                    new TreeSet<>(client.attributes().keySet()),
+                    total);
+        }
+    }
+
+    private Assignment withoutTenant(ClientIdentity client, String listener) {
+        String user = client.userName();
         if (user != null && active.backends.contains(user)) {
             return new Assignment(Namespace.ALL, null);
+        }
+        if (!required && !attribute.isEmpty()) {
+            reportFallback(client, listener);
         }
         return required
                 ? Assignment.refused("tenancy.required is set, but the client has no tenant"
@@ -179,9 +238,11 @@ public final class Tenancy {
     }
 
     private @Nullable String tenantOf(ClusterAccounts.@Nullable User stored) {
-        return stored == null || attribute.isEmpty()
-                ? null
-                : stored.attributes().get(attribute);
+        if (stored == null || attribute.isEmpty()) {
+            return null;
+        }
+        String own = stored.attributes().get(attribute);
+        return own == null && readsImports(attribute) ? stored.attributes().get(IMPORTED) : own;
     }
 
     /** Returns the stored user with the tenant's prefix, or else the one without, unless it is of another tenant. */

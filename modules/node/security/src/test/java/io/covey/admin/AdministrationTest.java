@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -244,6 +246,25 @@ class AdministrationTest {
                 .contains("line 2", "invisible");
         assertThatThrownBy(() -> UserFile.parse(csv, AS_IT_IS, names -> Map.of(), () -> true))
                 .isInstanceOf(StoreFullException.class);
+    }
+
+    @Test
+    void aUserNameMayRepeatBetweenNamespacesAlsoInSeparateImports() {
+        Users users = a.state.users();
+        for (List<String> namespaces : List.of(List.of("acme", "beta"), List.of("gamma"), List.of("beta", "acme"))) {
+            String csv = namespaces.stream()
+                    .map(each -> "\nann," + HASH + "," + each)
+                    .collect(Collectors.joining("", "user_id,password_hash,namespace", ""));
+            a.run(() -> importAll(users, UserFile.parse(csv, AS_IT_IS, names -> Map.of(), () -> false)));
+        }
+
+        assertThat(users.count()).isEqualTo(3);
+        assertThat(Stream.of("ann", "$tenants/beta/ann", "$tenants/gamma/ann").map(name -> a.state
+                        .run(() -> users.describe(name, NO_FILE))
+                        .join()
+                        .attributes()
+                        .get("namespace")))
+                .containsExactly("acme", "beta", "gamma");
     }
 
     private static List<UserImportPlan.Item> importAll(Users users, UserFile file) {

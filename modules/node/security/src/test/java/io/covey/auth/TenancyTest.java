@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** [tenant isolation] */
@@ -98,8 +99,12 @@ class TenancyTest implements ClusterAccounts {
     }
 
     private AuthenticationStep withToken(String listener, String user, String tenant) throws Exception {
+        return withClaims(listener, "{\"sub\":\"" + user + (tenant.isEmpty() ? "" : "\",\"org\":\"" + tenant) + "\"}");
+    }
+
+    private AuthenticationStep withClaims(String listener, String claims) throws Exception {
         JsonWebSignature token = new JsonWebSignature();
-        token.setPayload("{\"sub\":\"" + user + (tenant.isEmpty() ? "" : "\",\"org\":\"" + tenant) + "\"}");
+        token.setPayload(claims);
         token.setAlgorithmHeaderValue("HS256");
         token.setKey(new HmacKey(TestLogIn.bytes(SECRET)));
         return connect(listener, "jwt", token.getCompactSerialization());
@@ -178,5 +183,52 @@ class TenancyTest implements ClusterAccounts {
     void aSettingWithoutEffectStopsTheStart(String assignment) {
         assertThatThrownBy(() -> AuthSettings.of(load(assignment)))
                 .hasMessageStartingWith(assignment.replaceFirst("=(.*)", ": '$1' (from --set)"));
+    }
+
+    private void reopen(String attribute) {
+        chain.close();
+        Configuration configuration = load(
+                "auth.jwt.key-file=" + key,
+                "tenancy.attribute=" + attribute,
+                "listeners.acme.port=0",
+                "listeners.acme.tenant=acme",
+                "listeners.acme.tenant-members-only=true");
+        settings = AuthSettings.of(configuration);
+        chain = settings.open(AccessRules.open(configuration, DenialListener.NONE), new VerifiedPasswordCache(), this);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "app.org.id | {'app':{'org':{'id':'acme'}}} | acme",
+                "https://a.example/org | {'https://a.example/org':7} | 7",
+                "organization | {'organization':['acme']} | acme",
+                "organization | {'organization':{'acme':{'id':'42'}}} | acme",
+                "organization | {'organization':['acme','beta']} | refused",
+                "organization | {'organization':{'id':'acme'}} | refused",
+                "organization | {'organization':[]} | refused",
+                "app | {'app':{'org':{'id':'acme'}}} | refused",
+                "app.org | {'app':{}} | ``"
+            })
+    void aClaimNamesOneTenantOrNone(String attribute, String claims, String expected) throws Exception {
+        reopen(attribute);
+        AuthenticationStep step = withClaims("tcp", claims.replace('\'', '"'));
+        assertThat(step.reason().isError() ? "refused" : namespace(step).tenant())
+                .isEqualTo(expected);
+        assertThat(settings.tenancy().fallbacks()).isEqualTo(expected.isEmpty() ? 1 : 0);
+    }
+
+    @Test
+    void importedNamespacesAreTenantsAndAListenerCanDemandMembership() throws Exception {
+        reopen("tns");
+        store("ann", "one", Map.of("namespace", "acme"));
+        store("$tenants/acme/bob", "two", Map.of());
+        store("guest", "three", Map.of());
+
+        assertThat(List.of(connect("tcp", "ann", "one"), connect("acme", "ann", "one"), connect("acme", "bob", "two")))
+                .allMatch(step -> namespace(step).tenant().equals("acme"));
+        assertThat(connect("acme", "guest", "three").why()).contains("only members of the tenant acme");
     }
 }

@@ -22,6 +22,11 @@ public interface AuthRequest {
     /** Returns the name of the listener that has accepted the connection. */
     String listener();
 
+    /** Returns the tenant of the listener, or the empty string if it has none. */
+    default String tenant() {
+        return "";
+    }
+
     /** Returns the client certificate that the listener has verified, or null if there is none. */
     @Nullable
     X509Certificate certificate();

@@ -102,6 +102,9 @@ public final class FormatVersion {
     /** Runs count their messages by tenant, small tenants are rejected last, and tenants have deferred queues. */
     public static final int FAIR_TENANTS = 13;
 
+    /** The nodes share a key with which they sign dashboard sessions. */
+    public static final int SIGNED_SESSIONS = 13;
+
     /** Users can be spread over all partitions, from which nodes read them on demand. */
     public static final int SPREAD_USERS = 13;
 

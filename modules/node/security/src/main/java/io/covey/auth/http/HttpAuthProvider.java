@@ -90,13 +90,16 @@ public final class HttpAuthProvider implements AuthProvider {
         fields.put("password", new String(client.password(), StandardCharsets.UTF_8));
         fields.put("peerhost", client.host());
         fields.put("listener", client.peer().listener());
+        if (client.namespace().isTenant()) {
+            fields.put("tenant", client.namespace().tenant());
+        }
         return fields;
     }
 
     private static Map<String, Object> webhookRequest(AuthRequest client) {
         Map<String, Object> fields = new HashMap<>();
         fields.put("client_id", client.clientId());
-        fields.put("mountpoint", "");
+        fields.put("mountpoint", client.namespace().tenant());
         fields.put("username", client.userName());
         fields.put("password", new String(client.password(), StandardCharsets.UTF_8));
         fields.put("peer_addr", client.host());

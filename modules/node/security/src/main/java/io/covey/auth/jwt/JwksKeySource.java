@@ -114,14 +114,19 @@ public final class JwksKeySource implements JwtKeySource {
         }
         if (published.isEmpty() || !response.body().equals(published)) {
             try {
-                keys = JwtKeys.ofPublishedSet(response.body(), name);
+                activate(JwtKeys.ofPublishedSet(response.body(), name), response.body());
             } catch (JoseException invalid) {
                 return String.valueOf(invalid.getMessage());
             }
-            published = response.body();
             LOG.info("loaded the JWKS; server={} {}", endpoint.origin(), keys);
         }
         return "";
+    }
+
+    /** Atomic, or {@link #renew} could complete while the keys still count as missing. */
+    private synchronized void activate(JwtKeys loaded, String body) {
+        keys = loaded;
+        published = body;
     }
 
     private void record(String reason) {

@@ -44,8 +44,9 @@ public final class JwtAuthProvider implements AuthProvider {
      * @param inUserName whether the token is sent as user name instead of password
      * @param userClaim the claim that holds the user
      * @param claims the required values of other claims
+     * @param tenantClaim the path of the claim that names the tenant, or the empty string
      */
-    public record Settings(boolean inUserName, String userClaim, List<ClaimRule> claims) {}
+    public record Settings(boolean inUserName, String userClaim, List<ClaimRule> claims, String tenantClaim) {}
 
     public JwtAuthProvider(JwtKeySource source, Settings settings, AuthThreadPool threads) {
         this.source = source;
@@ -125,6 +126,12 @@ public final class JwtAuthProvider implements AuthProvider {
         if (JsonAttributes.UNUSABLE.equals(user)) {
             return AuthResult.refused("the token's claim " + settings.userClaim
                     + " is not a user name; set auth.jwt.user-claim to a claim that is");
+        }
+        String tenant = settings.tenantClaim.isEmpty()
+                ? null
+                : JsonAttributes.tenantIn(claims.getClaimsMap(), settings.tenantClaim);
+        if (tenant != null) {
+            attributes.put(settings.tenantClaim, tenant);
         }
         attributes.putAll(JsonAttributes.ofEmqxFields(claims.getClaimsMap()));
         return new AuthResult.Accepted(user, attributes, validMillis(claims.getExpirationTime()));

@@ -76,7 +76,10 @@ final class Discovery implements AutoCloseable {
                 && (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null)) {
             throw unavailable("the provider has no browser login; remove management.oidc.client-id");
         }
-        boolean isDowngrade = Stream.of(metadata.getJWKSetURI(), metadata.getTokenEndpointURI())
+        boolean isDowngrade = Stream.of(
+                        metadata.getJWKSetURI(),
+                        metadata.getTokenEndpointURI(),
+                        settings.allowsSignIn() ? metadata.getUserInfoEndpointURI() : null)
                 .filter(Objects::nonNull)
                 .map(URI::getScheme)
                 .anyMatch(scheme -> !"https".equals(scheme));

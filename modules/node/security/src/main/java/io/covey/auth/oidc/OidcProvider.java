@@ -10,10 +10,13 @@ import io.covey.config.OidcKeys;
 import io.covey.config.TextFile;
 import io.covey.outbound.HttpEndpoint;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +46,7 @@ public final class OidcProvider implements AutoCloseable {
 
     private final OidcSettings settings;
     private final @Nullable Discovery discovery;
+    private final SignedSessions sessions;
 
     /** A signature can take a millisecond, which unauthenticated callers must not take from the health checks. */
     private final ExecutorService verifier = new ThreadPoolExecutor(
@@ -53,13 +58,14 @@ public final class OidcProvider implements AutoCloseable {
     private volatile Map<String, String> credentials = Map.of();
     private boolean hasTokenFileFailed;
     private @Nullable JwksKeySource keys;
-    private @Nullable HttpEndpoint tokenEndpoint;
+    private final Map<URI, HttpEndpoint> endpoints = new HashMap<>();
 
     /** The claims of a token, and the keys that have verified its signature. */
     private record Signed(Map<String, Object> claims, JwtKeys keys) {}
 
-    /** Starts fetching the discovery document and the keys. Blocks on disk I/O. */
-    public OidcProvider(OidcSettings settings) {
+    /** Starts fetching the discovery document and the keys. Blocks on disk I/O. See {@link SignedSessions} for the key. */
+    public OidcProvider(OidcSettings settings, Supplier<String> sessionKey) {
+        this.sessions = new SignedSessions(settings, sessionKey);
         this.settings = settings;
         if (settings.issuer.startsWith("http:")) {
             LOG.warn("management.oidc.issuer does not use https, so anyone on the network path can forge tokens");
@@ -75,6 +81,9 @@ public final class OidcProvider implements AutoCloseable {
 
     /** Fetches what is missing or due, in the background. Call it every few seconds. Blocks on disk I/O. */
     public void refresh() {
+        if (settings.allowsSignIn() && !sessions.isAvailable()) { // which also requests the key
+            LOG.debug("waiting for the key for dashboard sessions");
+        }
         readCredentials();
         var unused = keys().thenAccept(JwksKeySource::refresh); // the discovery and the key source log their failures
     }
@@ -111,12 +120,14 @@ public final class OidcProvider implements AutoCloseable {
         return keys;
     }
 
-    synchronized HttpEndpoint tokenEndpoint(OIDCProviderMetadata metadata) {
-        if (tokenEndpoint == null) {
-            tokenEndpoint = HttpEndpoint.open(
-                    settings.http(metadata.getTokenEndpointURI().toString()), TOKEN_CONNECTIONS);
-        }
-        return tokenEndpoint;
+    /** Returns the client for an endpoint of the discovery document. */
+    synchronized HttpEndpoint endpoint(URI url) {
+        return endpoints.computeIfAbsent(
+                url, first -> HttpEndpoint.open(settings.http(url.toString()), TOKEN_CONNECTIONS));
+    }
+
+    SignedSessions sessions() {
+        return sessions;
     }
 
     /**
@@ -125,6 +136,9 @@ public final class OidcProvider implements AutoCloseable {
      * @param isSession whether the token is from the dashboard's cookie, and may therefore be an ID token of its client
      */
     public CompletableFuture<OidcUser> verify(String token, boolean isSession) {
+        if (isSession && SignedSessions.isOne(token)) {
+            return CompletableFuture.completedFuture(token).thenApply(sessions::verify);
+        }
         return claims(token).thenApply(claims -> user(claims, isSession));
     }
 
@@ -195,6 +209,7 @@ public final class OidcProvider implements AutoCloseable {
         }
         requireClaim(claims, "aud", audience, "management.oidc.audience");
         String name = settings.configuration.get(OidcKeys.USER_CLAIMS).stream()
+                .filter(claim -> !isUnverifiedEmail(claims, claim))
                 .flatMap(claim -> Claims.values(claims, claim).stream())
                 .filter(value -> !value.isBlank())
                 .findFirst()
@@ -202,6 +217,10 @@ public final class OidcProvider implements AutoCloseable {
                         () -> new OidcException(Kind.INVALID, "the token has no claim of management.oidc.user-claims"))
                 .replaceAll("\\p{Cntrl}", "?");
         String roleClaim = settings.configuration.get(OidcKeys.ROLE_CLAIM);
+        if (isUnverifiedEmail(claims, roleClaim)) {
+            throw new OidcException(
+                    Kind.NO_ROLE, name + " has no role: the identity provider has not verified the email address");
+        }
         List<String> values = Claims.values(claims, roleClaim);
         ManagementRole role = settings.roleOf(values);
         if (role == null) {
@@ -209,10 +228,21 @@ public final class OidcProvider implements AutoCloseable {
                     Kind.NO_ROLE,
                     name + " has no role: the token's claim " + roleClaim + " is "
                             + (values.isEmpty()
-                                    ? "missing or empty; assign a role at the identity provider"
+                                    ? "missing or empty; " + remedyForMissing(claims, roleClaim)
                                     : values + "; list one of its values in management.oidc.operate, read or monitor"));
         }
         return new OidcUser(name, role, expiresAtMillis);
+    }
+
+    private static boolean isUnverifiedEmail(Map<String, Object> claims, String claim) {
+        return claim.equals("email") && "false".equalsIgnoreCase(String.valueOf(claims.get("email_verified")));
+    }
+
+    private static String remedyForMissing(Map<String, Object> claims, String roleClaim) {
+        return Claims.values(claims, "_claim_names").contains(roleClaim)
+                ? "the provider has left out too many groups, so use app roles"
+                : "assign a role at the identity provider, and make it send that claim; it has sent "
+                        + new TreeSet<>(claims.keySet());
     }
 
     /** Checks the expiry again, because the claims may come from the cache. */
@@ -233,7 +263,10 @@ public final class OidcProvider implements AutoCloseable {
             throw new OidcException(
                     Kind.INVALID,
                     "the token's claim " + claim + " is " + (values.isEmpty() ? "missing" : values)
-                            + ", which does not match " + source);
+                            + ", which does not match " + source
+                            + (claim.equals("aud") && claims.containsKey("realm_access")
+                                    ? "; add an audience mapper to the client in Keycloak"
+                                    : ""));
         }
     }
 
@@ -246,8 +279,6 @@ public final class OidcProvider implements AutoCloseable {
         if (keys != null) {
             keys.close();
         }
-        if (tokenEndpoint != null) {
-            tokenEndpoint.close();
-        }
+        endpoints.values().forEach(HttpEndpoint::close);
     }
 }

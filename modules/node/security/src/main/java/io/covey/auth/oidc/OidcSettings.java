@@ -15,6 +15,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The validated section {@code management.oidc}. Reading it starts no thread and contacts no server. */
@@ -56,6 +58,7 @@ public final class OidcSettings {
             require(OidcKeys.CLIENT_ID, "the client id that the provider has registered for the dashboard");
         }
         checkUrls();
+        ROLES.forEach(role -> rejectSplitNames(role.getValue()));
         try {
             credentials();
         } catch (IOException unreadable) {
@@ -86,6 +89,30 @@ public final class OidcSettings {
         if (configuration.text(key).isEmpty()) {
             throw configuration.notAllowed(key, "", expected);
         }
+    }
+
+    /** A part of a distinguished name would grant the role to any group that is named like that part. */
+    private void rejectSplitNames(Key<List<String>> role) {
+        for (String value : configuration.get(role)) {
+            if (value.matches("(?i)(OU|DC|O)=[^,]*") && configuration.get(role).size() > 1) {
+                throw configuration.notAllowed(
+                        role, value, "a whole group name; quote it in a YAML list, or write its commas as \\,");
+            }
+        }
+    }
+
+    /** Returns the settings on which the role of a session depends, and the client secret. */
+    String sessionContext() {
+        return Stream.of(
+                        OidcKeys.ISSUER,
+                        OidcKeys.CLIENT_ID,
+                        OidcKeys.CLIENT_SECRET,
+                        OidcKeys.ROLE_CLAIM,
+                        OidcKeys.OPERATE,
+                        OidcKeys.READ,
+                        OidcKeys.MONITOR)
+                .map(configuration::text)
+                .collect(Collectors.joining("\n"));
     }
 
     private void checkUrls() {

@@ -1,10 +1,13 @@
 package io.covey.auth.provider;
 
 import io.covey.access.ClientIdentity;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jose4j.json.JsonUtil;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the claims of a token, or the response of an HTTP service, into client attributes for authorization. */
 public final class JsonAttributes {
@@ -39,5 +42,36 @@ public final class JsonAttributes {
             attributes.put(ClientIdentity.ACL, JsonUtil.toJson(Map.of(ClientIdentity.ACL, acl)));
         }
         return attributes;
+    }
+
+    /** Follows a dotted path. Names may contain dots themselves, as in {@code kubernetes.io.namespace} or a URL. */
+    public static @Nullable Object find(Map<?, ?> object, String path) {
+        Object found = object.get(path);
+        for (int dot = path.indexOf('.'); found == null && dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (object.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+                found = find(nested, path.substring(dot + 1));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns the tenant that a claim names, or null if the claim is missing. Several tenants are {@link #UNUSABLE}. So is
+     * any object but Keycloak's, because a key such as id would put all customers into one tenant.
+     */
+    public static @Nullable String tenantIn(Map<String, Object> claims, String path) {
+        Object value = find(claims, path);
+        if (path.equals("organization")
+                && value instanceof Map<?, ?> aliases
+                && aliases.values().stream().allMatch(Map.class::isInstance)) {
+            value = aliases.keySet();
+        }
+        if (value instanceof Collection<?> several && several.size() == 1) {
+            value = Objects.requireNonNullElse(several.iterator().next(), UNUSABLE);
+        }
+        if (value == null) {
+            return null;
+        }
+        return value instanceof String || value instanceof Number ? value.toString() : UNUSABLE;
     }
 }

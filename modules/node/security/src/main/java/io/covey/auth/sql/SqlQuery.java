@@ -122,6 +122,7 @@ public record SqlQuery(String text, List<String> placeholders) {
                         case "u" -> userName;
                         case "c" -> client.clientId();
                         case "a" -> client.host();
+                        case "{tenant}" -> client.namespace().tenant();
                         case PASSWORD ->
                             client.connect().password() == null
                                     ? null

@@ -90,7 +90,7 @@ class PublishedKeysTest {
         HttpSettings settings =
                 HttpSettings.read(ConfigurationLoader.load(null, Map.of(), List.of(url())), AuthKeys.JWKS);
         tokens = new JwtAuthProvider(
-                new JwksKeySource(settings, 0), new JwtAuthProvider.Settings(false, "sub", List.of()), threads);
+                new JwksKeySource(settings, 0), new JwtAuthProvider.Settings(false, "sub", List.of(), ""), threads);
     }
 
     private static String token(String algorithm, Key key) throws Exception {

@@ -142,14 +142,14 @@ class OidcProviderTest {
             groups | {'nbf':99999999999} | INVALID the token is malformed
             """)
     void claimsDecideTheUserAndRole(String roleClaim, String claims, String expected) throws Exception {
-        provider = new OidcProvider(settings("role-claim=" + roleClaim));
+        provider = new OidcProvider(settings("role-claim=" + roleClaim), () -> "");
 
         assertThat(outcome(unsigned(claims))).startsWith(expected);
     }
 
     @Test
     void onlyTheProvidersPrivateKeySigns() throws Exception {
-        provider = new OidcProvider(settings());
+        provider = new OidcProvider(settings(), () -> "");
         JsonWebSignature foreign = unsigned("{}");
         foreign.setKey(EcJwkGenerator.generateJwk(EllipticCurves.P256).getPrivateKey());
         JsonWebSignature confused = unsigned("{}");
@@ -162,7 +162,7 @@ class OidcProviderTest {
     @ParameterizedTest
     @CsvSource({"token-file=, status 401", "client-id=covey, no browser login", "issuer=ISSUER/, names the issuer"})
     void anUnusableProviderIsNamedAsTheCause(String setting, String cause) throws Exception {
-        provider = new OidcProvider(settings(setting.replace("ISSUER", issuer)));
+        provider = new OidcProvider(settings(setting.replace("ISSUER", issuer)), () -> "");
 
         assertThat(outcome(unsigned("{}"))).startsWith("UNAVAILABLE").contains(cause);
     }
@@ -170,6 +170,7 @@ class OidcProviderTest {
     @ParameterizedTest
     @CsvSource({
         "audience=, management.oidc.audience",
+        "'operate=CN=admins,OU=Groups', a whole group name",
         "role-claim=, there is no default role",
         "issuer=, without management.oidc.issuer",
         "issuer=login.example, http:// or https://",

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,8 @@ public final class AccessGuard {
     private static final String SENSITIVE_READ = "covey.sensitive-read";
     private static final String GRANT = "covey.grant";
     private static final String SIGNED_IN = "covey.signed-in";
+    private static final String RECHECK = "covey.recheck";
+    private static final long RECHECK_MILLIS = 1_000;
     private static final Grant ALL = Grant.of(ManagementRole.OPERATE);
 
     /** The requests that the publish role may send. */
@@ -98,6 +101,40 @@ public final class AccessGuard {
     /** Returns whether the caller has signed in through the dashboard. */
     public static boolean isSignedIn(RoutingContext context) {
         return context.get(SIGNED_IN, false);
+    }
+
+    /** Checks a caller's credentials again, and completes with whether they still give the same rights. */
+    private interface Recheck {
+        CompletableFuture<Boolean> isValid();
+    }
+
+    /** Ends a streaming response, with the reason, once the caller's credentials have expired or were revoked. */
+    public static void endWithCredentials(RoutingContext context, Consumer<String> end) {
+        Recheck recheck = context.get(RECHECK);
+        if (recheck == null || context.response().ended() || context.response().closed()) {
+            return;
+        }
+        context.vertx().setTimer(RECHECK_MILLIS, timer -> Future.fromCompletionStage(
+                        recheck.isValid(), context.vertx().getOrCreateContext())
+                .onComplete(checked -> {
+                    if (checked.succeeded() && checked.result()) {
+                        endWithCredentials(context, end);
+                    } else {
+                        end.accept("the credentials have expired or were revoked");
+                    }
+                }));
+    }
+
+    private Recheck recheck(AuthorizationHeader given, Grant granted) {
+        return () -> {
+            CompletableFuture<Boolean> valid = new CompletableFuture<>();
+            access.operators()
+                    .authenticate(
+                            given.user(),
+                            given.secret(),
+                            now -> valid.complete(now.isBusy() || granted.equals(now.grant())));
+            return valid;
+        };
     }
 
     /** Adds the routes by which a browser signs in, if that is configured. They must precede {@link #check}. */
@@ -275,6 +312,8 @@ public final class AccessGuard {
         }
         CompletableFuture<OidcUser> verified =
                 Objects.requireNonNull(access.oidc()).verify(token.text(), token.isSession());
+        Recheck unexpired = () -> verified.thenApply(user -> System.currentTimeMillis() < user.expiresAtMillis());
+        context.put(RECHECK, unexpired);
         Future.fromCompletionStage(verified, context.vertx().getOrCreateContext())
                 .onComplete(
                         user -> authorize(
@@ -356,7 +395,7 @@ public final class AccessGuard {
         if (answer.grant() != null) {
             failures.succeeded(who);
             String user = given.user() == null ? access.operators().describeToken(given.secret()) : given.user();
-            authorize(context, user, answer.grant());
+            authorize(context.put(RECHECK, recheck(given, answer.grant())), user, answer.grant());
         } else if (answer.isBusy()) {
             refuse(
                     context,

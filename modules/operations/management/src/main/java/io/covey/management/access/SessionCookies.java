@@ -13,12 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cookies of single sign-on for one request. They hold the provider's own tokens, so the nodes share no secret and
- * no session. Scripts cannot read them.
+ * The cookies of single sign-on for one request. They hold signed tokens, so the nodes store no session.
+ * Scripts cannot read them.
  */
 final class SessionCookies {
     private static final String SESSION = "covey_session_";
     private static final String REFRESH = "covey_refresh_";
+    private static final String ID = "covey_id_";
     private static final String ATTEMPT = "covey_login_";
 
     /** Browsers drop a cookie of more than 4,096 bytes, and a token with many groups is larger. */
@@ -51,6 +52,12 @@ final class SessionCookies {
         return joined(request, SESSION);
     }
 
+    /** Returns the ID token if it is stored apart, and otherwise the session's token. */
+    String idToken() {
+        String id = joined(request, ID);
+        return id.isEmpty() ? token(request) : id;
+    }
+
     /** Returns the refresh token, or the empty string. */
     String refreshToken() {
         return decode(joined(request, REFRESH));
@@ -68,7 +75,8 @@ final class SessionCookies {
     }
 
     /** Replaces the session. Empty tokens end it. */
-    void store(String token, String refreshToken) {
+    void store(String token, String refreshToken, String idToken) {
+        storeChunks(ID, idToken, ".");
         storeChunks(SESSION, token, "../");
         storeChunks(REFRESH, encode(refreshToken), ".");
     }

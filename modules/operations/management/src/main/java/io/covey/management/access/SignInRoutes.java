@@ -100,7 +100,7 @@ final class SignInRoutes implements Routes {
                         session.user().name(),
                         session.user().role().label(),
                         context.request().remoteAddress());
-                cookies.store(session.token(), session.refreshToken());
+                cookies.store(session.token(), session.refreshToken(), session.idToken());
                 String page = started.page().matches("#[!-~]*") ? started.page() : "";
                 redirect(context, "../?" + SIGNED_IN + page);
             });
@@ -114,15 +114,15 @@ final class SignInRoutes implements Routes {
             return;
         }
         await(context, flow.refresh(refreshToken), session -> {
-            cookies.store(session.token(), session.refreshToken());
+            cookies.store(session.token(), session.refreshToken(), session.idToken());
             Responses.json(context, Map.of("role", session.user().role().label()));
         });
     }
 
     private void logout(RoutingContext context, SessionCookies cookies) {
-        cookies.store("", "");
+        cookies.store("", "", "");
         // Signing out of Covey must work while the provider is down. The page then says that its session remains.
-        CompletableFuture<String> next = flow.endSessionUrl()
+        CompletableFuture<String> next = flow.endSessionUrl(cookies.idToken(), cookies.refreshToken())
                 .handle((url, unavailable) -> url == null ? "auth/signed-out" : url.toASCIIString());
         await(context, next, url -> Responses.json(context, Map.of("next", url)));
     }

@@ -11,7 +11,9 @@ import io.covey.api.UsersApi.ImportTally;
 import io.covey.api.UsersApi.UserImport;
 import io.covey.api.UsersApi.UserImportRequest;
 import io.covey.api.UsersApi.UsersImported;
+import io.covey.auth.Tenancy;
 import io.covey.auth.provider.AuthThreadPool;
+import io.covey.config.TenantKeys;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
@@ -92,6 +94,11 @@ final class UserImports {
     private UserImportPlan plan(UserFile file, AuditNotes notes) {
         UserImportPlan plan = users.planImport(file, name -> scope.files().anyMatch(passwords -> passwords.has(name)));
         notes.warn(file.warnings());
+        if (file.hasNamespaces() && !Tenancy.readsImports(requests.started.get(TenantKeys.ATTRIBUTE))) {
+            notes.warn(
+                    List.of(
+                            "the namespaces of these users are not isolated; set tenancy.attribute=tns and tenancy.required=true"));
+        }
         notes.warn(scope.ofFirstPasswords(plan.firstPasswords()));
         plan.users(Outcome.DELETED).forEach(name -> notes.warn(scope.ofDeletion(name, List.of())));
         notes.warn(plan.widening(scope.hasExternalUsers()));

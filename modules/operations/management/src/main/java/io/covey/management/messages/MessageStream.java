@@ -5,6 +5,7 @@ import io.covey.api.MessagesApi.LostMessages;
 import io.covey.api.MessagesApi.SubscribeQuery;
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.EventStream;
 import io.covey.protocol.Delivery;
@@ -57,6 +58,7 @@ public final class MessageStream implements OperatorClient.Listener {
                     "filter must be a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
         MessageStream stream = new MessageStream(context, loop, filter, query.payloadBytes());
+        AccessGuard.endWithCredentials(context, stream::end);
         HttpServerResponse response = context.response();
         OperatorClient client = OperatorClient.connect(node, loop, stream);
         long end = context.vertx().setTimer(TimeUnit.SECONDS.toMillis(query.seconds()), timer -> stream.events.end());

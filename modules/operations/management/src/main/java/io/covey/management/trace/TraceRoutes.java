@@ -3,6 +3,7 @@ package io.covey.management.trace;
 import io.covey.api.DiagnosisApi;
 import io.covey.api.DiagnosisApi.TraceEvent;
 import io.covey.api.DiagnosisApi.TraceQuery;
+import io.covey.management.access.AccessGuard;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
@@ -60,18 +61,19 @@ public final class TraceRoutes implements Routes {
                     "this node has reached its limit of " + READERS_MAX + " traces; stop one, or use another node");
         }
         readers++;
-        new TraceStream(
-                        vertx,
-                        clusterRpc,
-                        source,
-                        nodeName,
-                        reply.context().response(),
-                        Responses.hidesPayloads(reply.context()),
-                        filter,
-                        query.seconds(),
-                        events,
-                        () -> readers--)
-                .begin();
+        TraceStream stream = new TraceStream(
+                vertx,
+                clusterRpc,
+                source,
+                nodeName,
+                reply.context().response(),
+                Responses.hidesPayloads(reply.context()),
+                filter,
+                query.seconds(),
+                events,
+                () -> readers--);
+        stream.begin();
+        AccessGuard.endWithCredentials(reply.context(), stream::finish);
     }
 
     private static TraceFilter filterOf(TraceQuery query) {

@@ -121,9 +121,7 @@ final class TraceStream {
         if (now >= endsNanos) {
             waiting.sort(Comparator.comparingLong(NodeStep::at));
             waiting.forEach(this::write);
-            sendStatus("ended", "the trace has reached its time limit");
-            events.end();
-            end();
+            finish("the trace has reached its time limit");
             return;
         }
         List<Long> present = source.nodes();
@@ -135,6 +133,15 @@ final class TraceStream {
         if (now - writtenNanos > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS) && !events.isFull()) {
             writtenNanos = now;
             events.sendHeartbeat();
+        }
+    }
+
+    /** Ends the response with a reason, and stops the trace. */
+    void finish(String reason) {
+        if (!over) {
+            sendStatus("ended", reason);
+            events.end();
+            end();
         }
     }
 

@@ -192,7 +192,9 @@ public final class ManagementPort {
         ManagementSettings management = settings.management();
         ManagementUsers opened = ManagementUsers.open(
                 management, localToken, administration.state().tokens());
-        OidcProvider provider = management.oidc() == null ? null : new OidcProvider(management.oidc());
+        OidcProvider provider = management.oidc() == null
+                ? null
+                : new OidcProvider(management.oidc(), administration.state()::sessionKey);
         oidc = provider;
         ManagementAccess access = management.access(opened, provider);
         warnOfLocalTrust(access);

@@ -79,6 +79,7 @@ class SingleSignOnTest {
                         "management.oidc.read=staff",
                         "management.oidc.header=X-Forwarded-Access-Token",
                         "management.oidc.client-id=covey",
+                        "management.oidc.scopes=profile,offline_access",
                         "management.oidc.client-secret=" + SECRET,
                         "management.oidc.redirect-url=" + dashboard() + "auth/callback"));
         proxy = node("proxy");
@@ -193,7 +194,7 @@ class SingleSignOnTest {
         browser.awaitText("Saves the role meter.");
 
         assertThat(browser.find("tbody tr").getText()).contains("olga@example.org");
-        assertThat(browser.driver.manage().getCookies()).hasSizeGreaterThan(1).allMatch(Cookie::isHttpOnly);
+        assertThat(browser.driver.manage().getCookies()).hasSize(1).allMatch(Cookie::isHttpOnly);
         assertThat(send("POST", dashboard() + "api/v1/reload", "", "Cookie", cookies())
                         .statusCode())
                 .as("a request that another page has caused")

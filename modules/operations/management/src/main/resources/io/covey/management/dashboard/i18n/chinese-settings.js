@@ -251,6 +251,7 @@ export default {
   'tenancy.required': '是否拒绝没有租户的客户端，tenancy.backends 除外',
   'tenancy.backends': '可以使用所有租户主题（$tenants/NAME/）的无租户用户',
   'tenancy.metrics-tenants': '拥有单独指标的租户数；最接近配额的优先',
+  'listeners.*.tenant-members-only': '是否拒绝其用户或 tenancy.attribute 未指明此监听器租户的客户端',
   'listeners.*.tenant': '此监听器所有客户端所属的租户；见 docs/guides/secure/tenants.md',
   'sinks.*.tenants': 'Sink 选择哪些租户的消息；*：全部以及无租户的消息；为空：仅后者',
   'tenants.*.suspended': '是否断开并拒绝此租户的客户端；其数据保留',
