@@ -32,6 +32,7 @@ import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.ShardHost;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
+import io.covey.broker.tenant.QueueSpace;
 import io.covey.broker.tenant.TenantMonitor;
 import io.covey.broker.tenant.TenantQuotas;
 import io.covey.broker.tenant.TenantReport;
@@ -57,6 +58,7 @@ import io.covey.control.RouteAnnouncer;
 import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.ArrayList;
@@ -259,6 +261,27 @@ public final class Node {
     /** Returns the latest measurement of the tenants, or null if there is none yet. Thread-safe. */
     public @Nullable TenantReport tenants() {
         return shards.get(TenantMonitor.SHARD).tenantMonitor.report();
+    }
+
+    /** Returns the active quotas, suspensions and deletions of the tenants. Thread-safe. */
+    public TenantQuotas tenantQuotas() {
+        return shards.get(TenantMonitor.SHARD).tenantMonitor.quotas();
+    }
+
+    /** Sets the source of this node's space for queues, which the tenants share. It must not block. Thread-safe. */
+    public void shareQueueSpace(Supplier<QueueSpace> space) {
+        shards.get(TenantMonitor.SHARD).tenantMonitor.measureSpace(space);
+    }
+
+    /** Moves an offline session into a tenant, and reports why that failed, or the empty string. Thread-safe. */
+    public void adoptSession(String clientId, Namespace tenant, Consumer<String> done) {
+        Shard shard = shards.get(operatorShard());
+        shard.loop.submit(() -> shard.changes().adopt(clientId, tenant, done));
+    }
+
+    /** Reports, once per shard, the topic of a client's will that waits for its stored user, or "". Thread-safe. */
+    public void findWaitingWill(String clientId, Consumer<String> topic) {
+        eachShard(shard -> topic.accept(shard.willQueues.awaitingUser(clientId)));
     }
 
     /** Sets the configured declarations of groups by {@code $share/name/filter}. Thread-safe. */

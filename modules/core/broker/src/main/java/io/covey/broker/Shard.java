@@ -41,6 +41,7 @@ import io.covey.broker.publish.Publisher;
 import io.covey.broker.publish.RouteCache;
 import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.publish.SpreadAppends;
+import io.covey.broker.publish.TenantAdmission;
 import io.covey.broker.publish.TrackedPublishes;
 import io.covey.broker.query.BucketQueries;
 import io.covey.broker.registry.ConnectionRegistry;
@@ -71,6 +72,7 @@ import io.covey.broker.shared.GroupMember;
 import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.shared.SharedMemberships;
+import io.covey.broker.sink.DeferredQueues;
 import io.covey.broker.sink.RepublishBatch;
 import io.covey.broker.sink.SinkAppends;
 import io.covey.broker.sink.SinkPort;
@@ -132,6 +134,7 @@ final class Shard implements ShardLifecycle {
     final TenantMonitor tenantMonitor;
     final DeclaredGroups declaredGroups;
     final SharedFanOut shared;
+    final WillQueues willQueues;
     final ActiveTracer tracing = new ActiveTracer();
 
     private final LocalSubscriptions<Receiver> subscriptions = new LocalSubscriptions<>();
@@ -152,7 +155,7 @@ final class Shard implements ShardLifecycle {
     private final SinkAppends sinkAppends;
     private final FanOut fanOut;
     private final SparkplugCertificates certificates;
-    private final WillQueues willQueues;
+
     private final SessionOwnership<ShardConnection> ownership;
     private final OutboxDelivery outbox;
     private final ConnectionParts parts;
@@ -181,7 +184,9 @@ final class Shard implements ShardLifecycle {
             ports.endIncarnation.accept(reason);
         });
         this.limits = new ShardLimits(settings.session(), settings.queue());
-        this.memory = new ShardMemory(loop, clock, status, settings.waiting().unreadBytesMax());
+        this.tenants = new ShardTenants(loop, events);
+        this.memory =
+                new ShardMemory(loop, clock, status, tenants, settings.waiting().unreadBytesMax());
         this.eventInterest = new EventInterest(state);
         this.wheel = new TimerWheel(loop);
         this.lanes = new Lanes(
@@ -194,8 +199,9 @@ final class Shard implements ShardLifecycle {
                 events,
                 new ForwardingOutbox(),
                 eventInterest::command);
-        this.tenants = new ShardTenants(loop);
-        this.tenantMonitor = new TenantMonitor(loop, status, state, link, lanes);
+
+        this.tenantMonitor = new TenantMonitor(
+                loop, status, state, link, lanes, new DeferredQueues(this::sinkPort, state)::measured);
         this.declaredGroups =
                 new DeclaredGroups(loop, status, state, lanes, settings.shared().spreadAfter());
         this.channels = new Channels(self, loop, link, state, events, tracing);
@@ -241,7 +247,12 @@ final class Shard implements ShardLifecycle {
                 new BroadcastThrottle(loop, status, channels, events, lanes.count()),
                 new TrackedPublishes(loop, status, lanes));
         this.admission = new Admission(
-                state, limits, tenants, events, tracing, new MessageStamps(limits, status, loop::uniqueLong));
+                state,
+                limits,
+                new TenantAdmission(tenants, status, limits, events, sinkAppends::append),
+                events,
+                tracing,
+                new MessageStamps(limits, status, loop::uniqueLong));
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 

@@ -160,6 +160,12 @@ public final class TestCluster {
         public final List<String> admitted = new ArrayList<>();
         public final Map<PublishOutcome, Integer> outcomes = new EnumMap<>(PublishOutcome.class);
         public int arrived;
+        public int memoryDisconnects;
+
+        @Override
+        public void disconnectedForMemory() {
+            memoryDisconnects++;
+        }
 
         @Override
         public void publishesArrived(int count) {

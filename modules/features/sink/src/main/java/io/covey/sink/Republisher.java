@@ -129,12 +129,18 @@ record Republisher(Template topic, @Nullable Template payload, QoS qos, boolean 
     private SinkPort.Republished convert(String sink, QueuedRow row, long nowMillis) {
         SinkRecord record = row.record();
         boolean unchanged = payload == null && record.row().isPassThrough();
+        String target = topicOf(record);
+        Properties properties = Namespace.tenantOf(target).equals(Namespace.tenantOf(record.topic()))
+                ? record.properties()
+                : Properties.of(record.properties().entries().stream()
+                        .filter(entry -> entry.property() != Property.RESPONSE_TOPIC)
+                        .toList()); // [tenant isolation]
         Message message = new Message(
-                topicOf(record),
+                target,
                 payload == null ? record.row().body() : render(payload, record),
                 qos,
                 retain,
-                unchanged ? record.properties() : withoutFormat(record.properties()),
+                unchanged ? properties : withoutFormat(properties),
                 nowMillis,
                 row.expiresAtMillis());
         List<String> republishedBy = new ArrayList<>(row.republishedBy());

@@ -123,7 +123,7 @@ final class RuleRouter implements SinkRouter {
                 source.message().publishedAtMillis(),
                 messageId++,
                 random);
-        boolean full = false;
+        QuotaReason full = null;
         for (int i = 0; i < matched.size(); i++) {
             Sink sink = matched.get(i).sink;
             if (source.republishedBy().contains(sink.settings().name)) {
@@ -142,10 +142,15 @@ final class RuleRouter implements SinkRouter {
                 if (admission == Admission.DROP) {
                     drop(sink.monitor(), rows.subList(before, rows.size()), input.timestampMillis());
                 }
-                full |= admission == Admission.REJECT;
+                if (admission == Admission.REJECT) {
+                    String topic = source.message().topic();
+                    full = sink.monitor().isByTenant(topic) && sink.monitor().isFullFor(topic)
+                            ? QuotaReason.TENANT
+                            : QuotaReason.QUEUE;
+                }
             }
         }
-        return full ? QuotaReason.QUEUE : null;
+        return full;
     }
 
     private long expiryOf(SinkInput source) {
@@ -153,7 +158,7 @@ final class RuleRouter implements SinkRouter {
     }
 
     private static Admission admit(Sink sink, SinkInput source, Outcome outcome) {
-        if (sink.monitor().isFull()) {
+        if (sink.monitor().isFullFor(source.message().topic())) {
             return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP
                     ? Admission.DROP
                     : Admission.REJECT;

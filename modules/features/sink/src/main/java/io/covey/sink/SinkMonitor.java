@@ -2,10 +2,13 @@ package io.covey.sink;
 
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.LogThrottle;
+import io.covey.protocol.topic.Namespace;
 import io.covey.rules.RuleException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -40,6 +43,7 @@ final class SinkMonitor {
     private final LogThrottle ruleLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle retryLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle deadLetterLog = new LogThrottle(LOG_INTERVAL_NANOS);
+    private final LogThrottle tenantLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final LogThrottle dropLog = new LogThrottle(LOG_INTERVAL_NANOS);
     private final Map<Integer, LogThrottle> blockedLogs = new TreeMap<>();
     private final LogThrottle handoverLog = new LogThrottle(LOG_INTERVAL_NANOS);
@@ -53,6 +57,8 @@ final class SinkMonitor {
     private SinkStatus.@Nullable RuleFailure lastRuleFailure;
     private volatile SinkStatus.Backlog backlog = SinkStatus.Backlog.EMPTY;
     private volatile boolean full;
+    private volatile boolean knowsTenants;
+    private volatile Set<String> limitedTenants = Set.of();
     private volatile boolean admitsDeadLetters = true;
 
     private record Blocked(SinkStatus.BlockedRow row, Runnable skip, boolean logged) {}
@@ -191,6 +197,29 @@ final class SinkMonitor {
         return full;
     }
 
+    /** Returns whether the tenant of a topic, and not the sink's total, decides whether the sink is full for it. */
+    boolean isByTenant(String topic) {
+        return knowsTenants && Namespace.isScoped(topic);
+    }
+
+    boolean isFullFor(String topic) {
+        Set<String> limited = limitedTenants;
+        return isByTenant(topic) ? !limited.isEmpty() && limited.contains(Namespace.tenantOf(topic)) : full;
+    }
+
+    synchronized void limitTenants(Set<String> aboveShare) {
+        if (!limitedTenants.containsAll(aboveShare) && tenantLog.tryAcquire(System.nanoTime())) {
+            LOG.warn(
+                    "sink is nearly full, accepting no new rows of its largest tenants; sink={} tenants={}; repair the target,"
+                            + " or raise sinks.{}.queue-bytes",
+                    name,
+                    new TreeSet<>(aboveShare),
+                    name);
+        }
+        limitedTenants = aboveShare;
+        knowsTenants = true;
+    }
+
     void setBacklog(SinkStatus.Backlog now, boolean nowFull, long bytesMax) {
         if (nowFull && !full) {
             LOG.warn(
@@ -217,7 +246,7 @@ final class SinkMonitor {
                 settings.selection.sql(),
                 settings.selection.enabled(),
                 settings.delivery.paused(),
-                full,
+                full || !limitedTenants.isEmpty(),
                 workers.get(),
                 problems.isEmpty() ? checkProblem : problems.firstEntry().getValue(),
                 new SinkStatus.Counters(

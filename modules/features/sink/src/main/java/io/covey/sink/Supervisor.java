@@ -2,8 +2,13 @@ package io.covey.sink;
 
 import io.covey.broker.Node;
 import io.covey.broker.sink.SinkPort;
+import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.SharedBacklog;
+import io.covey.bucket.tenant.TenantSizes;
 import io.covey.control.EventLoop;
 import io.covey.control.Placement;
 import io.covey.deadletter.DeadLetterMonitor;
@@ -227,12 +232,33 @@ final class Supervisor {
             long limit = ofBacklogs.limit(sink.settings().selection.bytesMax(), bytes);
             long threshold = sink.monitor().isFull() ? limit / 100 * RESUME_PERCENT : limit;
             sink.monitor().setBacklog(own, bytes > threshold, limit);
+            limitTenants(sink, bytes, limit);
             limitDeadLetters(sink, budget);
         }
         backlogs.values().removeIf(backlog -> backlog.queued() == 0 && backlog.deadLetters() == 0);
         orphans = Collections.unmodifiableMap(backlogs);
         loggedOrphans.retainAll(backlogs.keySet());
         backlogs.forEach(this::logOrphan);
+    }
+
+    /** Finds the tenants that a nearly full sink stops first. Without their sizes, a full sink stops all. */
+    private void limitTenants(Sink sink, long bytes, long limit) {
+        TenantReport report = node.tenants();
+        if (report == null || !port.hasFormat(FormatVersion.FAIR_TENANTS)) {
+            return;
+        }
+        TenantSizes sizes = new TenantSizes();
+        for (SharedBacklog backlog : report.shared()) {
+            QueueId id = QueueId.parse(backlog.consumer());
+            if (id != null && id.sink().equals(sink.settings().name)) {
+                sizes.addAll(backlog.tenants(), 1);
+            }
+        }
+        boolean waitsUntilFull = sink.settings().selection.overflow() == SinkSettings.Overflow.DROP
+                && !sink.monitor().isFull();
+        sink.monitor()
+                .limitTenants(
+                        waitsUntilFull ? Set.of() : FairShare.exceeding(sizes.names(), sizes::bytes, bytes, limit));
     }
 
     /** Returns the bytes of a sink's dead letters that do not count towards any backlog. */

@@ -1,6 +1,8 @@
 package io.covey.config;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The configuration keys of tenants. Bind those of one tenant with {@link Key#named}. */
 public final class TenantKeys {
@@ -40,6 +42,11 @@ public final class TenantKeys {
 
     public static final Key<Boolean> SUSPENDED = KEYS.define("tenants.*.suspended")
             .describe("whether the tenant's clients are disconnected and refused; its data stays")
+            .reloadable()
+            .bool(false);
+
+    public static final Key<Boolean> DELETED = KEYS.define("tenants.*.deleted")
+            .describe("set by a deletion: while the tenant is suspended, its topics accept no messages")
             .reloadable()
             .bool(false);
 
@@ -103,5 +110,12 @@ public final class TenantKeys {
                 || configuration.listeners().stream().anyMatch(listener -> !configuration
                         .get(ListenerKeys.TENANT.named(listener.name()))
                         .isEmpty());
+    }
+
+    /** Returns the tenants for which a key such as {@link #SUSPENDED} is true. */
+    public static Set<String> tenantsWith(Key<Boolean> flag, Configuration configuration) {
+        return configuration.names(SECTION).stream()
+                .filter(name -> configuration.get(flag.named(name)))
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

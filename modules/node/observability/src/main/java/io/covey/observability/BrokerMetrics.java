@@ -64,6 +64,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     private final LongAdder[] drops = new LongAdder[DropReason.values().length];
     private final DropLog dropLog = new DropLog(LOG::warn);
     final DeliveryLog deliveryLog = new DeliveryLog();
+    final TenantCounters tenantCounters = new TenantCounters();
     private final ClientLog clientLog = new ClientLog(LOG::info);
     private final ClientHistory history = new ClientHistory();
     private volatile boolean userNamesHidden;
@@ -197,7 +198,7 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
             meters.register(Metric.MEMORY_REJECTING, () -> ofNode.rejects(kind) ? 1 : 0, kind.label());
         }
         meters.register(Metric.MEMORY_LIMIT_BYTES, ofNode::bytesMax);
-        meters.register(Metric.MEMORY_DISCONNECTS, ofNode::disconnects);
+        meters.counter(Metric.MEMORY_DISCONNECTS);
         meters.register(Metric.CONSUMERS_SILENT, ofNode::silentConsumers);
     }
 
@@ -284,7 +285,9 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
     }
 
     /** Registers the metrics of the tenants. */
-    public void addTenants(TenantMetrics tenants) {
+    public void addTenants(TenantMetrics tenants, LongSupplier fallbacks) {
+        meters.register(Metric.TENANT_FALLBACKS, fallbacks::getAsLong);
+        registry.getPrometheusRegistry().register(tenantCounters);
         registry.getPrometheusRegistry().register(tenants);
     }
 

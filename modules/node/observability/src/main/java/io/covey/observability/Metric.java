@@ -188,6 +188,37 @@ public enum Metric {
             "Raise it with `tenants.NAME.QUOTA`.",
             "tenant",
             "quota"),
+    TENANT_MESSAGES(
+            Kind.COUNTER,
+            "covey_tenant_messages_total",
+            "accepted publishes to a tenant's topics (`received`), and deliveries to its clients (`sent`)",
+            "",
+            "tenant",
+            "direction"),
+    TENANT_PAYLOAD_BYTES(
+            Kind.COUNTER,
+            "covey_tenant_payload_bytes_total",
+            "the payloads of `covey_tenant_messages_total`",
+            "",
+            "tenant",
+            "direction"),
+    TENANT_DEFERRED(
+            Kind.GAUGE,
+            "covey_tenant_deferred_messages",
+            "messages that wait for their tenant's quota or share",
+            "",
+            "tenant"),
+    TENANT_ABOVE_SHARE(
+            Kind.GAUGE,
+            "covey_tenant_above_share",
+            "1 while a tenant exceeds its share of a nearly full queue or node",
+            "",
+            "tenant"),
+    TENANT_FALLBACKS(
+            Kind.COUNTER,
+            "covey_tenant_fallbacks_total",
+            "clients accepted without `tenancy.attribute`",
+            "Set `tenancy.required`."),
     TENANT_QUOTA_ENFORCED(
             Kind.COUNTER,
             "covey_tenant_quota_enforced_total",

@@ -4,6 +4,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
+import io.covey.broker.spi.TenantTraffic;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
@@ -267,5 +268,15 @@ final class ShardMetrics implements BrokerEvents {
     @Override
     public void batchRetried(String cause) {
         node.batchRepeated(cause);
+    }
+
+    @Override
+    public void disconnectedForMemory() {
+        node.meters().counter(Metric.MEMORY_DISCONNECTS).increment();
+    }
+
+    @Override
+    public TenantTraffic trafficOf(String tenant) {
+        return node.tenantCounters.of(tenant);
     }
 }

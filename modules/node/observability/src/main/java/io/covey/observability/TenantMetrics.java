@@ -1,5 +1,6 @@
 package io.covey.observability;
 
+import io.covey.broker.tenant.SharedUse;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
@@ -48,6 +49,8 @@ public final class TenantMetrics implements MultiCollector {
     }
 
     private static void register(TenantStatus tenant, TenantQuota quota, Meters meters) {
+        meters.register(Metric.TENANT_DEFERRED, tenant.shared()::deferredMessages, tenant.tenant());
+        meters.register(Metric.TENANT_ABOVE_SHARE, () -> tenant.aboveShareOf().isEmpty() ? 0 : 1, tenant.tenant());
         for (TenantResource resource : TenantResource.values()) {
             meters.register(Metric.TENANT_USAGE, () -> tenant.used(resource), tenant.tenant(), resource.label());
             if (quota.of(resource) > 0) {
@@ -65,6 +68,9 @@ public final class TenantMetrics implements MultiCollector {
         loggedNanos.values().removeIf(logged -> nowNanos - logged > LOG_AGAIN_NANOS);
         int before = loggedNanos.size();
         for (TenantStatus tenant : report.tenants().values()) {
+            if (loggedNanos.size() < before + LINES_PER_CALL) {
+                logSharedUse(tenant, nowNanos);
+            }
             TenantQuota quota = report.quotas().of(tenant.tenant());
             for (TenantResource resource : TenantResource.values()) {
                 if (tenant.isLimited(resource, quota)
@@ -78,6 +84,24 @@ public final class TenantMetrics implements MultiCollector {
                             quota.of(resource));
                 }
             }
+        }
+    }
+
+    private void logSharedUse(TenantStatus tenant, long nowNanos) {
+        if (!tenant.aboveShareOf().isEmpty() && loggedNanos.putIfAbsent(tenant.tenant() + " share", nowNanos) == null) {
+            LOG.warn(
+                    "rejecting the messages of a tenant above its fair share; tenant={} queue={}; check the consumers",
+                    tenant.tenant(),
+                    tenant.aboveShareOf());
+        }
+        SharedUse shared = tenant.shared();
+        if (shared.deferredMessages() > 0
+                && loggedNanos.putIfAbsent(tenant.tenant() + " deferred " + shared.deferredFull(), nowNanos) == null) {
+            LOG.warn(
+                    "deferring the messages of a tenant; tenant={} messages={} full={}; see covey tenants",
+                    tenant.tenant(),
+                    shared.deferredMessages(),
+                    shared.deferredFull());
         }
     }
 }

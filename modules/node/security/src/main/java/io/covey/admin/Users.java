@@ -398,6 +398,14 @@ public final class Users {
         return write(List.of(deletion(name, isInFile)));
     }
 
+    /** Deletes users. One that a file has, or that authenticates otherwise, is hidden by a record. */
+    public void deleteAll(List<Entry> users) {
+        records.prefetch(users.stream().map(Entry::name).toList());
+        records.write(users.stream()
+                .map(user -> deletion(user.name(), user.isInFile() || !user.hasPassword()))
+                .toList());
+    }
+
     static Change deletion(String name, boolean isInFile) {
         return isInFile
                 ? Change.put(RecordKind.USER, name, new JsonObject().put(DELETED, true))

@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,10 +119,7 @@ public final class Tenancy {
     /** Applies changed backends and suspensions. */
     public void change(Configuration now) {
         Reloadable changed = new Reloadable(
-                Set.copyOf(now.get(TenantKeys.BACKENDS)),
-                now.names(TenantKeys.SECTION).stream()
-                        .filter(name -> now.get(TenantKeys.SUSPENDED.named(name)))
-                        .collect(Collectors.toUnmodifiableSet()));
+                Set.copyOf(now.get(TenantKeys.BACKENDS)), TenantKeys.tenantsWith(TenantKeys.SUSPENDED, now));
         if (!changed.equals(active)) {
             active = changed;
             revision.incrementAndGet();
@@ -238,11 +234,13 @@ public final class Tenancy {
     }
 
     private @Nullable String tenantOf(ClusterAccounts.@Nullable User stored) {
-        if (stored == null || attribute.isEmpty()) {
-            return null;
-        }
-        String own = stored.attributes().get(attribute);
-        return own == null && readsImports(attribute) ? stored.attributes().get(IMPORTED) : own;
+        return stored == null ? null : tenantIn(stored.attributes(), attribute);
+    }
+
+    /** Returns the tenant that a stored user's attributes name under a value of {@code tenancy.attribute}, or null. */
+    public static @Nullable String tenantIn(Map<String, String> attributes, String attribute) {
+        String own = attribute.isEmpty() ? null : attributes.get(attribute);
+        return own == null && readsImports(attribute) ? attributes.get(IMPORTED) : own;
     }
 
     /** Returns the stored user with the tenant's prefix, or else the one without, unless it is of another tenant. */

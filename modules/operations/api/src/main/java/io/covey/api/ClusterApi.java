@@ -163,7 +163,7 @@ public final class ClusterApi {
                     new NodeFormat(null, null, null),
                     state,
                     List.of(reason),
-                    new NodeCounts(null, null, null, null, null, null, null, null),
+                    new NodeCounts(null, null, null, null, null, null, null, null, null),
                     null,
                     new NodeMemory(null, null, null, null, null, null),
                     null,
@@ -207,7 +207,9 @@ public final class ClusterApi {
             @OmitIfNull @Nullable Long subscriptions,
             @Doc("the number of sessions in the partitions that the node owns") @OmitIfNull @Nullable Long partitions,
             @Doc("the number of under-replicated partitions that the node owns") @OmitIfNull @Nullable
-                    Long partitionsMoving) {}
+                    Long partitionsMoving,
+            @Doc("the clients accepted without tenancy.attribute since the node started, if any") @OmitIfNull @Nullable
+                    Long clientsWithoutTenant) {}
 
     /** The memory usage of a node. */
     public record NodeMemory(

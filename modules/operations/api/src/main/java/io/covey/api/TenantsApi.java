@@ -4,9 +4,11 @@ import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.binding.Default;
 import io.covey.api.binding.Doc;
 import io.covey.api.binding.Endpoint;
+import io.covey.api.binding.OmitIfNull;
 import io.covey.api.binding.OneOf;
 import io.covey.api.binding.Range;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that list, suspend and delete tenants. */
@@ -37,11 +39,17 @@ public final class TenantsApi {
             .error(409, OFF)
             .build(TenantPath.class, SettingsChanged.class);
 
-    public static final Endpoint<TenantPath, TenantDeleted> DELETE = Endpoint.delete("/api/v1/tenants/{name}")
+    public static final Endpoint<DeletionRequest, TenantDeleted> DELETE = Endpoint.delete("/api/v1/tenants/{name}")
             .id("deleteTenantsName")
             .summary("Delete the sessions, queues, delayed messages and retained messages of a suspended tenant")
             .error(409, "The tenant is not suspended, or tenants are not enabled")
-            .build(TenantPath.class, TenantDeleted.class);
+            .build(DeletionRequest.class, TenantDeleted.class);
+
+    public static final Endpoint<AdoptionRequest, SessionsAdopted> ADOPT = Endpoint.post("/api/v1/tenants/{name}/adopt")
+            .id("postTenantsNameAdopt")
+            .summary("Move offline sessions into a tenant")
+            .error(409, "The tenant is deleted, tenants are not enabled, or an upgrade is incomplete")
+            .build(AdoptionRequest.class, SessionsAdopted.class);
 
     private TenantsApi() {}
 
@@ -65,7 +73,10 @@ public final class TenantsApi {
             String name,
             boolean suspended,
             @Doc("what happens above queued-bytes") @OneOf({"reject", "evict"}) String overflow,
-            List<QuotaUsage> quotas) {}
+            List<QuotaUsage> quotas,
+            @Doc("the messages that wait for its quota or share") @Default("0") long deferredMessages,
+            @Doc("the nearly full queue of which it has more than its fair share") @OmitIfNull @Nullable
+                    String aboveShareOf) {}
 
     /** An element of {@link TenantView#quotas}. */
     public record QuotaUsage(
@@ -85,7 +96,29 @@ public final class TenantsApi {
 
     /** The response of {@link #DELETE}. */
     public record TenantDeleted(
-            @Doc("the number of sessions and messages that this request has deleted") int deleted,
-            @Doc("whether nothing is left; repeat the request until it is true") boolean complete,
+            @Doc("the number of sessions, messages, users and tokens that this request has deleted") int deleted,
+            @Doc("whether no data is left, and with purge no user; repeat the request until it is true")
+                    boolean complete,
+            @Doc("the backends, groups, bridges and sinks that must still consume its messages") List<String> queues,
+            @Doc("up to 1,000 of its remaining users; listed once its data is deleted") List<String> users,
+            @Doc("the remaining tokens for its topics; listed once its data is deleted") List<String> tokens,
+            @Doc("its groups that remain in the configuration") List<String> groups,
+            Missing missing) {}
+
+    /** The request of {@link #DELETE}. */
+    public record DeletionRequest(
+            String name, @Doc("also deletes its users, tokens and groups") @Default("false") boolean purge) {}
+
+    /** The request of {@link #ADOPT}. */
+    public record AdoptionRequest(
+            String name,
+            @Doc("the client ids without a tenant; * matches any characters") String clients,
+            @Doc("the next of the previous response") @Nullable String after) {}
+
+    /** The response of {@link #ADOPT}. */
+    public record SessionsAdopted(
+            int moved,
+            @Doc("why sessions were not moved, by client id") Map<String, String> failed,
+            @Doc("repeat the request with this as after, until it is null") @Nullable String next,
             Missing missing) {}
 }

@@ -209,7 +209,7 @@ final class CoveyServer {
         if (node.settings.auth().tenancy().isEnabled()) {
             TenantMetrics tenants = new TenantMetrics(
                     this::tenantReport, () -> (int) node.limits.value(TenantKeys.METRICS_TENANTS.name()));
-            node.metrics.addTenants(tenants);
+            node.metrics.addTenants(tenants, node.settings.auth().tenancy()::fallbacks);
             node.managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> tenants.logExhausted(System.nanoTime()));
         }
     }

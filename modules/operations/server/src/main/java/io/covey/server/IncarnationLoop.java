@@ -2,10 +2,13 @@ package io.covey.server;
 
 import io.covey.auth.WillAcl;
 import io.covey.broker.Node;
+import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.spi.Authenticator;
+import io.covey.broker.tenant.QueueSpace;
 import io.covey.cluster.ClusterSettings;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLifecycle;
+import io.covey.local.QueueSpill;
 import io.covey.management.cluster.Drain;
 import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
@@ -106,12 +109,20 @@ final class IncarnationLoop implements Drain {
         current.authorizeWills(new WillAcl(Objects.requireNonNull(node.authenticatorChain)));
         current.validateWith(node.validations::newValidator);
         node.running.use(current, loops.loops());
+        current.shareQueueSpace(this::queueSpace);
         node.limits.limitTenants(current);
         node.groups.attach(current);
         node.sinks.sinks().attach(current);
         node.health.markJoining();
         node.backend.attach(current);
         return current;
+    }
+
+    private QueueSpace queueSpace() {
+        QueueSpill spill = node.backend.spill();
+        long used = node.load.account().bytes(MemoryKind.QUEUES)
+                + (spill == null ? 0 : spill.statistics().bytes());
+        return new QueueSpace(used, node.sinks.queueBytesMax(), node.limits.evicts());
     }
 
     private MqttListeners serve(Node current, VertxEventLoops loops) throws InterruptedException {

@@ -110,6 +110,8 @@ class PrometheusTest {
                 "covey_bridge_dead_letters", // BridgeRejectionsTest
                 "covey_sink_orphaned_rows", // SinkOperationsTest
                 "covey_sink_orphaned_bytes",
+                "covey_tenant_messages_total", // TenantCountersTest
+                "covey_tenant_payload_bytes_total",
                 "covey_source_lag_offsets", // only once measured
                 "covey_validation_checks_total", // MessageValidationTest
                 "covey_validation_failures_total",

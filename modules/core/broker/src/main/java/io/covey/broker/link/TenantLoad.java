@@ -9,12 +9,28 @@ import io.covey.protocol.ByteWriter;
  * @param subscriptions those of transient sessions
  * @param publishingShards how many shards have had publishes of the tenant
  * @param limited a bit for each quota that has recently had an effect
+ * @param bufferedBytes its messages that wait for connections outside the buckets
+ * @param fillsNode whether it has more than its fair share of a node's space for queues
  */
 public record TenantLoad(
-        String tenant, long subscriptions, long messageRate, long byteRate, int publishingShards, int limited) {
+        String tenant,
+        long subscriptions,
+        long messageRate,
+        long byteRate,
+        int publishingShards,
+        int limited,
+        long bufferedBytes,
+        boolean fillsNode) {
+    /** The bit in {@link #limited} that announces the last two components, which need format version 13. */
+    private static final int EXTENDED = 1 << 20;
+
+    /** Returns this load with other values for the components that need format version 13. */
+    public TenantLoad with(long buffered, boolean fills) {
+        return new TenantLoad(tenant, subscriptions, messageRate, byteRate, publishingShards, limited, buffered, fills);
+    }
 
     public static TenantLoad none(String tenant) {
-        return new TenantLoad(tenant, 0, 0, 0, 0, 0);
+        return new TenantLoad(tenant, 0, 0, 0, 0, 0, 0, false);
     }
 
     public TenantLoad plus(TenantLoad other) {
@@ -24,7 +40,9 @@ public record TenantLoad(
                 messageRate + other.messageRate,
                 byteRate + other.byteRate,
                 publishingShards + other.publishingShards,
-                limited | other.limited);
+                limited | other.limited,
+                bufferedBytes + other.bufferedBytes,
+                fillsNode || other.fillsNode);
     }
 
     static void write(ByteWriter out, TenantLoad load) {
@@ -32,10 +50,22 @@ public record TenantLoad(
                 .varLong(load.subscriptions)
                 .varLong(load.messageRate)
                 .varLong(load.byteRate);
-        out.varInt(load.publishingShards).varInt(load.limited);
+        boolean extended = load.bufferedBytes != 0 || load.fillsNode;
+        out.varInt(load.publishingShards).varInt(load.limited | (extended ? EXTENDED : 0));
+        if (extended) {
+            out.varLong(load.bufferedBytes).bool(load.fillsNode);
+        }
     }
 
     static TenantLoad read(ByteReader in) {
-        return new TenantLoad(in.string(), in.varLong(), in.varLong(), in.varLong(), in.varInt(), in.varInt());
+        String tenant = in.string();
+        long subscriptions = in.varLong();
+        long messageRate = in.varLong();
+        long byteRate = in.varLong();
+        int shards = in.varInt();
+        int bits = in.varInt();
+        TenantLoad load =
+                new TenantLoad(tenant, subscriptions, messageRate, byteRate, shards, bits & ~EXTENDED, 0, false);
+        return (bits & EXTENDED) == 0 ? load : load.with(in.varLong(), in.bool());
     }
 }

@@ -4,6 +4,7 @@ import io.covey.bucket.model.MemoryShare;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
 
 /** What one connection holds of the {@link NodeAccount}, and when it last made progress. Confined to the shard's event loop. */
 public final class ClientMemory {
@@ -150,6 +151,9 @@ public final class ClientMemory {
 
     /** Records that a PUBLISH was sent. */
     public void sent(Delivery delivery) {
+        if (Namespace.isScoped(delivery.message().topic())) {
+            shard.countSent(client.clientId(), delivery.message());
+        }
         if (unacknowledgedBytes == 0) {
             progressMillis = shard.nowMillis();
         }
@@ -210,7 +214,7 @@ public final class ClientMemory {
 
     void disconnect() {
         if (open) {
-            shard.countDisconnect();
+
             client.closeForMemory();
         }
     }

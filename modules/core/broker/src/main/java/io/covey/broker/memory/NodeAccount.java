@@ -136,11 +136,6 @@ public final class NodeAccount {
         return Math.max(workingBytes(), bytesMax - bytes() + bytes(MemoryKind.BUFFERS));
     }
 
-    /** Returns how many clients this incarnation of the node has disconnected to free memory. */
-    public long disconnects() {
-        return shards.stream().mapToLong(ShardMemory::disconnects).sum();
-    }
-
     StoredMemory stored() {
         return stored;
     }

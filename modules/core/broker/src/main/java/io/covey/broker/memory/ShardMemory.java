@@ -2,6 +2,8 @@ package io.covey.broker.memory;
 
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ public final class ShardMemory {
     private final ShardClock clock;
     private final ShardStatus status;
     private final BufferedMessages messages;
+    private final ShardTenants tenants;
 
     /** The clients that hold memory or owe an acknowledgement. A sweep removes the others. */
     private final List<ClientMemory> watched = new ArrayList<>();
@@ -47,14 +50,16 @@ public final class ShardMemory {
     private volatile long sharedIncomingBytes;
     private volatile long subscriptionBytes;
     private volatile int connections;
-    private volatile long disconnects;
+
     private volatile Survey survey = new Survey(List.of(), 0, List.of());
 
     /** The result of a sweep. */
     record Survey(List<MemoryHolder> largest, int silent, List<String> silentIds) {}
 
     /** @param unreadBytesMax the operator's ceiling for buffered QoS 0 messages and large messages */
-    public ShardMemory(EventLoop loop, ShardClock clock, ShardStatus status, long unreadBytesMax) {
+    public ShardMemory(
+            EventLoop loop, ShardClock clock, ShardStatus status, ShardTenants tenants, long unreadBytesMax) {
+        this.tenants = tenants;
         this.loop = loop;
         this.clock = clock;
         this.status = status;
@@ -98,13 +103,18 @@ public final class ShardMemory {
         subscriptionBytes = subscriptionBytes + added;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
-    void countDisconnect() {
-        disconnects = disconnects + 1;
+    void countSent(String clientId, Message message) {
+        LocalTenant tenant = tenants.of(clientId);
+        if (tenant != null) {
+            tenant.traffic().count(false, message.payload().length);
+        }
     }
 
-    long disconnects() {
-        return disconnects;
+    private void chargeTenant(Message message, int sign) {
+        LocalTenant tenant = tenants.of(message.topic());
+        if (tenant != null) {
+            tenant.addBuffered((long) sign * message.sizeBytes());
+        }
     }
 
     void addIncoming(long added) {
@@ -123,10 +133,12 @@ public final class ShardMemory {
     }
 
     void hold(Message message) {
+        chargeTenant(message, 1);
         addBuffered(messages.add(message));
     }
 
     void release(Message message) {
+        chargeTenant(message, -1);
         addBuffered(-messages.remove(message));
     }
 

@@ -9,6 +9,7 @@ import io.covey.broker.tenant.ShardTenants;
 import io.covey.connection.subscribe.SubscriptionChange;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,5 +65,10 @@ public final class OperatorChanges {
     /** Moves at most {@code max} of one session's queued messages to another session. */
     public void moveQueue(String from, String to, int max, Consumer<QueueMove.Outcome> done) {
         new QueueMove(clients, limits, hints, from, to, max, done).begin();
+    }
+
+    /** Moves an offline session into a tenant, and reports why that failed, or the empty string. */
+    public void adopt(String clientId, Namespace tenant, Consumer<String> done) {
+        new SessionAdoption(this, clients, lanes, clientId, tenant, done).begin();
     }
 }

@@ -7,6 +7,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +117,7 @@ public final class QueueMove {
         }
         List<Command.EnqueueRetained.Item> items = entries.stream()
                 .map(entry -> new Command.EnqueueRetained.Item(
-                        entry.message(), entry.qos(), entry.delivery().retain(), NO_IDS))
+                        inTarget(entry.message()), entry.qos(), entry.delivery().retain(), NO_IDS))
                 .toList();
         ask(to, new Command.EnqueueRetained(to, target.epoch(), items), result -> {
             if (result instanceof Result.Dispatched handed) {
@@ -128,6 +130,11 @@ public final class QueueMove {
                 report("the session of '" + to + "' is not persistent, so it has no queue");
             }
         });
+    }
+
+    /** Gives a message the prefix of the tenant that adopts its session. */
+    private Message inTarget(Message message) {
+        return Namespace.isScoped(from) ? message : Namespace.containing(to).message(message);
     }
 
     private static boolean isTransient(SessionDescription session) {

@@ -7,6 +7,7 @@ import io.covey.broker.query.PagedQuery;
 import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.tenant.SharedBacklog;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -40,6 +41,24 @@ public final class TenantDeletion {
                 new CountingQuery<>(queries.unlessFull(reader), all -> all),
                 queries.allPartitions(),
                 SessionSearch.DELETE_MILLIS_MAX,
+                done);
+    }
+
+    /** Lists the backends, groups, bridges and sinks that still have messages of a tenant, once per partition. */
+    public void findHolders(String tenant, Consumer<QueryPage<String>> done) {
+        PagedQuery.Reader<String> reader =
+                (partition, after, found) -> lanes.ask(partition, new MaintenanceCommand.ReadTenants(0), result -> {
+                    List<String> holders = ((Result.TenantUsages) result)
+                            .shared().stream()
+                                    .filter(each -> each.tenants().messages(tenant) > 0)
+                                    .map(SharedBacklog::consumer)
+                                    .toList();
+                    found.accept(new PagedQuery.Slice<>(holders, holders.size(), false, ""));
+                });
+        queries.submit(
+                new CountingQuery<>(queries.unlessFull(reader), all -> all),
+                queries.allPartitions(),
+                BucketQueries.MILLIS_MAX,
                 done);
     }
 }

@@ -9,9 +9,6 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
-import io.covey.broker.tenant.LocalTenant;
-import io.covey.broker.tenant.ShardTenants;
-import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReport;
@@ -48,7 +45,7 @@ public final class Admission {
 
     private final NodeState state;
     private final ShardLimits limits;
-    private final ShardTenants tenants;
+    private final TenantAdmission tenants;
     private final BrokerEvents events;
     private final ActiveTracer tracing;
     private final MessageStamps stamps;
@@ -58,7 +55,7 @@ public final class Admission {
     public Admission(
             NodeState state,
             ShardLimits limits,
-            ShardTenants tenants,
+            TenantAdmission tenants,
             BrokerEvents events,
             ActiveTracer tracing,
             MessageStamps stamps) {
@@ -105,32 +102,31 @@ public final class Admission {
         if (tracer != null) {
             tracer.received(connection.name(), publication.message);
         }
-        LocalTenant tenant = tenants.of(message.topic());
-        if (tenant != null && Namespace.isScoped(publication.publisher)) {
-            publication.uncharged = tenant;
-        }
+        tenants.admit(source, connection, publication);
         if (!source.isApi() && state.isBridgeLoop(message)) {
             publication.returned = true;
             events.lost(DropReport.of(publication.publisher, DropReport.Cause.BRIDGE_LOOP, 0, message));
             drop(publication, DropReason.BRIDGE_LOOP);
         } else if (message.qos() != QoS.AT_MOST_ONCE && state.storageFull()) {
             publication.refused = QuotaReason.STORAGE;
-        } else if (tenant != null && mayBeQueued(publication) && tenant.isQueueFull(publication.isDelayed())) {
-            publication.refused = QuotaReason.TENANT;
-            tenant.enforce(TenantResource.QUEUED_BYTES);
-        } else if (!publication.isDelayed()) {
+        } else if (!publication.isDelayed() && publication.refused == null && publication.violation == null) {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
         return publication;
     }
 
-    /** Returns whether a message counts towards its tenant's queued bytes. Deleting a retained message always works. */
-    private boolean mayBeQueued(Publication publication) {
-        return publication.isDelayed()
-                || (!isDeletion(publication.message)
-                        && (publication.message.qos() != QoS.AT_MOST_ONCE
-                                || limits.sessionSettings().extensions().queuesQos0()));
+    /** Admits a message from a tenant's deferred queue. It was validated, stamped and counted before it went there. */
+    public Publication admitDeferred(
+            Publication.Owner owner,
+            Message message,
+            String publisher,
+            long token,
+            DeduplicationId origin,
+            long nowMillis) {
+        Publication publication = new Publication(owner, message, publisher, token, 0, origin);
+        tenants.admitDeferred(publication, nowMillis);
+        return publication;
     }
 
     /** Rejects a connection's publish without validating it. */
@@ -184,7 +180,10 @@ public final class Admission {
     private Publication admit(MessageSource source, Publication unstamped) {
         Publication publication = stamps.apply(source, unstamped);
         publication.violation = validate(source, publication);
-        if (publication.violation == null && source == MessageSource.KAFKA && exceedsTenantQuota(publication)) {
+        if (publication.violation == null) {
+            tenants.admit(source, publication);
+        }
+        if (publication.refused == QuotaReason.TENANT || publication.discarded) {
             return publication;
         }
         if (publication.violation == null) {
@@ -198,20 +197,12 @@ public final class Admission {
         } else if (source != MessageSource.REPUBLISH && source != MessageSource.KAFKA) { // these keep a dead letter
             // The broker derives topics from valid names, so they can only be too long.
             boolean tooLong = publication.violation.reason() == ReasonCode.TOPIC_NAME_INVALID;
-            drop(publication, tooLong ? DropReason.TOO_LARGE : DropReason.INVALID);
+            DropReason other = TenantAdmission.DELETED.equals(publication.violation)
+                    ? DropReason.TENANT_QUOTA
+                    : DropReason.INVALID;
+            drop(publication, tooLong ? DropReason.TOO_LARGE : other);
         }
         return publication;
-    }
-
-    /** Rejects a publication if its tenant has used up its queued bytes, as for a backend's publish. */
-    private boolean exceedsTenantQuota(Publication publication) {
-        LocalTenant tenant = tenants.of(publication.message.topic());
-        if (tenant == null || !mayBeQueued(publication) || !tenant.isQueueFull(false)) {
-            return false;
-        }
-        publication.refused = QuotaReason.TENANT;
-        tenant.enforce(TenantResource.QUEUED_BYTES);
-        return true;
     }
 
     private void drop(Publication publication, DropReason reason) {
@@ -249,6 +240,7 @@ public final class Admission {
     private @Nullable Violation validate(MessageSource source, Publication publication) {
         Violation violation =
                 publication.violation != null ? publication.violation : checkProtocol(source, publication.message);
+        violation = violation != null ? violation : TenantAdmission.checkResponseTopic(publication.message);
         MessageValidator content = violation == null ? validatorOf(publication.message) : null;
         return content != null && hasNewContent(source)
                 ? content.validate(publication.owner.sinkInput(publication), tracing.get())
@@ -267,9 +259,10 @@ public final class Admission {
     /** Validates the content of a Will Message at CONNECT. */
     @Nullable
     Violation validateWill(String clientId, ClientName client, Message will) {
+        Violation foreign = TenantAdmission.checkResponseTopic(will);
         MessageValidator content = validatorOf(will);
-        return content == null
-                ? null
+        return content == null || foreign != null
+                ? foreign
                 : content.validate(
                         new SinkInput(will, clientId, client.identity(), client.remoteAddress(), List.of()),
                         tracing.get());

@@ -125,8 +125,15 @@ public final class FanOut {
     private @Nullable BackPressureSource start(Publication publication, long nowMillis, boolean counted) {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
+        TenantAdmission diversion = publication.diversion;
+        if (diversion != null && diversion.diverts(publication)) {
+            return diversion.divert(publication);
+        }
         QuotaReason refusedBefore = publication.refused;
         BackPressureSource congested = sinks.start(publication);
+        if (diversion != null && publication.refused == QuotaReason.TENANT) {
+            return diversion.divert(publication);
+        }
         if (above0 && publication.refused != refusedBefore) {
             if (publication.outstanding == 0) {
                 publication.owner.finished(publication);

@@ -1,10 +1,12 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.spi.TenantTraffic;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,18 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The tenant whose rates must still allow this publish, or null. */
     @Nullable
     LocalTenant uncharged;
+    /** The billing counters of the topic's tenant, if the message comes from outside the broker. */
+    @Nullable
+    TenantTraffic traffic;
+    /** Set if the message may be deferred or is discarded, instead of being rejected. */
+    @Nullable
+    TenantAdmission diversion;
+    /** Whether the message goes to its tenant's deferred queue. */
+    boolean deferred;
+    /** Whether the message is dropped because its tenant is deleted. */
+    boolean discarded;
+    /** Whether this QoS 0 message must not be queued by sinks, because of its tenant's quota. */
+    boolean overQuota;
 
     /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
     boolean resent;
@@ -148,7 +162,24 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Whether the topic's bucket must store the message before anyone receives it. */
     public boolean awaitsRetaining() {
-        return message.retain() && !retained && !returned && violation == null && !isDelayed();
+        return message.retain()
+                && !retained
+                && !returned
+                && !deferred
+                && !discarded
+                && violation == null
+                && !isDelayed();
+    }
+
+    public boolean isOverQuota() {
+        return overQuota;
+    }
+
+    /** Counts this accepted message for its tenant. */
+    public void bill() {
+        if (traffic != null) {
+            traffic.count(true, message.payload().length);
+        }
     }
 
     boolean isDelayed() {
@@ -207,6 +238,14 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         if (outstanding != 0 || (tracking != null && tracking.postponesCompletion())) {
             return;
         }
+        // Other receivers may have the message, and would get it again, which only QoS 2 forbids.
+        if (diversion != null
+                && !deferred
+                && message.qos() != QoS.EXACTLY_ONCE
+                && (refused == QuotaReason.TENANT || refused == QuotaReason.QUEUE)) {
+            diversion.divert(this);
+            return;
+        }
         BroadcastThrottle.Window counting = window;
         window = null;
         try {
@@ -232,6 +271,13 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
             retaining = false;
             retained = true;
             refused = stored.refused();
+            if (diversion != null
+                    && (refused == QuotaReason.TENANT
+                            || refused == QuotaReason.RETAINED_BYTES
+                            || refused == QuotaReason.RETAINED_MESSAGES)) {
+                deferred = true;
+                refused = null;
+            }
             owner.retained(this);
         } else if (result instanceof Result.Qos2Received number) {
             numbering = false;

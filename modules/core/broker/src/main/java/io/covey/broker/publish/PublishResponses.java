@@ -13,6 +13,7 @@ import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
 
 /**
  * Completes one connection's publishes: chooses the reason code, and acknowledges if the node still holds its lease
@@ -143,9 +144,15 @@ final class PublishResponses {
             tracer.done(session.name(), publication.message, reason);
         }
         discard(publication, outcome(publication, reason));
+        if (!reason.isError()) {
+            publication.bill();
+        }
         if (publication.violation == null) {
             if (refused == QuotaReason.TENANT && session.isOpen()) {
-                connection.explainRejection(publication.token, "the tenant has reached its quota of stored bytes");
+                connection.explainRejection(
+                        publication.token,
+                        "the tenant " + Namespace.tenantOf(publication.message.topic())
+                                + " has reached its quota of stored bytes, or its share of a full queue");
             }
             connection.published(publication.token, reason);
         } else {

@@ -248,6 +248,7 @@ public final class ShardConnection
     @Override
     public void closeForMemory() {
         closedForMemory = true;
+        events.disconnectedForMemory();
         opening.explainRefusal("the node's memory is full, and this client held the most");
         shutDown(ReasonCode.QUOTA_EXCEEDED);
     }

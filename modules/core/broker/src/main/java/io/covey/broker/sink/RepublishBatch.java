@@ -16,6 +16,7 @@ import io.covey.control.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,13 +70,21 @@ public final class RepublishBatch implements Publication.Owner {
     }
 
     void start(MessageSource source, String publisher) {
+        start(item -> admission.admit(source, this, item.input().message(), publisher, publications.size(), item.id()));
+    }
+
+    void startDeferred(String publisher) {
+        start(item -> admission.admitDeferred(
+                this, item.input().message(), publisher, publications.size(), item.id(), clock.nowMillis()));
+    }
+
+    private void start(Function<SinkPort.Numbered, Publication> admit) {
         if (state.storageFull()) {
             callback.rejected(0, QuotaReason.STORAGE);
             return;
         }
         for (SinkPort.Numbered item : items) {
-            Publication publication =
-                    admission.admit(source, this, item.input().message(), publisher, publications.size(), item.id());
+            Publication publication = admit.apply(item);
             violation = publication.violation();
             if (violation != null) {
                 break;
@@ -156,6 +165,7 @@ public final class RepublishBatch implements Publication.Owner {
                 callback.rejected((int) each.token, Objects.requireNonNull(each.rejection()));
                 return;
             }
+            each.bill();
             if (!each.hasReceivers()) {
                 callback.unmatched((int) each.token);
             }

@@ -59,7 +59,10 @@ public final class SinkAppends implements FanOut.Sinks {
         QuotaReason full = rules.evaluate(publication.owner.sinkInput(publication), rows, tracing.get());
         BackPressureSource congested = null;
         if (!rows.isEmpty()) {
-            boolean waits = full != null && publication.owner.waitsForFullSink(publication);
+            full = full == null && publication.isOverQuota() ? QuotaReason.TENANT : full;
+            // One tenant's receipt must not hold up a page with those of the others.
+            boolean waits =
+                    full != null && full != QuotaReason.TENANT && publication.owner.waitsForFullSink(publication);
             boolean exhausted = full != null && state.storageFull();
             full = state.storageFull() ? QuotaReason.STORAGE : full;
             if (full != null && (waits || publication.owner.isRejectable())) {
@@ -123,6 +126,15 @@ public final class SinkAppends implements FanOut.Sinks {
         SinkTracer.Outcome outcome = rejection == null ? SinkTracer.Outcome.QUEUED : SinkTracer.Outcome.REJECTED;
         String reason = rejection == null ? "" : rejection.name().toLowerCase(Locale.ROOT);
         sinks.forEach(sink -> tracer.sinkStep(publisher, publication.message, sink, outcome, reason));
+    }
+
+    /** See {@code TenantAdmission.Queues#append}. */
+    public @Nullable BackPressureSource append(
+            Command.AppendToSinks.Row row,
+            @Nullable DeduplicationId origin,
+            Consumer<@Nullable QuotaReason> confirmed) {
+        append(partitionOf(row), List.of(row), origin, confirmed);
+        return lanes.lane(partitionOf(row)).congestion();
     }
 
     /** Appends rows to the queues of one partition. The callback receives the quota that rejected them, or null. */

@@ -171,4 +171,9 @@ public final class SinkPort {
     public void publishRecords(String publisher, List<Numbered> messages, RepublishCallback callback) {
         republishing.create(messages, callback).start(MessageSource.KAFKA, publisher);
     }
+
+    /** Publishes messages of one publisher from a tenant's deferred queue, in order. */
+    void publishDeferred(String publisher, List<Numbered> messages, RepublishCallback callback) {
+        republishing.create(messages, callback).startDeferred(publisher);
+    }
 }

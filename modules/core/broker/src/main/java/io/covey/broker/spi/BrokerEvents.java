@@ -107,4 +107,12 @@ public interface BrokerEvents {
 
     /** Reports the number of stuck sessions on this shard. */
     void stuckSessions(int now);
+
+    /** Reports a consumer that is disconnected to free memory. */
+    default void disconnectedForMemory() {}
+
+    /** Returns the counters of a tenant, which outlive the shard. */
+    default TenantTraffic trafficOf(String tenant) {
+        return (received, payloadBytes) -> {};
+    }
 }

@@ -2,7 +2,9 @@ package io.covey.broker.tenant;
 
 import io.covey.broker.link.TenantLoad;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.spi.TenantTraffic;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,11 @@ public final class LocalTenant {
 
     private static final TenantResource[] RESOURCES = TenantResource.values();
 
+    /** How many reports it may take until the measured usage shows a deferred message. */
+    private static final int DEFERRED_REPORTS = 5;
+
+    private final Namespace namespace;
+    private final TenantTraffic traffic;
     private final TenantThrottle throttle;
     private final long[] enforced;
     private final byte[] limitedReports = new byte[RESOURCES.length];
@@ -27,6 +34,10 @@ public final class LocalTenant {
     private long transientSubscriptions;
     private long messages;
     private long bytes;
+    private long bufferedBytes;
+    private boolean deleted;
+    private int pendingDeferrals;
+    private int deferredReports;
 
     // The changes since the cluster's usage was measured.
     private long addedConnections;
@@ -34,15 +45,39 @@ public final class LocalTenant {
     private long addedSubscriptions;
 
     /** @param enforced the shard's count of rejections and pauses, by resource */
-    LocalTenant(String name, TenantThrottle throttle, long[] enforced) {
+    LocalTenant(String name, TenantThrottle throttle, long[] enforced, TenantTraffic traffic) {
+        this.namespace = Namespace.of(name);
+        this.traffic = traffic;
         this.throttle = throttle;
         this.enforced = enforced;
         this.cluster = TenantStatus.idle(name);
         this.reported = cluster.load();
     }
 
-    void update(TenantQuota active, @Nullable TenantStatus measured) {
-        quota = active;
+    boolean owns(String name) {
+        return namespace.owns(name);
+    }
+
+    public String name() {
+        return namespace.tenant();
+    }
+
+    public TenantTraffic traffic() {
+        return traffic;
+    }
+
+    public boolean isDeleted() {
+        return deleted;
+    }
+
+    /** Adjusts the size of its messages that wait for this shard's connections. */
+    public void addBuffered(long added) {
+        bufferedBytes += added;
+    }
+
+    void update(TenantQuotas active, @Nullable TenantStatus measured) {
+        quota = active.of(name());
+        deleted = active.deleted().contains(name());
         cluster = measured == null ? TenantStatus.idle(cluster.tenant()) : measured;
         addedConnections = 0;
         addedSessions = 0;
@@ -74,7 +109,10 @@ public final class LocalTenant {
                 Math.round(messages * 1_000.0 / millis),
                 Math.round(bytes * 1_000.0 / millis),
                 messages > 0 ? 1 : 0,
-                limited);
+                limited,
+                bufferedBytes,
+                false);
+        deferredReports = Math.max(0, deferredReports - 1);
         messages = 0;
         bytes = 0;
         return reported;
@@ -83,7 +121,7 @@ public final class LocalTenant {
     /** Returns whether this object holds nothing that a new one would lack. Call it after {@link #report}. */
     boolean isIdle() {
         return reported.equals(TenantLoad.none(cluster.tenant()))
-                && (addedConnections | addedSessions | addedSubscriptions) == 0
+                && (addedConnections | addedSessions | addedSubscriptions | pendingDeferrals | deferredReports) == 0
                 && throttle.isIdle();
     }
 
@@ -158,11 +196,55 @@ public final class LocalTenant {
         transientSubscriptions -= persistent ? 0 : count;
     }
 
-    /** Returns whether a message that may be queued must be rejected. */
-    public boolean isQueueFull(boolean delayed) {
-        long used = cluster.used(TenantResource.QUEUED_BYTES);
+    /** Returns whether a message that may be queued must be rejected, and counts that. */
+    public boolean rejectsQueued(boolean delayed) {
+        return rejects(0, delayed, !cluster.aboveShareOf().isEmpty());
+    }
+
+    /** Like {@link #rejectsQueued}, without the deferred and delayed messages, which would otherwise wait for themselves. */
+    public boolean rejectsAccepted() {
+        SharedUse shared = cluster.shared();
+        boolean fillsNode =
+                cluster.load().fillsNode() && cluster.used(TenantResource.QUEUED_BYTES) > 2 * shared.deferredBytes();
+        return rejects(
+                shared.deferredBytes() + cluster.stored().delayedBytes(),
+                false,
+                fillsNode || !shared.filledQueue().isEmpty());
+    }
+
+    private boolean rejects(long exemptBytes, boolean delayed, boolean aboveShare) {
+        if (isQuotaReached(exemptBytes, delayed)) {
+            count(TenantResource.QUEUED_BYTES);
+            return true;
+        }
+        enforced[TenantResource.QUEUED_BYTES.ordinal()] += aboveShare ? 1 : 0;
+        return aboveShare;
+    }
+
+    private boolean isQuotaReached(long exemptBytes, boolean delayed) {
+        long used = cluster.used(TenantResource.QUEUED_BYTES) - exemptBytes;
         return quota.isReached(
                 TenantResource.QUEUED_BYTES, quota.evicts() && !delayed ? used / EVICTING_FACTOR_MAX : used);
+    }
+
+    /** Returns whether sinks must not queue the tenant's QoS 0 messages, which are otherwise delivered. */
+    public boolean isQueueFull() {
+        return isQuotaReached(0, false) || cluster.load().fillsNode();
+    }
+
+    /** Returns whether a message must follow earlier ones through the deferred queue [message ordering]. */
+    public boolean isDeferring() {
+        return pendingDeferrals > 0 || deferredReports > 0 || cluster.shared().deferring();
+    }
+
+    public boolean isDeferredFull() {
+        return cluster.shared().deferredFull();
+    }
+
+    /** Counts an append to the deferred queue that starts (1) or is confirmed (-1). */
+    public void countDeferral(int sign) {
+        pendingDeferrals += sign;
+        deferredReports = DEFERRED_REPORTS;
     }
 
     /** Returns whether retained messages may only be deleted or replaced. */

@@ -1,6 +1,7 @@
 package io.covey.broker.tenant;
 
 import io.covey.broker.link.TenantLoad;
+import io.covey.broker.spi.BrokerEvents;
 import io.covey.control.EventLoop;
 import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
@@ -15,27 +16,30 @@ import org.jspecify.annotations.Nullable;
 /** The tenants that are active on one shard. Confined to the shard's event loop, except where a method says otherwise. */
 public final class ShardTenants {
     private final EventLoop loop;
+    private final BrokerEvents events;
     private final Map<String, LocalTenant> active = new HashMap<>();
     private final long[] enforced = new long[TenantResource.values().length];
     private TenantQuotas quotas = TenantQuotas.UNLIMITED;
     private Map<String, TenantStatus> cluster = Map.of();
     private long reportedMillis;
+    private boolean enabled;
 
     // Publishes arrive in batches of one client, so the latest result saves most lookups.
-    private String latestName = "";
+
     private @Nullable LocalTenant latest;
 
     /** @param enforced the rejections and pauses since the shard's start, by resource */
     record Report(List<TenantLoad> loads, List<Long> enforced) {}
 
-    public ShardTenants(EventLoop loop) {
+    public ShardTenants(EventLoop loop, BrokerEvents events) {
+        this.events = events;
         this.loop = loop;
         this.reportedMillis = loop.monotonicMillis();
     }
 
     /** Returns the tenant of a client id or topic, or null if it has none. Do not keep the result for long. */
     public @Nullable LocalTenant of(String name) {
-        if (latest != null && name.equals(latestName)) {
+        if (latest != null && latest.owns(name)) {
             return latest;
         }
         String tenant = Namespace.isScoped(name) ? Namespace.tenantOf(name) : "";
@@ -44,13 +48,18 @@ public final class ShardTenants {
         }
         LocalTenant known = active.get(tenant);
         latest = known != null ? known : activate(tenant);
-        latestName = name;
+
         return latest;
     }
 
+    /** Returns whether tenants are measured. */
+    public boolean isEnabled() {
+        return enabled;
+    }
+
     private LocalTenant activate(String name) {
-        LocalTenant tenant = new LocalTenant(name, new TenantThrottle(loop), enforced);
-        tenant.update(quotas.of(name), cluster.get(name));
+        LocalTenant tenant = new LocalTenant(name, new TenantThrottle(loop), enforced, events.trafficOf(name));
+        tenant.update(quotas, cluster.get(name));
         active.put(name, tenant);
         return tenant;
     }
@@ -59,8 +68,9 @@ public final class ShardTenants {
     void update(TenantQuotas limits, Map<String, TenantStatus> measured) {
         loop.submit(() -> {
             quotas = limits;
+            enabled = true;
             cluster = measured;
-            active.forEach((name, tenant) -> tenant.update(limits.of(name), measured.get(name)));
+            active.forEach((name, tenant) -> tenant.update(limits, measured.get(name)));
         });
     }
 

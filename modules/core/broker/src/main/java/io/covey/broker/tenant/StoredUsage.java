@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.tenant.FairShare;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,6 +80,14 @@ final class StoredUsage {
 
     Map<String, TenantUsage> totals() {
         return totals;
+    }
+
+    /** Returns the queues without a tenant that have messages of tenants. The parts of a group are one. */
+    List<SharedBacklog> shared() {
+        Map<String, SharedBacklog> all = new TreeMap<>();
+        partitions.forEach(
+                each -> each.shared().forEach(part -> all.merge(part.consumer(), part, SharedBacklog::plus)));
+        return List.copyOf(all.values());
     }
 
     /** Evicts from these tenants' largest queues, unless an earlier eviction is still in flight. */

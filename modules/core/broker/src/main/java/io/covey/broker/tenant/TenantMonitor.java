@@ -5,6 +5,7 @@ import io.covey.broker.link.ShardMessage;
 import io.covey.broker.link.TenantLoad;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeState;
@@ -15,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,9 @@ public final class TenantMonitor {
     /** A node that has not measured yet enforces nothing, so it starts as soon as it can. */
     private static final int FIRST_MICROS = 20_000;
 
+    /** How long a deferred queue stays in use after a change of the members, so that it sees a failed node's retries. */
+    private static final int FAILOVER_MILLIS = 30_000;
+
     private final EventLoop loop;
     private final ShardStatus status;
     private final NodeState state;
@@ -40,13 +46,25 @@ public final class TenantMonitor {
     private final Map<Long, List<TenantLoad>> nodes = new HashMap<>();
     private final Map<ShardTenants, ShardTenants.Report> reports = new HashMap<>();
     private List<ShardTenants> shards = List.of();
-    private TenantQuotas quotas = TenantQuotas.UNLIMITED;
+    private final Consumer<TenantReport> measured;
+    private volatile Supplier<QueueSpace> space = () -> QueueSpace.UNLIMITED;
+    private Set<String> fillingNode = Set.of();
+    private List<Long> members = List.of();
+    private long failoverEndsMillis;
+    private volatile TenantQuotas quotas = TenantQuotas.UNLIMITED;
     private Set<String> evicting = Set.of();
     private int awaitedShards;
     private boolean published = true;
     private volatile @Nullable TenantReport report;
 
-    public TenantMonitor(EventLoop loop, ShardStatus status, NodeState state, NodeLink link, Lanes lanes) {
+    public TenantMonitor(
+            EventLoop loop,
+            ShardStatus status,
+            NodeState state,
+            NodeLink link,
+            Lanes lanes,
+            Consumer<TenantReport> measured) {
+        this.measured = measured;
         this.loop = loop;
         this.status = status;
         this.state = state;
@@ -71,6 +89,16 @@ public final class TenantMonitor {
     /** Returns the latest measurement, or null if there is none yet. Thread-safe. */
     public @Nullable TenantReport report() {
         return report;
+    }
+
+    /** Returns the active quotas. Thread-safe. */
+    public TenantQuotas quotas() {
+        return quotas;
+    }
+
+    /** Sets the source of this node's space for queues, which must not block. Thread-safe. */
+    public void measureSpace(Supplier<QueueSpace> ofNode) {
+        space = ofNode;
     }
 
     public void received(ShardMessage.TenantLoads loads) {
@@ -106,6 +134,10 @@ public final class TenantMonitor {
         for (ShardTenants each : shards) {
             reports.getOrDefault(each, own).loads().forEach(load -> sums.merge(load.tenant(), load, TenantLoad::plus));
         }
+        fillingNode.forEach(name -> sums.merge(name, TenantLoad.none(name).with(0, true), TenantLoad::plus));
+        if (!status.hasFormat(FormatVersion.FAIR_TENANTS)) {
+            sums.replaceAll((name, load) -> load.with(0, false));
+        }
         ShardMessage.TenantLoads loads = new ShardMessage.TenantLoads(state.node(), List.copyOf(sums.values()));
         received(loads);
         for (long node : state.members().nodes()) {
@@ -131,26 +163,57 @@ public final class TenantMonitor {
         published = true;
         nodes.keySet().retainAll(state.members().nodes());
         Map<String, TenantStatus> all = new HashMap<>();
-        stored.totals().forEach((name, usage) -> all.put(name, new TenantStatus(usage, TenantLoad.none(name))));
+        stored.totals()
+                .forEach(
+                        (name, usage) -> all.put(name, new TenantStatus(usage, TenantLoad.none(name), SharedUse.NONE)));
         nodes.values().forEach(loads -> loads.forEach(load -> add(load, all)));
+        List<SharedBacklog> shared = stored.shared();
+        QueueSpace ofNode = space.get();
+        SharedUse.of(shared, ofNode.deferredBytesMax()).forEach((name, use) -> add(name, use, all));
+        keepDeferringDuringFailover(all);
+        fillingNode = status.hasFormat(FormatVersion.FAIR_TENANTS) ? ofNode.aboveFairShare(all) : Set.of();
+        fillingNode.forEach(name -> add(TenantLoad.none(name).with(0, true), all));
         evicting = all.values().stream()
                 .filter(this::mustEvict)
                 .map(TenantStatus::tenant)
                 .collect(Collectors.toSet());
         Map<String, TenantStatus> tenants = Collections.unmodifiableMap(all);
-        report = new TenantReport(tenants, quotas, stored.pending(), enforced());
+        TenantReport now = new TenantReport(tenants, quotas, stored.pending(), enforced(), shared);
+        report = now;
         shards.forEach(shard -> shard.update(quotas, tenants));
+        loop.submit(() -> measured.accept(now)); // after this shard has the new usage
+    }
+
+    private void keepDeferringDuringFailover(Map<String, TenantStatus> all) {
+        if (!members.equals(state.members().nodes())) {
+            members = state.members().nodes();
+            failoverEndsMillis = loop.monotonicMillis() + FAILOVER_MILLIS;
+        }
+        TenantReport last = report;
+        if (last != null && loop.monotonicMillis() < failoverEndsMillis) {
+            last.tenants().values().stream()
+                    .filter(each ->
+                            each.shared().deferring() && !quotas.deleted().contains(each.tenant()))
+                    .forEach(each -> add(each.tenant(), SharedUse.DEFERRING, all));
+        }
+    }
+
+    private static void add(String tenant, SharedUse use, Map<String, TenantStatus> all) {
+        TenantStatus before = all.computeIfAbsent(tenant, TenantStatus::idle);
+        all.put(
+                tenant,
+                new TenantStatus(before.stored(), before.load(), before.shared().plus(use)));
     }
 
     private static void add(TenantLoad load, Map<String, TenantStatus> all) {
         TenantStatus known = all.get(load.tenant());
         TenantStatus before = known == null ? TenantStatus.idle(load.tenant()) : known;
-        all.put(load.tenant(), new TenantStatus(before.stored(), before.load().plus(load)));
+        all.put(load.tenant(), new TenantStatus(before.stored(), before.load().plus(load), before.shared()));
     }
 
     private boolean mustEvict(TenantStatus tenant) {
         TenantQuota quota = quotas.of(tenant.tenant());
-        return quota.evicts() && quota.isReached(TenantResource.QUEUED_BYTES, tenant.used(TenantResource.QUEUED_BYTES));
+        return quota.evicts() && quota.isReached(TenantResource.QUEUED_BYTES, tenant.ownQueuedBytes());
     }
 
     private Map<TenantResource, Long> enforced() {

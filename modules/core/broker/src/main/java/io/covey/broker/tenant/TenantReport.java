@@ -1,5 +1,6 @@
 package io.covey.broker.tenant;
 
+import io.covey.bucket.tenant.SharedBacklog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,14 @@ import java.util.stream.Stream;
  * @param tenants those that have data or clients
  * @param missingPartitions the partitions whose values are older
  * @param enforced how often each quota has rejected or delayed something on this node, since it joined
+ * @param shared the queues without a tenant that have messages of tenants
  */
 public record TenantReport(
         Map<String, TenantStatus> tenants,
         TenantQuotas quotas,
         List<Integer> missingPartitions,
-        Map<TenantResource, Long> enforced) {
+        Map<TenantResource, Long> enforced,
+        List<SharedBacklog> shared) {
 
     private record Ranked(TenantStatus tenant, double pressure) {}
 

@@ -2,77 +2,60 @@ package io.covey.broker.tenant;
 
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.control.EventLoop;
+import io.covey.protocol.pacing.RateLimiter;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits one tenant's publishes on one shard to its share of the rates, with two token buckets. Paused clients are
+ * Limits one tenant's publishes on one shard to its share of the rates. A publish may overdraw them, so that a large one cannot wait forever.
+ * Paused clients are
  * resumed in turn. Confined to the shard's event loop.
  */
 final class TenantThrottle implements BackPressureSource {
     private static final int TICK_MICROS = 10_000;
 
+    /** A message counts as this many bytes of its limiter, because a shard's share may be below one per second. */
+    private static final int MESSAGE_UNITS = 16;
+
     private final EventLoop loop;
-    private final Tokens messages = new Tokens();
-    private final Tokens bytes = new Tokens();
     private final ArrayDeque<Paused> paused = new ArrayDeque<>(0);
-    private long refilledMillis;
+    private RateLimiter messages = new RateLimiter(0, 0);
+    private RateLimiter bytes = new RateLimiter(0, 0);
     private boolean scheduled;
-
-    /** Holds at most one second's allowance. A publish may overdraw it, so that a large one cannot wait forever. */
-    private static final class Tokens {
-        /** 0 is unlimited. */
-        private double perSecond;
-
-        private double available;
-
-        void setRate(double rate) {
-            available = perSecond == 0 ? rate : Math.min(available, rate);
-            perSecond = rate;
-        }
-
-        void refill(long millis) {
-            available = Math.min(perSecond, available + perSecond * millis / 1_000);
-        }
-
-        boolean isEmpty() {
-            return perSecond > 0 && available <= 0;
-        }
-    }
 
     TenantThrottle(EventLoop loop) {
         this.loop = loop;
-        this.refilledMillis = loop.monotonicMillis();
     }
 
+    private long nowNanos() {
+        return loop.monotonicMillis() * 1_000_000;
+    }
+
+    /** Sets the rates, of which 0 is unlimited. */
     void setRates(double messagesPerSecond, double bytesPerSecond) {
-        refill();
-        messages.setRate(messagesPerSecond);
-        bytes.setRate(bytesPerSecond);
+        messages = messages.withByteRate((int) Math.ceil(messagesPerSecond * MESSAGE_UNITS), nowNanos());
+        bytes = bytes.withByteRate((int) Math.ceil(bytesPerSecond), nowNanos());
     }
 
     /** Returns the rate that is used up, or null if a publish may start. */
     @Nullable
     TenantResource exhausted() {
-        refill();
-        if (messages.isEmpty()) {
+        if (isExhausted(messages)) {
             return TenantResource.MESSAGE_RATE;
         }
-        return bytes.isEmpty() ? TenantResource.BYTE_RATE : null;
+        return isExhausted(bytes) ? TenantResource.BYTE_RATE : null;
     }
 
-    private void refill() {
-        long elapsed = loop.monotonicMillis() - refilledMillis;
-        if (elapsed > 0) {
-            refilledMillis += elapsed;
-            messages.refill(elapsed);
-            bytes.refill(elapsed);
-        }
+    private boolean isExhausted(RateLimiter rate) {
+        return !rate.isUnlimited() && rate.debtNanos(nowNanos()) >= RateLimiter.BURST_NANOS;
     }
 
     void charge(long size) {
-        messages.available--;
-        bytes.available -= size;
+        if (!messages.isUnlimited() || !bytes.isUnlimited()) {
+            long now = nowNanos();
+            messages.charge(MESSAGE_UNITS, now);
+            bytes.charge(size, now);
+        }
     }
 
     /** Returns whether nobody waits, and a new throttle would not allow more than this one. */

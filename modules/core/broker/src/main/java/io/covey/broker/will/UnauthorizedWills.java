@@ -75,4 +75,10 @@ final class UnauthorizedWills {
     void close() {
         queues.clear();
     }
+
+    /** Returns the topic of a client's first waiting will, or the empty string. */
+    String waitingTopic(String clientId) {
+        ClientQueue queue = queues.get(clientId);
+        return queue == null || queue.wills.isEmpty() ? "" : queue.wills.element().topic;
+    }
 }

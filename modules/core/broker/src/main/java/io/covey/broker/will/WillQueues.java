@@ -223,4 +223,9 @@ public final class WillQueues implements PendingWills {
         queues.clear();
         unauthorized.close();
     }
+
+    /** Returns the topic of a client's will that waits for its stored user, or the empty string. */
+    public String awaitingUser(String clientId) {
+        return unauthorized().waitingTopic(clientId);
+    }
 }

@@ -120,9 +120,9 @@ class NodeAccountTest {
         assertThat(busy.closed).isFalse();
         assertThat(account.bytes()).isLessThanOrEqualTo(account.bytesMax());
         assertThat(account.largestClients(MemoryKind.BUFFERS).get(0).name()).isEqualTo("busy");
-        assertThat(account.disconnects()).isPositive();
+        assertThat(node.events.memoryDisconnects).isPositive();
         busy.disconnect(); // its losses are not due to memory
-        assertThat(node.events.dropped).containsEntry(DropReason.SESSION_CLOSED, 3 * (int) account.disconnects());
+        assertThat(node.events.dropped).containsEntry(DropReason.SESSION_CLOSED, 3 * node.events.memoryDisconnects);
     }
 
     @Test
@@ -141,7 +141,7 @@ class NodeAccountTest {
         heldByDeliveries = true;
         cluster.time.pass(2_000);
         assertThat(silent.closed).isTrue();
-        assertThat(account.disconnects()).isOne();
+        assertThat(node.events.memoryDisconnects).isOne();
         assertThat(node.events.dropped).isEmpty();
         assertThat(account.silentConsumers()).isZero();
         assertThat(node.client().connect("silent", false, 600).payloads()).hasSize(1);

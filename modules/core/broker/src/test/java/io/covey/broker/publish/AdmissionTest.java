@@ -213,6 +213,10 @@ class AdmissionTest {
         cluster.time.pass(8_000);
         assertThat(routed).isEmpty();
 
+        List<String> waiting = new ArrayList<>();
+        node.node.findWaitingWill("device", waiting::add);
+        cluster.time.pass(1);
+        assertThat(waiting).containsExactly("t");
         isLoaded[0] = true;
         cluster.time.pass(1_000);
         assertThat(routed).hasSize(2);

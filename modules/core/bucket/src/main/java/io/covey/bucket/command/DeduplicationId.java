@@ -36,9 +36,9 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return new DeduplicationId("c:" + clientId, incarnation, number, floor);
     }
 
-    /** Returns whether this is the result of {@link #ofClient}. */
-    public boolean isOfClient() {
-        return source.startsWith("c:");
+    /** Returns whether the publish is an outbox entry, such as a will or an event. */
+    public boolean isOfOutbox() {
+        return source.startsWith("o:") || source.startsWith(EVENT_PREFIX);
     }
 
     /** Returns the origin of an outbox entry of a partition. */

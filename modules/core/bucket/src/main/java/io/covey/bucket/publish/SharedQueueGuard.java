@@ -14,12 +14,13 @@ import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects a client's message if its tenant has more than its fair share of a nearly full queue that tenants share. Shards
+ * Rejects a message if its tenant has more than its fair share of a nearly full queue that tenants share. Shards
  * apply the same rule to all publishers a second later, but a flood fills a short queue sooner [tenant isolation].
  */
 final class SharedQueueGuard {
@@ -44,7 +45,7 @@ final class SharedQueueGuard {
             String filter = shared.get(i).filter();
             above = isAboveShare(append.message(), filter, groups.backlog(new QueueName(filter, true)));
         }
-        return above && isFromClient(append);
+        return above && isRejectable(append);
     }
 
     private boolean isAboveShare(Message message, String consumer, @Nullable SpillableQueue queue) {
@@ -56,9 +57,11 @@ final class SharedQueueGuard {
         return queue.asShared(consumer, sizes, limits).aboveFairShare().contains(Namespace.tenantOf(message.topic()));
     }
 
-    /** The broker's own publishers would lose a rejected message, or retry it ahead of those of other tenants. */
-    private static boolean isFromClient(Command.Append append) {
+    /** An outbox would lose the message. A bridge or a republish sink would defer it, which may duplicate it. */
+    private static boolean isRejectable(Command.Append append) {
         DeduplicationId origin = append.origin();
-        return (origin == null || origin.isOfClient()) && SessionKind.of(append.publisher()) != SessionKind.BRIDGE;
+        boolean wouldBeDeferred = SessionKind.of(append.publisher()) != SessionKind.CLIENT;
+        return (origin == null || !origin.isOfOutbox())
+                && !(wouldBeDeferred && append.message().qos() == QoS.EXACTLY_ONCE);
     }
 }

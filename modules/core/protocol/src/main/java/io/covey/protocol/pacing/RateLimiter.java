@@ -60,4 +60,14 @@ public final class RateLimiter {
         }
         return fits;
     }
+
+    /** Returns a limiter with another byte rate, which owes as many bytes as this one. */
+    public RateLimiter withByteRate(int perSecond, long nowNanos) {
+        RateLimiter changed = new RateLimiter(eventsPerSecond, perSecond);
+        changed.charged = true;
+        changed.eventsPaidNanos = nowNanos + debt(eventsPaidNanos, nowNanos);
+        double scale = changed.bytesPerSecond == 0 ? 0 : (double) bytesPerSecond / changed.bytesPerSecond;
+        changed.bytesPaidNanos = nowNanos + (long) (scale * debt(bytesPaidNanos, nowNanos));
+        return changed;
+    }
 }

@@ -91,6 +91,7 @@ public final class StatusCommands {
                         .forEach(line -> System.out.println(printable(line))));
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
                 nodes.forEach(StatusCommand::printMemoryWarning);
+                nodes.forEach(TenantsCommand::printFallbackWarning);
                 nodes.forEach(node -> printHiddenKeys(node.name(), node.hiddenKeys()));
                 printDifferences(cluster.differences());
             }

@@ -1,5 +1,8 @@
 package io.covey.cli.operator;
 
+import static io.covey.cli.terminal.Terminal.printable;
+
+import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.api.TenantsApi;
 import io.covey.api.TenantsApi.QuotaUsage;
@@ -46,15 +49,30 @@ public final class TenantsCommand extends AdminCommand {
     @Option(names = "--delete", description = "delete all sessions and messages of a suspended tenant")
     boolean delete;
 
+    @Option(names = "--purge", description = "with --delete: also delete its users, tokens and groups")
+    boolean purge;
+
+    @Option(
+            names = "--adopt",
+            paramLabel = "PATTERN",
+            description = "move the offline sessions with these client ids into the tenant")
+    @Nullable
+    String adopt;
+
     @Option(names = "--limit", description = "maximum number of rows (default: ${DEFAULT-VALUE})")
     int limit = 100;
 
     @Override
     public Integer call() throws InterruptedException {
-        long actions = Stream.of(suspend, resume, delete).filter(given -> given).count();
+        long actions = Stream.of(suspend, resume, delete, adopt != null)
+                .filter(given -> given)
+                .count();
         if (actions > 1 || (actions == 1 && name == null)) {
             throw new ConfigurationException(
-                    "expected the name of a tenant and one of --suspend, --resume and --delete");
+                    "expected the name of a tenant and one of --adopt, --suspend, --resume and --delete");
+        }
+        if (purge && !delete) {
+            throw new ConfigurationException("--purge needs --delete");
         }
         if (name == null) {
             return list(client().send(TenantsApi.LIST, new TenantQuery(null, limit)));
@@ -69,7 +87,10 @@ public final class TenantsCommand extends AdminCommand {
             return report(response, response.value().status(), (suspend ? "suspended " : "resumed ") + name);
         }
         if (delete) {
-            return delete(path);
+            return delete(new TenantsApi.DeletionRequest(name, purge));
+        }
+        if (adopt != null) {
+            return adopt(name, adopt);
         }
         ApiResponse<TenantView> response = client().send(TenantsApi.SHOW, path);
         print(response, table(List.of(response.value())));
@@ -111,29 +132,81 @@ public final class TenantsCommand extends AdminCommand {
                     each.quota().replace('-', ' ').toUpperCase(Locale.ROOT),
                     row -> usage(row.quotas().get(index)));
         }
-        return table.column("REACHED", row -> row.quotas().stream()
-                .filter(QuotaUsage::reached)
-                .map(QuotaUsage::quota)
-                .collect(Collectors.joining(", ")));
+        return table.column("DEFERRED", row -> Long.toString(row.deferredMessages()))
+                .column("REACHED", TenantsCommand::reached);
+    }
+
+    private static String reached(TenantView tenant) {
+        return Stream.concat(
+                        tenant.quotas().stream().filter(QuotaUsage::reached).map(QuotaUsage::quota),
+                        Stream.ofNullable(tenant.aboveShareOf()).map(queue -> "its share of " + queue))
+                .collect(Collectors.joining(", "));
     }
 
     private static String usage(QuotaUsage usage) {
         return usage.used() + (usage.limit() == 0 ? "" : "/" + usage.limit());
     }
 
-    private int delete(TenantPath path) throws InterruptedException {
-        ApiResponse<TenantDeleted> response = client().send(TenantsApi.DELETE, path);
+    private int delete(TenantsApi.DeletionRequest request) throws InterruptedException {
+        ApiResponse<TenantDeleted> response = client().send(TenantsApi.DELETE, request);
         for (int idle = 0; !response.value().complete() && idle < IDLE_ATTEMPTS_MAX; ) {
             Thread.sleep(RETRY_MILLIS);
-            response = client().send(TenantsApi.DELETE, path);
+            response = client().send(TenantsApi.DELETE, request);
             idle = response.value().deleted() == 0 ? idle + 1 : 0;
         }
-        if (response.value().complete()) {
-            print(response, "deleted the data of " + name + ", which stays suspended");
-            return 0;
+        TenantDeleted result = response.value();
+        String accounts = remaining("users", result.users())
+                + remaining("tokens", result.tokens())
+                + remaining("groups", result.groups());
+        if (result.complete()) {
+            print(response, "deleted the data of " + name + ", which stays suspended" + accounts);
+            if (!accounts.isEmpty()) {
+                System.err.println(
+                        purge
+                                ? "covey: remove these groups from the configuration files, and replace the tokens, which have other topics too"
+                                : "covey: add --purge to delete what remains");
+            }
+            return purge && !accounts.isEmpty() ? INCOMPLETE : 0;
         }
-        print(response, "some data of " + name + " is left; retry when its clients are disconnected");
+        print(
+                response,
+                "some data of " + name + " is left; retry when "
+                        + (result.queues().isEmpty() ? "its clients are disconnected" : "its messages are consumed")
+                        + remaining("queues", result.queues()));
         reportMissing(response.value().missing());
         return INCOMPLETE;
+    }
+
+    private static String remaining(String kind, List<String> names) {
+        return names.isEmpty() ? "" : "; remaining " + kind + ": " + printable(String.join(", ", names));
+    }
+
+    private int adopt(String tenant, String pattern) throws InterruptedException {
+        int moved = 0;
+        boolean complete = true;
+        String after = null;
+        do {
+            ApiResponse<TenantsApi.SessionsAdopted> response =
+                    client().send(TenantsApi.ADOPT, new TenantsApi.AdoptionRequest(tenant, pattern, after));
+            TenantsApi.SessionsAdopted page = response.value();
+            moved += page.moved();
+            page.failed()
+                    .forEach((id, why) -> System.err.println(printable("covey: " + id + " was not moved: " + why)));
+            complete &= reportMissing(page.missing()) == 0 && page.failed().isEmpty();
+            after = page.next();
+            if (after == null || page.moved() > 0 || !page.failed().isEmpty()) {
+                print(response, "sessions moved into " + tenant + ": " + moved);
+            }
+        } while (after != null);
+        return complete ? 0 : INCOMPLETE;
+    }
+
+    static void printFallbackWarning(NodeStatus node) {
+        Long clients = node.counts().clientsWithoutTenant();
+        if (clients != null) {
+            System.out.println(
+                    "Warning: " + node.name() + " has accepted " + clients
+                            + " clients without a tenant, which share the global namespace. Check tenancy.attribute, and set tenancy.required.");
+        }
     }
 }

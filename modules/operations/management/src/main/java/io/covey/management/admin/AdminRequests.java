@@ -4,6 +4,7 @@ import io.covey.admin.Administration;
 import io.covey.admin.StoreFullException;
 import io.covey.admin.StoreUnavailableException;
 import io.covey.api.ChangeStatus;
+import io.covey.auth.provider.AuthThreadPool;
 import io.covey.config.ClusterKeys;
 import io.covey.config.Configuration;
 import io.covey.config.ConfigurationException;
@@ -25,6 +26,10 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,6 +48,10 @@ public final class AdminRequests {
 
     final Administration state;
     final Configuration started;
+    /** Lists users, which would delay bans on the administration's thread. Its thread exits when idle. */
+    final Executor lister = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-users"));
+
     private final ClusterRpc clusterRpc;
     private final ExpectedNodes roster;
     private final BrokerMetrics metrics;

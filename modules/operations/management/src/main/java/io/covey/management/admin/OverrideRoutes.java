@@ -20,8 +20,10 @@ import io.covey.api.binding.ApiJson;
 import io.covey.auth.AuthenticatorChain;
 import io.covey.config.AccessKeys;
 import io.covey.config.Configuration;
+import io.covey.config.Key;
 import io.covey.config.ManagementKeys;
 import io.covey.config.NodeKeys;
+import io.covey.config.TenantKeys;
 import io.covey.management.access.AccessGuard;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.audit.AuditNotes;
@@ -32,6 +34,7 @@ import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +55,7 @@ public final class OverrideRoutes implements Routes {
 
     /** The keys that an operator needs during an incident, and may override even if overrides are not allowed. */
     private static final Pattern OPERATIONAL_KEYS =
-            Pattern.compile("log\\.level|(sinks|sources)\\.[^.]+\\.paused|tenants\\.[^.]+\\.suspended");
+            Pattern.compile("log\\.level|(sinks|sources)\\.[^.]+\\.paused|tenants\\.[^.]+\\.(suspended|deleted)");
 
     private final AdminRequests requests;
     private final Overrides overrides;
@@ -181,7 +184,7 @@ public final class OverrideRoutes implements Routes {
             Supplier<Overrides.Edit> wanted,
             AuditNotes notes,
             BiConsumer<Overrides.Edit, ChangeResult> accepted) {
-        requests.runExclusively(context, () -> store(wanted.get(), notes), stored -> {
+        requests.runExclusively(context, () -> store(endingDeletions(wanted.get()), notes), stored -> {
             notes.applyTo(context);
             requests.applyEverywhere(result -> {
                 List<NodeError> rejections = result.failed().stream()
@@ -194,6 +197,24 @@ public final class OverrideRoutes implements Routes {
                 }
             });
         });
+    }
+
+    /** Makes an edit that resumes a deleted tenant, or suspends its successor, also reset the mark of the deletion. */
+    private Overrides.Edit endingDeletions(Overrides.Edit edit) {
+        Configuration now = settings.effective();
+        Set<String> reset = new HashSet<>(edit.reset());
+        for (String tenant : TenantKeys.tenantsWith(TenantKeys.DELETED, now)) {
+            Key<Boolean> suspended = TenantKeys.SUSPENDED.named(tenant);
+            String deleted = TenantKeys.DELETED.named(tenant).name();
+            boolean staysSuspended =
+                    now.get(suspended) && "true".equals(edit.set().get(suspended.name()));
+            if (edit.keys().contains(suspended.name())
+                    && !staysSuspended
+                    && !edit.set().containsKey(deleted)) {
+                reset.addAll(storedKeys(deleted));
+            }
+        }
+        return new Overrides.Edit(edit.set(), reset, edit.restores());
     }
 
     private Stored store(Overrides.Edit edit, AuditNotes notes) {

@@ -17,7 +17,6 @@ import io.covey.api.UsersApi.UserQuery;
 import io.covey.api.UsersApi.UserSaved;
 import io.covey.api.UsersApi.UserUpdate;
 import io.covey.auth.AuthenticatorChain;
-import io.covey.auth.provider.AuthThreadPool;
 import io.covey.config.Configuration;
 import io.covey.management.audit.AuditNotes;
 import io.covey.management.http.ApiException;
@@ -32,10 +31,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,10 +51,6 @@ public final class UserRoutes implements Routes {
     private final AuthenticatorChain chain;
     private final Users users;
     private final AccessScope scope;
-
-    /** Lists users, which would delay bans on the administration's thread. Its thread exits when idle. */
-    private final Executor lister = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuthThreadPool.named("covey-users"));
 
     private record UserLookup(String user) {}
 
@@ -106,7 +97,7 @@ public final class UserRoutes implements Routes {
         BooleanSupplier isAbandoned = reply.context().response()::closed;
         requests.await(
                 reply.context(),
-                requests.state.run(() -> query).thenApplyAsync(synced -> page(query, isAbandoned), lister),
+                requests.state.run(() -> query).thenApplyAsync(synced -> page(query, isAbandoned), requests.lister),
                 reply::send);
     }
 

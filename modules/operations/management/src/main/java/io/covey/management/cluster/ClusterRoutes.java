@@ -164,7 +164,10 @@ public final class ClusterRoutes implements Routes {
                         (long) meters.sum(Metric.BUCKETS_BYTES),
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES),
                         failoverMemory(meters),
-                        memory.describe(history.recentRejections(), metrics.dropped(DropReason.SESSION_CLOSED))),
+                        memory.describe(
+                                history.recentRejections(),
+                                (long) meters.sum(Metric.MEMORY_DISCONNECTS),
+                                metrics.dropped(DropReason.SESSION_CLOSED))),
                 onDisk.bytesMax() > 0 ? queuesOnDisk(onDisk) : null,
                 plugins.isEmpty() ? null : plugins,
                 hidden.isEmpty() ? null : hidden);
@@ -179,6 +182,7 @@ public final class ClusterRoutes implements Routes {
     }
 
     private static NodeCounts counts(Meters meters) {
+        long fallbacks = (long) meters.sum(Metric.TENANT_FALLBACKS);
         return new NodeCounts(
                 (long) meters.sum(Metric.CONNECTIONS),
                 (long) meters.sum(Metric.SESSIONS),
@@ -189,7 +193,8 @@ public final class ClusterRoutes implements Routes {
                         + meters.sum(Metric.SUBSCRIPTIONS_SHARED)
                         + meters.sum(Metric.SUBSCRIPTIONS_TRANSIENT)),
                 (long) meters.sum(Metric.PARTITIONS_OWNED),
-                (long) meters.sum(Metric.PARTITIONS_UNDER_REPLICATED));
+                (long) meters.sum(Metric.PARTITIONS_UNDER_REPLICATED),
+                fallbacks == 0 ? null : fallbacks);
     }
 
     private static QueuesOnDisk queuesOnDisk(SpillUsage usage) {

@@ -44,7 +44,7 @@ final class MemoryReport {
         this.broker = broker;
     }
 
-    MemoryUsage describe(Map<String, Long> recentRejections, long droppedByDisconnects) {
+    MemoryUsage describe(Map<String, Long> recentRejections, long disconnects, long droppedByDisconnects) {
         List<MemoryUsage.MemoryOfKind> kinds = Stream.of(MemoryKind.values())
                 .map(this::describe)
                 .sorted(Comparator.comparingLong(MemoryUsage.MemoryOfKind::bytes)
@@ -57,7 +57,7 @@ final class MemoryReport {
                 recentRejections,
                 account.silentConsumers(),
                 account.silentClientIds(),
-                account.disconnects(),
+                disconnects,
                 droppedByDisconnects);
     }
 

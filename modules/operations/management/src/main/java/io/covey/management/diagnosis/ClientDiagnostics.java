@@ -29,6 +29,9 @@ final class ClientDiagnostics {
     /** The usage of the tenants, or null if there are none. */
     @Nullable
     TenantReport tenants;
+    /** The topic of the client's will that waits for its stored user. */
+    @Nullable
+    String waitingWill;
 
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable

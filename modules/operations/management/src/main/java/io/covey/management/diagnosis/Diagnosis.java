@@ -44,6 +44,9 @@ final class Diagnosis {
     Explanation explain() {
         DropFindings.addTenantQuotas(facts, findings);
         DropFindings.addFullNodes(facts, findings);
+        if (facts.waitingWill != null) {
+            findings.add(Finding.WILL_AWAITS_USER, "willTopic", facts.waitingWill);
+        }
         if (facts.payload != null) {
             return explainPublisher();
         }

@@ -8,6 +8,7 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
+import io.covey.broker.tenant.TenantStatus;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.topic.Namespace;
 import java.time.Duration;
@@ -25,16 +26,28 @@ public final class DropFindings {
 
     private DropFindings() {}
 
-    /** Adds the exhausted quotas of the client's tenant. */
+    /** Adds the exhausted quotas of the tenant of the topic or client. */
     static void addTenantQuotas(ClientDiagnostics facts, Findings findings) {
-        String tenant = Namespace.tenantOf(facts.client);
+        String tenant = Namespace.tenantOf(facts.topic == null ? facts.client : facts.topic);
         TenantReport report = facts.tenants;
         if (report == null || tenant.isEmpty()) {
             return;
         }
+        TenantStatus status = report.of(tenant);
+        if (!status.aboveShareOf().isEmpty()) {
+            findings.add(Finding.TENANT_SHARE, "tenant", tenant, "queue", status.aboveShareOf());
+        }
+        if (status.shared().deferredMessages() > 0) {
+            findings.add(
+                    Finding.TENANT_DEFERRED,
+                    "tenant",
+                    tenant,
+                    "deferred",
+                    Long.toString(status.shared().deferredMessages()));
+        }
         TenantQuota quota = report.quotas().of(tenant);
         for (TenantResource resource : TenantResource.values()) {
-            if (report.of(tenant).isLimited(resource, quota)) {
+            if (status.isLimited(resource, quota)) {
                 findings.add(
                         Finding.TENANT_QUOTA,
                         "tenant",

@@ -97,8 +97,10 @@ public final class ExplainRoutes implements Routes {
             boolean published,
             List<String> alike,
             Map<String, List<String>> rejectedKinds,
-            ClientHistory.@Nullable Discard discard) {
+            ClientHistory.@Nullable Discard discard,
+            @Nullable String waitingWill) {
         static Clues of(
+                @Nullable String waitingWill,
                 int takeovers,
                 ClientHistory.@Nullable Discard discard,
                 Map<String, Long> recentDrops,
@@ -120,7 +122,8 @@ public final class ExplainRoutes implements Routes {
                             .flatMap(each -> each.publishedAlike().stream())
                             .toList(),
                     rejectedKinds,
-                    discard);
+                    discard,
+                    waitingWill);
         }
     }
 
@@ -401,6 +404,7 @@ public final class ExplainRoutes implements Routes {
             }
             facts.rejectedKinds.putAll(clue.rejectedKinds());
             facts.published |= clue.published();
+            facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
             facts.publishedAlike.addAll(clue.alike());
         }
 
@@ -455,12 +459,36 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void respondWithDiagnostics(ClueRequest asked, Consumer<Clues> answer) {
+        Node node = broker.serving();
+        if (node == null) {
+            diagnoseTopic(asked, null, answer);
+            return;
+        }
+        Context own = vertx.getOrCreateContext();
+        List<String> wills = new ArrayList<>();
+        node.findWaitingWill(
+                asked.client(),
+                topic -> own.runOnContext(back -> {
+                    wills.add(topic);
+                    if (wills.size() == broker.shards()) {
+                        diagnoseTopic(
+                                asked,
+                                wills.stream()
+                                        .filter(each -> !each.isEmpty())
+                                        .findFirst()
+                                        .orElse(null),
+                                answer);
+                    }
+                }));
+    }
+
+    private void diagnoseTopic(ClueRequest asked, @Nullable String waitingWill, Consumer<Clues> answer) {
         int takeovers = metrics.recentTakeovers(asked.client());
         ClientHistory.Discard discard = metrics.discardedByCleanStart(asked.client());
         List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
         if (asked.topic() == null || node == null) {
-            answer.accept(Clues.of(takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+            answer.accept(Clues.of(waitingWill, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
             return;
         }
         Context own = vertx.getOrCreateContext();
@@ -470,7 +498,8 @@ public final class ExplainRoutes implements Routes {
                 clue -> own.runOnContext(back -> {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
-                        answer.accept(Clues.of(takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+                        answer.accept(
+                                Clues.of(waitingWill, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
                     }
                 }));
     }

@@ -169,6 +169,14 @@ public enum Finding {
             "The tenant {tenant} has reached its quota of {quota}, which is {limit}."
                     + " Its clients are rejected or slowed down.",
             "Raise tenants.{tenant}.{quota}, or reduce what the tenant uses."),
+    TENANT_SHARE(
+            Result.PROBLEM,
+            "The tenant {tenant} has more than its fair share of {queue}, which is nearly full. Its new messages are rejected.",
+            "Check the consumers of that queue, or raise its limit."),
+    TENANT_DEFERRED(
+            Result.PROBLEM,
+            "{deferred} messages for the tenant {tenant} are deferred until its quotas and its receivers have capacity.",
+            "Check covey tenants and covey sinks for the limit that it has reached."),
     INVALID_DROPPED(
             Result.PROBLEM,
             "The validation {validation} rejected a message of {publisher} on {invalidTopic} at {at}, so "
@@ -327,6 +335,9 @@ public enum Finding {
             Result.INFO,
             "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "
                     + "{dropRemedy}."),
+    WILL_AWAITS_USER(
+            Result.INFO,
+            "The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),
     PUBLISHES_PENDING(
             Result.INFO,
             "{pending} publishes of {client} wait for their replicas, or for the receivers of its earlier broadcasts."),

@@ -24,6 +24,7 @@ import io.covey.observability.Meters;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
+import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Context;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
@@ -153,15 +154,22 @@ public final class PublishRoutes implements Routes {
     }
 
     /** Converts a message, and checks that the caller may publish it. A delayed one counts by its target topic. */
-    private static Publish read(PublishRequest request, Reply<?> reply) {
+    private Publish read(PublishRequest request, Reply<?> reply) {
         Publish message = MessageViews.read(request.message(), request.expirySeconds());
         DelayedTopic delayed = message.topic().startsWith("$delayed/") ? DelayedTopic.parse(message.topic()) : null;
         Grant grant = AccessGuard.grant(reply.context());
-        if (!grant.mayPublish(delayed == null ? message.topic() : delayed.target())) {
+        String target = delayed == null ? message.topic() : delayed.target();
+        if (!grant.mayPublish(target)) {
             throw new ApiException(
                     FORBIDDEN,
                     "this token may not publish to '" + message.topic() + "', only to "
                             + String.join(", ", grant.topics()));
+        }
+        String tenant = Namespace.tenantOf(target);
+        if (grant.role() == ManagementRole.PUBLISH
+                && !tenant.isEmpty()
+                && broker.requireServing().tenantQuotas().suspended().contains(tenant)) {
+            throw new ApiException(FORBIDDEN, "the tenant " + tenant + " is suspended");
         }
         return message;
     }

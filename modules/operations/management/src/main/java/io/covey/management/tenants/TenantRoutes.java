@@ -9,14 +9,17 @@ import io.covey.api.TenantsApi.TenantList;
 import io.covey.api.TenantsApi.TenantPath;
 import io.covey.api.TenantsApi.TenantQuery;
 import io.covey.api.TenantsApi.TenantView;
+import io.covey.broker.Node;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.broker.tenant.TenantStatus;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.config.Configuration;
 import io.covey.config.Key;
 import io.covey.config.TenantKeys;
 import io.covey.management.admin.OverrideRoutes;
+import io.covey.management.admin.TenantAccounts;
 import io.covey.management.audit.AuditLog;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.ApiRouter;
@@ -24,8 +27,7 @@ import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.query.TenantParameter;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
+import io.covey.protocol.topic.Namespace;
 import io.vertx.ext.web.Router;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +42,7 @@ public final class TenantRoutes implements Routes {
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
 
-    private final Vertx vertx;
+    private final TenantAccounts accounts;
     private final RunningBroker broker;
     private final Supplier<Configuration> configuration;
     private final @Nullable OverrideRoutes settings;
@@ -48,11 +50,11 @@ public final class TenantRoutes implements Routes {
 
     /** @param settings stores suspensions; null if this node's settings cannot change at runtime */
     public TenantRoutes(
-            Vertx vertx,
             RunningBroker broker,
             Supplier<Configuration> configuration,
-            @Nullable OverrideRoutes settings) {
-        this.vertx = vertx;
+            @Nullable OverrideRoutes settings,
+            TenantAccounts accounts) {
+        this.accounts = accounts;
         this.broker = broker;
         this.configuration = configuration;
         this.settings = settings;
@@ -64,6 +66,7 @@ public final class TenantRoutes implements Routes {
         ApiRouter api = new ApiRouter(router)
                 .on(TenantsApi.LIST, this::list)
                 .on(TenantsApi.SHOW, this::show)
+                .on(TenantsApi.ADOPT, this::adopt)
                 .on(TenantsApi.DELETE, this::delete);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
@@ -127,7 +130,9 @@ public final class TenantRoutes implements Routes {
                 Arrays.stream(TenantResource.values())
                         .map(each -> new QuotaUsage(
                                 each.label(), tenant.used(each), quota.of(each), tenant.isLimited(each, quota)))
-                        .toList());
+                        .toList(),
+                tenant.shared().deferredMessages(),
+                tenant.aboveShareOf().isEmpty() ? null : tenant.aboveShareOf());
     }
 
     private boolean isSuspended(String tenant) {
@@ -140,22 +145,41 @@ public final class TenantRoutes implements Routes {
         changeable.change(reply, Map.of(TenantKeys.SUSPENDED.named(nameOf(path)).name(), Boolean.toString(suspended)));
     }
 
-    private void delete(TenantPath path, Reply<TenantDeleted> reply) {
-        String name = nameOf(path);
+    static boolean isUpgraded(Node node) {
+        return node.state().members().formatVersion() >= FormatVersion.FAIR_TENANTS;
+    }
+
+    private void adopt(TenantsApi.AdoptionRequest request, Reply<TenantsApi.SessionsAdopted> reply) {
+        String name = nameOf(new TenantPath(request.name()));
+        Node node = broker.requireServing();
+        if (!isUpgraded(node)) {
+            throw new ApiException(
+                    CONFLICT,
+                    "moving sessions needs format version " + FormatVersion.FAIR_TENANTS
+                            + "; complete the upgrade first");
+        }
+        if (node.tenantQuotas().deleted().contains(name)) {
+            throw new ApiException(CONFLICT, "the tenant '" + name + "' is deleted; resume it first");
+        }
+        if (request.clients().isEmpty()) {
+            throw new ApiException("clients must be a pattern of client ids, such as meter-*");
+        }
+        AuditLog.setWhat(reply.context(), "moves the sessions " + request.clients() + " into the tenant " + name);
+        new AdoptionPage(node, Namespace.of(name), reply)
+                .begin(request.clients(), Objects.requireNonNullElse(request.after(), ""));
+    }
+
+    private void delete(TenantsApi.DeletionRequest request, Reply<TenantDeleted> reply) {
+        String name = nameOf(new TenantPath(request.name()));
         if (!isSuspended(name)) {
             throw new ApiException(
                     CONFLICT, "suspend the tenant '" + name + "' first, or its clients would create new data");
         }
         report(); // nodes of an earlier release cannot delete a tenant
-        AuditLog.setWhat(reply.context(), "deletes the data of the tenant " + name);
-        Context own = vertx.getOrCreateContext();
-        broker.requireServing()
-                .tenantDeletion()
-                .run(
-                        name,
-                        page -> own.runOnContext(turn -> reply.send(new TenantDeleted(
-                                page.total(),
-                                page.first().isEmpty() && page.missing().isEmpty(),
-                                Missing.ofPartitions(page.missing())))));
+        AuditLog.setWhat(
+                reply.context(),
+                "deletes the data of the tenant " + name
+                        + (request.purge() ? ", and its users, tokens and groups" : ""));
+        new DeletionSteps(broker.requireServing(), configuration, settings, accounts, request, reply).begin();
     }
 }

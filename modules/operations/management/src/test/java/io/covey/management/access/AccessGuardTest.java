@@ -51,6 +51,10 @@ class AccessGuardTest {
         router.get("/metrics").handler(guard::checkMetrics).handler(context -> context.end("metrics"));
         router.route().handler(guard::check);
         new OpenApiRoutes("node", "cluster").mount(router);
+        router.get("/stream").handler(context -> {
+            AccessGuard.endWithCredentials(context, context::end);
+            named.with(TOKEN, Result.WRONG);
+        });
         router.route().handler(context -> context.end("done"));
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(router)
@@ -256,5 +260,11 @@ class AccessGuardTest {
         assertThat(status(port, "POST /api", origin, dashboard, anna, "Sec-Fetch-Site: cross-site"))
                 .isEqualTo(403);
         assertThat(status(port, "GET /ui/0123abcd/../../api", origin, anna)).isEqualTo(403);
+    }
+
+    @Test
+    void aStreamEndsWhenItsTokenIsNoLongerValid() throws Exception {
+        assertThat(ask(listen(named, true), "GET /stream", ELSEWHERE, "Authorization: Bearer " + TOKEN))
+                .endsWith("expired or were revoked");
     }
 }

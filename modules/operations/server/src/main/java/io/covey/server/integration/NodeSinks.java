@@ -60,7 +60,8 @@ public final class NodeSinks {
         return queueBytesMax() / 2;
     }
 
-    private long queueBytesMax() {
+    /** Returns the node's space for queues: on disk, or else in memory. */
+    public long queueBytesMax() {
         QueueSpill spill = backend.spill();
         return spill != null && spills ? spill.diskLimit() : settings.bucketMemoryBytes();
     }

@@ -20,6 +20,7 @@ import io.covey.management.admin.BanRoutes;
 import io.covey.management.admin.OverrideRoutes;
 import io.covey.management.admin.RunningSettings;
 import io.covey.management.admin.SettingsRoutes;
+import io.covey.management.admin.TenantAccounts;
 import io.covey.management.admin.TokenRoutes;
 import io.covey.management.admin.UserRoutes;
 import io.covey.management.clients.ClientHistories;
@@ -360,7 +361,8 @@ public final class ManagementPort {
                     unreplicated));
         }
         all.add(new GroupRoutes(vertx, node, rpc, this::effectiveConfiguration, groups::configured, overrides));
-        all.add(new TenantRoutes(vertx, node, this::effectiveConfiguration, overrides));
+        all.add(new TenantRoutes(
+                node, this::effectiveConfiguration, overrides, new TenantAccounts(requests, administration.chain())));
         all.add(new SinkRoutes(node, rpc, roster, sinks, overrides));
         all.add(new SourceRoutes(node, rpc, roster, sources, overrides));
         return all;

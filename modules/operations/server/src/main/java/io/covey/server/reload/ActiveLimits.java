@@ -20,6 +20,7 @@ public final class ActiveLimits {
     private final RunningNode running;
     private volatile Configuration configuration;
     private volatile NodeSettings node;
+    private volatile boolean evicts;
 
     public ActiveLimits(ServerSettings started, ConnectionGate gate, BucketMemoryTracker buckets, RunningNode running) {
         this.started = started;
@@ -28,7 +29,8 @@ public final class ActiveLimits {
         this.running = running;
         configuration = started.configuration();
         node = started.node();
-        buckets.setLimits(started.buckets(), started.evicts(started.buckets()));
+        evicts = started.evicts(started.buckets());
+        buckets.setLimits(started.buckets(), evicts);
     }
 
     /** Returns the settings for a new incarnation. */
@@ -56,7 +58,8 @@ public final class ActiveLimits {
                 .with(new NodeSettings.QueueSettings(limits.queueMessagesMax(), limits.queueBytesMax()));
         gate.limit(LimitReader.connections(now), LimitReader.clients(now));
         gate.limitPackets(now.get(MqttKeys.MAX_PACKET_SIZE));
-        buckets.setLimits(limits, started.evicts(limits));
+        evicts = started.evicts(limits);
+        buckets.setLimits(limits, evicts);
         started.auth().tenancy().change(now);
         configuration = now;
         node = changed;
@@ -73,5 +76,10 @@ public final class ActiveLimits {
         if (started.auth().tenancy().isEnabled()) {
             incarnation.limitTenants(TenantReader.quotas(configuration));
         }
+    }
+
+    /** Returns whether a full node evicts queued messages instead of rejecting publishes. */
+    public boolean evicts() {
+        return evicts;
     }
 }

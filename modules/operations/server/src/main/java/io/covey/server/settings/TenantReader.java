@@ -8,7 +8,9 @@ import io.covey.config.Key;
 import io.covey.config.TenantKeys;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Reads the quotas of the tenants. */
 public final class TenantReader {
@@ -19,7 +21,10 @@ public final class TenantReader {
         for (String tenant : configuration.names(TenantKeys.SECTION)) {
             byName.put(tenant, quota(configuration, TenantKeys.OWN.named(tenant)));
         }
-        return new TenantQuotas(quota(configuration, TenantKeys.DEFAULTS), byName);
+        Set<String> suspended = TenantKeys.tenantsWith(TenantKeys.SUSPENDED, configuration);
+        Set<String> deleted = new HashSet<>(TenantKeys.tenantsWith(TenantKeys.DELETED, configuration));
+        deleted.retainAll(suspended);
+        return new TenantQuotas(quota(configuration, TenantKeys.DEFAULTS), byName, suspended, deleted);
     }
 
     private static TenantQuota quota(Configuration configuration, TenantKeys.Quotas keys) {

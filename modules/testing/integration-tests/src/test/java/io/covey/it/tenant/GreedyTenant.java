@@ -27,7 +27,7 @@ public final class GreedyTenant implements AutoCloseable {
     private static final Map<String, Object> SETTINGS = Map.of(
             "tenants.greedy.suspended", "false",
             "tenants.greedy.connections", "6",
-            "tenants.greedy.sessions", "3",
+            "tenants.greedy.sessions", "4",
             "tenants.greedy.subscriptions", "10",
             "tenants.greedy.retained-bytes", "50KB",
             "tenants.greedy.queued-bytes", "300KB",
@@ -96,6 +96,7 @@ public final class GreedyTenant implements AutoCloseable {
     /** Uses up all quotas. */
     public void exceedQuotas() throws IOException {
         Wire store = connect("store").subscribe("data/#", 1);
+        connect("timer").subscribe("due/#", 1).disconnect();
         Wire source = connect("source");
         assertThat(untilRejected("subscriptions", i -> store.subscribeFor("leak/" + i, 1)))
                 .isBetween(5, 20);
@@ -110,6 +111,7 @@ public final class GreedyTenant implements AutoCloseable {
                 .isLessThan(10);
         assertThat(untilRejected("retained bytes", i -> publish(source, "state/" + i, PADDING, true)))
                 .isGreaterThan(5);
+        assertThat(publish(source, "$delayed/8/due/x", "deferred", false)).isLessThan(0x80);
         queued = untilRejected("queued bytes", i -> publish(source, "data/x", i + PADDING, false));
         assertThat(queued).isGreaterThan(40);
         assertThat(publish(source, "$delayed/60/data/x", "later", false)).isEqualTo(QUOTA_EXCEEDED);
@@ -144,6 +146,7 @@ public final class GreedyTenant implements AutoCloseable {
         Waiting.untilDone("the quota is free", () -> assertThat(publish(source, "data/x", "fits", false))
                 .isZero());
         store.receive("data/x", "fits");
+        connect("timer").receive("due/x", "deferred"); // it was due while the quota was used up
     }
 
     private long used(String quota) {

@@ -222,7 +222,7 @@ class TenantsTest {
 
     @Test
     void noNameCanForgeAPrefix() throws Exception {
-        for (Object tenant : List.of("", "a/b", "+", "-a", "x".repeat(65), List.of("a"))) {
+        for (Object tenant : List.of("", "a/b", "+", "-a", "x".repeat(65), List.of("a", "b"))) {
             send("device", tenant, id("forger")).connectRefused(NOT_AUTHORIZED);
         }
         send("device", null, id("forger")).connectRefused(NOT_AUTHORIZED);

@@ -20,9 +20,12 @@ import java.util.stream.Stream;
 
 /**
  * Tenants with the same client ids, topics and groups as each other and as the clients without a tenant. One exceeds its
- * quotas. The others must receive all of their messages, and the measured usage must match after the faults.
+ * quotas. The others, and a backend of all, must receive all of their messages, and the measured usage must match after the faults.
  */
 public final class SimulatedTenants implements SimulatedFeature {
+    /** The user who consumes the messages of all tenants. */
+    public static final String BACKEND = "backend";
+
     private static final String GREEDY = "greedy";
     private static final String GROUP = "$share/sessions/a/+";
     private static final List<String> TOPICS = List.of("a/1", "a/2", "r/1", "$delayed/1/b/1");
@@ -45,6 +48,7 @@ public final class SimulatedTenants implements SimulatedFeature {
     private final Tampering tampering;
     private final List<Tenant> tenants = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
+    private final TenantClient backend;
     private boolean calm;
 
     private record Tenant(
@@ -58,6 +62,8 @@ public final class SimulatedTenants implements SimulatedFeature {
         this.world = world;
         this.events = world.events();
         this.tampering = tampering;
+        this.backend = new TenantClient(
+                world, BACKEND, "tenant-backend", List.of("$tenants/+/a/+", "$share/all/$tenants/+/b/+"));
     }
 
     /** Returns whether a run has tenants. Their check does not allow for full queues or a restore. */
@@ -69,6 +75,8 @@ public final class SimulatedTenants implements SimulatedFeature {
 
     @Override
     public void start() {
+        events.after(events.between(0, 500_000), backend::connect);
+        disturb(backend);
         for (String name : List.of("acme", "acme-2", GREEDY)) {
             Tenant tenant = new Tenant(
                     name,
@@ -83,7 +91,7 @@ public final class SimulatedTenants implements SimulatedFeature {
     }
 
     private void awaitSubscriptions(Tenant tenant) {
-        if (tenant.clients().allMatch(TenantClient::isIdle)) {
+        if (backend.isIdle() && tenant.clients().allMatch(TenantClient::isIdle)) {
             publish(tenant);
             tenant.clients().forEach(this::disturb);
         } else if (!calm) {
@@ -139,9 +147,16 @@ public final class SimulatedTenants implements SimulatedFeature {
             if (!tenant.clients().allMatch(TenantClient::isIdle)) {
                 return "the clients of " + tenant.name + " are busy";
             }
+            for (String payload : tenant.publisher.acknowledged) {
+                if (!backend.received.contains(payload)) {
+                    return "not delivered to the backend: " + payload;
+                }
+            }
             for (String payload : tenant.name.equals(GREEDY) ? List.<String>of() : tenant.publisher.acknowledged) {
                 if (!tenant.subscriber.received.contains(payload)
-                        || !(tenant.first.received.contains(payload) || tenant.second.received.contains(payload))) {
+                        || !(payload.contains(" b/")
+                                || tenant.first.received.contains(payload)
+                                || tenant.second.received.contains(payload))) {
                     return "not delivered: " + payload;
                 }
             }

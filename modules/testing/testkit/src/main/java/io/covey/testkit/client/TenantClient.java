@@ -25,7 +25,7 @@ final class TenantClient extends SimulatedClient {
     /** The payloads that have arrived. */
     final Set<String> received = new HashSet<>();
 
-    /** The payloads that the cluster has acknowledged, on topics below a/. */
+    /** The payloads that the cluster has acknowledged, except for retained ones. */
     final List<String> acknowledged = new ArrayList<>();
 
     private final String tenant;
@@ -93,7 +93,7 @@ final class TenantClient extends SimulatedClient {
         if (packet instanceof SubAck) {
             subscribed = true;
         } else if (packet instanceof PubAck ack && inFlight != null && ack.packetId() == inFlight.packetId()) {
-            if (!ack.reason().isError() && inFlight.topic().startsWith("a/")) {
+            if (!ack.reason().isError() && !inFlight.retain()) {
                 acknowledged.add(new String(inFlight.payload(), StandardCharsets.UTF_8));
             }
             inFlight = null;
@@ -102,7 +102,7 @@ final class TenantClient extends SimulatedClient {
             boolean isOwn = publish.topic().startsWith("$events/")
                     ? payload.contains("\"tenant\":\"" + tenant + "\"") && !payload.contains("$tenants")
                     : payload.startsWith(tenant + " " + publish.topic() + " ");
-            if (!isOwn) {
+            if (!isOwn && !tenant.equals(SimulatedTenants.BACKEND)) {
                 throw new InvariantViolated(
                         "[tenant isolation] " + id + " received " + payload + " on " + publish.topic());
             }

@@ -6,6 +6,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.topic.Namespace;
 import io.covey.testkit.check.History;
+import io.covey.testkit.client.SimulatedTenants;
 
 /** Allows everything, except that a client receives nothing while the run has revoked its read right. */
 record RevocablePermissions(History history, String clientId) implements Permissions {
@@ -28,7 +29,11 @@ record RevocablePermissions(History history, String clientId) implements Permiss
     static Permissions of(History history, Connect connect) {
         String clientId = connect.clientId();
         if (connect.userName() != null) {
-            return new IsolatedPermissions(ALL, Namespace.of(connect.userName()));
+            return new IsolatedPermissions(
+                    ALL,
+                    connect.userName().equals(SimulatedTenants.BACKEND)
+                            ? Namespace.ALL
+                            : Namespace.of(connect.userName()));
         }
         return history.isGroupMember(clientId) ? new RevocablePermissions(history, clientId) : ALL;
     }

@@ -10,7 +10,7 @@ import {Trace} from './trace.js';
 
 /**
  * @typedef {{quota: string, used: number, limit: number, reached: boolean}} Usage
- * @typedef {{name: string, suspended: boolean, quotas: Usage[]}} Tenant
+ * @typedef {{name: string, suspended: boolean, quotas: Usage[], deferredMessages: number, aboveShareOf?: string}} Tenant
  */
 
 const REFRESH_SECONDS = 3;
@@ -31,10 +31,26 @@ const QUOTAS = {
  * @param {Tenant} tenant
  * @returns {object[]} the finding of the overview, if the tenant has reached a quota
  */
-export function ofTenant({name, quotas}) {
-  const reached = quotas.filter((usage) => usage.reached).map((usage) => usage.quota);
+export function ofTenant(tenant) {
+  const {name, quotas} = tenant;
+  const reached = quotas.filter((usage) => usage.reached).map((usage) => usage.quota).concat(waits(tenant));
   return reached.length === 0 ? [] : [{key: `tenant ${name}`, kind: 'warning', title: t('tenants.reached', {name}), text: reached.join(', '),
     link: t('tenants.show'), href: address('tenants', {contains: name})}];
+}
+
+/** @param {Tenant} tenant */
+function waits({deferredMessages, aboveShareOf}) {
+  return [aboveShareOf && t('tenants.aboveShare', {queue: aboveShareOf}),
+    deferredMessages > 0 && t('tenants.deferred', {count: number(deferredMessages)})].filter(Boolean).map(String);
+}
+
+/**
+ * @param {{name: string, clientsWithoutTenant?: number}} node
+ * @returns {object[]} the finding of the overview, if the node has accepted clients without a tenant
+ */
+export function ofFallbacks({name, clientsWithoutTenant}) {
+  return clientsWithoutTenant ? [{key: `no tenant ${name}`, kind: 'warning', title: t('tenants.fallback', {name}), text: t('tenants.fallbackAdvice'),
+    link: t('configuration.settings'), href: address('configuration', {search: 'tenancy'})}] : [];
 }
 
 /** @param {{usage: Usage}} properties */
@@ -50,9 +66,11 @@ function TenantActions({tenant: {name, suspended}, done}) {
   async function deleteData() {
     const result = await write('DELETE', path, {});
     if (!result.complete) {
-      throw new Error(String(t('tenants.notComplete', {n: result.deleted})));
+      throw new Error(String(result.queues.length > 0 ? t('tenants.stillQueued', {queues: result.queues.join(', ')})
+        : t('tenants.notComplete', {n: result.deleted})));
     }
-    return {failed: [], missing: result.missing};
+    const names = [...result.users.slice(0, PER_PAGE), ...result.tokens, ...result.groups].join(', ');
+    return {failed: [], missing: result.missing, warnings: names ? [String(t('tenants.remaining', {names}))] : []};
   }
   const [action, label, effect] = suspended ? ['resume', t('tenants.resume'), t('tenants.resumeEffect', {name})]
     : ['suspend', t('tenants.suspend'), t('tenants.suspendEffect', {name})];
@@ -62,8 +80,10 @@ function TenantActions({tenant: {name, suspended}, done}) {
 }
 
 /** @param {{tenant: Tenant, trace: (name: string) => void}} properties */
-function TenantName({tenant: {name, suspended}, trace}) {
+function TenantName({tenant, trace}) {
+  const {name, suspended} = tenant;
   return html`<b>${name}</b> ${suspended && html`<${Badge} kind="warning">${t('tenants.suspended')}<//>`}
+    ${waits(tenant).map((text) => html`<div class="small">${text}</div>`)}
     <div class="small"><a href=${address('clients', {tenant: name})}>${t('common.clients')}</a>
       ${' · '}<a href=${address('retained', {filter: `$tenants/${name}/#`})}>${t('tenants.retained')}</a>
       ${' · '}<a href=${address('topics', {contains: `$tenants/${name}/`})}>${t('topics.title')}</a>

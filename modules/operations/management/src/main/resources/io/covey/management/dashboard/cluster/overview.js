@@ -4,7 +4,7 @@ import {useMemo, useRef, useState} from '../lib/hooks.js';
 import {useAnswer} from '../common/api.js';
 import {bytes, duration, naturally, number, percent, t} from '../i18n/text.js';
 import {Answered, Badge, Card, Failure, Notice, Said, Table, Title, address} from '../common/parts.js';
-import {ofTenant} from '../clients/tenants.js';
+import {ofFallbacks, ofTenant} from '../clients/tenants.js';
 import {ofDeclaredGroup} from '../messages/declared-groups.js';
 import {FindingList} from './finding-list.js';
 import {REFUSALS_MAX, findings} from './findings.js';
@@ -50,7 +50,7 @@ function Findings({nodes, hasTenants}) {
   const tenants = useAnswer(hasTenants && 'tenants?limit=3', INTEGRATIONS_SECONDS);
   const found = findings(nodes, refusals.answer?.refusals ?? [], bridges.answer?.bridges ?? [], sinks.answer?.sinks ?? [],
     validations.answer?.validations ?? []).concat(tenants.answer?.tenants.flatMap(ofTenant) ?? [],
-    groups.answer?.groups.flatMap(ofDeclaredGroup) ?? []);
+    nodes.nodes.flatMap(ofFallbacks), groups.answer?.groups.flatMap(ofDeclaredGroup) ?? []);
   const isComplete = [refusals, bridges, sinks].every((request) => request.answer) && Boolean(validations.answer || validations.failure?.lacking);
   return html`<${FindingList} findings=${found} isComplete=${isComplete}>${isComplete && html`
     <${Notice} kind="good" title=${t('overview.clusterHealthy')}>

@@ -254,6 +254,7 @@ export default {
   'listeners.*.tenant-members-only': '是否拒绝其用户或 tenancy.attribute 未指明此监听器租户的客户端',
   'listeners.*.tenant': '此监听器所有客户端所属的租户；见 docs/guides/secure/tenants.md',
   'sinks.*.tenants': 'Sink 选择哪些租户的消息；*：全部以及无租户的消息；为空：仅后者',
+  'tenants.*.deleted': '由删除操作设置：租户暂停期间，其主题不接受任何消息',
   'tenants.*.suspended': '是否断开并拒绝此租户的客户端；其数据保留',
   'tenancy.connections': '每个租户在整个集群中的连接数配额；0：不限制',
   'tenancy.sessions': '每个租户在整个集群中的持久会话数配额；0：不限制',

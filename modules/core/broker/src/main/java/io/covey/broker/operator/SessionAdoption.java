@@ -1,0 +1,179 @@
+package io.covey.broker.operator;
+
+import io.covey.broker.lane.Lane;
+import io.covey.broker.lane.Lanes;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.QueueEntry;
+import io.covey.protocol.Utf8;
+import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.Subscription;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves an offline session without a tenant into one, with its subscriptions and its queue. The old session is deleted last,
+ * so an interrupted move can be retried. Confined to the shard's event loop.
+ */
+final class SessionAdoption {
+    private final OperatorChanges changes;
+    private final ClientSearch clients;
+    private final Lanes lanes;
+    private final String from;
+    private final String to;
+    private final Namespace tenant;
+    private final Consumer<String> done;
+
+    /** @param done receives why the move has failed, or the empty string */
+    SessionAdoption(
+            OperatorChanges changes,
+            ClientSearch clients,
+            Lanes lanes,
+            String clientId,
+            Namespace tenant,
+            Consumer<String> done) {
+        this.changes = changes;
+        this.clients = clients;
+        this.lanes = lanes;
+        this.from = clientId;
+        this.to = tenant.id(clientId);
+        this.tenant = tenant;
+        this.done = done;
+    }
+
+    void begin() {
+        describe(from, old -> {
+            if (old.subscriptions().stream().map(Subscription::filter).allMatch(this::isMovable)) {
+                create(old);
+            } else {
+                done.accept(
+                        "it has a Shared Subscription, or a filter that does not fit into a tenant; unsubscribe it first");
+            }
+        });
+    }
+
+    private boolean isMovable(String filter) {
+        String scoped = tenant.topic(filter);
+        return !TopicFilters.isShared(filter)
+                && !Namespace.isScoped(filter)
+                && Utf8.fits(scoped)
+                && TopicFilters.levels(scoped) <= Command.Subscribe.LEVELS_MAX;
+    }
+
+    private void create(Result.SessionDescription old) {
+        List<Subscription> scoped = old.subscriptions().stream()
+                .map(each -> new Subscription(
+                        tenant.topic(each.filter()),
+                        each.qos(),
+                        each.noLocal(),
+                        each.retainAsPublished(),
+                        each.retainHandling(),
+                        each.subscriptionId(),
+                        each.separateCopy(),
+                        each.queuesQos0()))
+                .toList();
+        send(to, new Command.PrepareSession(to, Math.max(1, old.expirySeconds()), "", scoped), result -> {
+            if (!(result instanceof Result.SessionPrepared prepared)) {
+                done.accept("the cluster has no capacity for another session");
+            } else if (!prepared.subscribed()) {
+                done.accept("the tenant has a session with this client id and other subscriptions");
+            } else { // [routes active before SUBACK]
+                lanes.lane(lanes.partitionOfClient(to))
+                        .submit(
+                                new Command.DescribeSession(to),
+                                true,
+                                new Lane.RouteWaiter(described -> {}, () -> copyInFlight(old)));
+            }
+        });
+    }
+
+    /** Messages stay in flight if the client has acknowledged a later one. A move takes only the waiting ones. */
+    private void copyInFlight(Result.SessionDescription old) {
+        int count = old.queue().inFlight();
+        if (count == 0) {
+            moveWaiting(old);
+            return;
+        }
+        send(from, new MaintenanceCommand.ReadQueue(from, false, count), read -> {
+            List<QueueEntry> entries = ((Result.QueueContents) read).first();
+            if (entries.size() < count) {
+                done.accept("it has more than 1 MiB in flight; let the client acknowledge that first");
+                return;
+            }
+            List<Command.EnqueueRetained.Item> items = entries.stream()
+                    .filter(entry -> entry.state() == QueueEntry.State.HANDED)
+                    .map(entry -> new Command.EnqueueRetained.Item(
+                            tenant.message(entry.message()),
+                            entry.qos(),
+                            entry.delivery().retain(),
+                            entry.delivery().subscriptionIds()))
+                    .toList();
+            describe(
+                    to,
+                    before -> send(
+                            to,
+                            new Command.EnqueueRetained(to, before.epoch(), items),
+                            result -> describe(to, after -> {
+                                if (result instanceof Result.Dispatched
+                                        && after.queue().droppedByLimit()
+                                                == before.queue().droppedByLimit()) {
+                                    moveWaiting(old);
+                                } else {
+                                    done.accept("the new session did not take its messages");
+                                }
+                            })));
+        });
+    }
+
+    private void moveWaiting(Result.SessionDescription old) {
+        changes.moveQueue(from, to, Integer.MAX_VALUE, moved -> {
+            if (moved.failure().isEmpty()) {
+                describe(from, now -> delete(old, now));
+            } else {
+                done.accept(moved.failure());
+            }
+        });
+    }
+
+    private void delete(Result.SessionDescription old, Result.SessionDescription now) {
+        if (now.epoch() != old.epoch() || now.queue().messages() > old.queue().inFlight()) {
+            done.accept("it is still in use; stop its publishers, and retry");
+            return;
+        }
+        send(
+                from,
+                new MaintenanceCommand.DeleteSessions(new SessionSelection(from, false, 0)),
+                deleted -> send(
+                        from,
+                        new Command.DescribeSession(from),
+                        left -> done.accept(
+                                ((Result.SessionDescribed) left).session() == null
+                                        ? ""
+                                        : "the client has connected meanwhile")));
+    }
+
+    private void describe(String clientId, Consumer<Result.SessionDescription> offline) {
+        send(clientId, new Command.DescribeSession(clientId), result -> {
+            Result.SessionDescription session = ((Result.SessionDescribed) result).session();
+            if (session == null || session.owner() != null) {
+                done.accept(session == null ? "the session no longer exists" : "the client is connected");
+            } else {
+                offline.accept(session);
+            }
+        });
+    }
+
+    private void send(String clientId, Command command, Consumer<Result> next) {
+        clients.command(clientId, command, (@Nullable Result result) -> {
+            if (result == null) {
+                done.accept("a partition did not respond in time");
+            } else {
+                next.accept(result);
+            }
+        });
+    }
+}

@@ -1,0 +1,42 @@
+package io.covey.broker.publish;
+
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.Identity;
+import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+
+/** An entry of a tenant's deferred queue: an admitted message, with its publisher as No Local and sinks need it. */
+public record DeferredMessage(String publisher, SinkInput input) {
+    private static final int HEADER_BYTES = 128;
+
+    /** Returns the entry to append. It has the message's topic, so that it counts for the tenant. */
+    Message encode() {
+        ByteWriter out = new ByteWriter(input.message().sizeBytes() + HEADER_BYTES).string(publisher);
+        input.message().write(out);
+        out.string(input.clientId()).string(input.identity().encode()).string(input.peerAddress());
+        ListCodec.write(input.republishedBy(), ByteWriter::string, out);
+        return new Message(
+                input.message().topic(),
+                out.toByteArray(),
+                QoS.AT_LEAST_ONCE,
+                false,
+                Properties.EMPTY,
+                0,
+                Message.NEVER);
+    }
+
+    public static DeferredMessage decode(Message entry) {
+        ByteReader in = new ByteReader(entry.payload());
+        return new DeferredMessage(
+                in.string(),
+                new SinkInput(
+                        Message.read(in),
+                        in.string(),
+                        Identity.decode(in.string()),
+                        in.string(),
+                        ListCodec.read(in, ByteReader::string)));
+    }
+}

@@ -1,0 +1,204 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.runtime.ShardLimits;
+import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.DropReason;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.tenant.LocalTenant;
+import io.covey.broker.tenant.ShardTenants;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.SharedBacklog;
+import io.covey.connection.publish.DelayedTopic;
+import io.covey.protocol.Message;
+import io.covey.protocol.Property;
+import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.Namespace;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of {@link Admission} for the topics of tenants. A publisher that serves many tenants in order is not rejected
+ * for one of them: its message moves to that tenant's deferred queue [tenant isolation]. Confined to the shard's event loop.
+ */
+public final class TenantAdmission {
+    static final Violation DELETED = new Violation(ReasonCode.NOT_AUTHORIZED, "the topic's tenant is deleted", false);
+
+    private static final Violation FOREIGN_RESPONSE =
+            new Violation(ReasonCode.NOT_AUTHORIZED, "the Response Topic is in another tenant than the Topic Name");
+
+    private final ShardTenants tenants;
+    private final ShardStatus status;
+    private final ShardLimits limits;
+    private final BrokerEvents events;
+    private final Queues queues;
+
+    /** Appends to the queue of a sink. */
+    public interface Queues {
+        /** Submits a row, and returns the overloaded lane for which the publisher has to pause, or null. */
+        @Nullable
+        BackPressureSource append(
+                Command.AppendToSinks.Row row,
+                @Nullable DeduplicationId origin,
+                Consumer<@Nullable QuotaReason> confirmed);
+    }
+
+    public TenantAdmission(
+            ShardTenants tenants, ShardStatus status, ShardLimits limits, BrokerEvents events, Queues queues) {
+        this.tenants = tenants;
+        this.status = status;
+        this.limits = limits;
+        this.events = events;
+        this.queues = queues;
+    }
+
+    /** A backend that replies would otherwise publish into a tenant on behalf of a client outside it. */
+    static @Nullable Violation checkResponseTopic(Message message) {
+        String response =
+                message.properties().isEmpty() ? null : message.properties().string(Property.RESPONSE_TOPIC);
+        if (response == null) {
+            return null;
+        }
+        DelayedTopic delayed = response.startsWith("$delayed/") ? DelayedTopic.parse(response) : null;
+        String target = delayed == null ? response : delayed.target();
+        return Namespace.isScoped(target)
+                        && !Namespace.containing(message.topic()).owns(target)
+                ? FOREIGN_RESPONSE
+                : null;
+    }
+
+    /** Rejects or defers a connection's publish, if its tenant requires that. */
+    void admit(MessageSource source, SessionHandle connection, Publication publication) {
+        LocalTenant tenant = tenants.of(publication.message.topic());
+        if (tenant == null) {
+            return;
+        }
+        boolean isMember = Namespace.isScoped(publication.publisher);
+        publication.uncharged = isMember ? tenant : null;
+        publication.traffic = tenant.traffic();
+        // These publishers resend a rejected message ahead of all their others.
+        boolean resends = !isMember
+                && publication.message.qos() != QoS.AT_MOST_ONCE
+                && (source == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5);
+        if (tenant.isDeleted()) {
+            publication.violation = DELETED;
+        } else if (!resends || publication.isDelayed() || !hasDeferredQueues()) {
+            rejectIfFull(tenant, publication);
+        } else if (tenant.isDeferredFull()) {
+            publication.refused = QuotaReason.TENANT;
+        } else {
+            deferIfFull(tenant, publication);
+        }
+    }
+
+    /** Rejects, defers or discards a message that the broker publishes by itself, if its tenant requires that. */
+    void admit(MessageSource source, Publication publication) {
+        LocalTenant tenant = tenants.of(publication.message.topic());
+        if (tenant == null) {
+            return;
+        }
+        if (tenant.isDeleted() && source == MessageSource.REPUBLISH) {
+            discard(publication); // a dead letter would outlast the deletion
+        } else if (tenant.isDeleted()) {
+            publication.violation = DELETED;
+        } else if (source == MessageSource.KAFKA) {
+            publication.traffic = tenant.traffic();
+            rejectIfFull(tenant, publication);
+        } else if (hasDeferredQueues()
+                && (source == MessageSource.REPUBLISH
+                        || (source == MessageSource.DELAYED && publication.message.qos() != QoS.AT_MOST_ONCE))) {
+            deferIfFull(tenant, publication); // the message only moves, so it needs no further space
+        }
+    }
+
+    /** Decides about a message from a deferred queue. One that has expired is queued nowhere, so it need not wait. */
+    void admitDeferred(Publication publication, long nowMillis) {
+        LocalTenant tenant = tenantOf(publication);
+        if (tenant.isDeleted()) {
+            discard(publication);
+        } else if (publication.message.isExpired(nowMillis)) {
+            publication.retained = true;
+        } else if (tenant.rejectsAccepted()) {
+            publication.refused = QuotaReason.TENANT;
+        }
+    }
+
+    private boolean hasDeferredQueues() {
+        return tenants.isEnabled() && status.hasFormat(FormatVersion.FAIR_TENANTS);
+    }
+
+    private LocalTenant tenantOf(Publication publication) {
+        return Objects.requireNonNull(tenants.of(publication.message.topic()));
+    }
+
+    private void rejectIfFull(LocalTenant tenant, Publication publication) {
+        if (!mayBeQueued(publication)) {
+            keepFromSinksIfFull(tenant, publication);
+        } else if (tenant.rejectsQueued(publication.isDelayed())) {
+            publication.refused = QuotaReason.TENANT;
+        }
+    }
+
+    private static void keepFromSinksIfFull(LocalTenant tenant, Publication publication) {
+        publication.overQuota = publication.message.qos() == QoS.AT_MOST_ONCE && tenant.isQueueFull();
+    }
+
+    private void deferIfFull(LocalTenant tenant, Publication publication) {
+        publication.diversion = this;
+        publication.deferred = tenant.isDeferring() || (mayBeQueued(publication) && tenant.rejectsAccepted());
+        keepFromSinksIfFull(tenant, publication);
+    }
+
+    private void discard(Publication publication) {
+        publication.diversion = this;
+        publication.discarded = true;
+        events.dropped(DropReason.TENANT_QUOTA, 1);
+    }
+
+    /** Returns whether a message counts towards its tenant's queued bytes. Deleting a retained message always works. */
+    private boolean mayBeQueued(Publication publication) {
+        Message message = publication.message;
+        return publication.isDelayed()
+                || (!(message.retain() && message.payload().length == 0)
+                        && (message.qos() != QoS.AT_MOST_ONCE
+                                || limits.sessionSettings().extensions().queuesQos0()));
+    }
+
+    /** Returns whether a publication gets no fan-out. An earlier one may have been deferred since its admission. */
+    boolean diverts(Publication publication) {
+        return publication.discarded
+                || publication.deferred
+                || tenantOf(publication).isDeferring();
+    }
+
+    /** Completes a publication in place of its fan-out. Returns the lane for which the publisher has to pause, or null. */
+    @Nullable
+    BackPressureSource divert(Publication publication) {
+        publication.deferred = true;
+        publication.refused = null;
+        publication.addDestination();
+        if (publication.discarded) {
+            publication.confirmed(null);
+            return null;
+        }
+        LocalTenant tenant = tenantOf(publication);
+        Message entry = new DeferredMessage(publication.publisher, publication.owner.sinkInput(publication)).encode();
+        tenant.countDeferral(1);
+        // A sink in the same bucket may already have recorded the publication's own id.
+        return queues.append(
+                new Command.AppendToSinks.Row(SharedBacklog.deferredQueue(tenant.name()), entry),
+                publication.origin == null ? null : publication.origin.rejection(),
+                rejection -> {
+                    tenant.countDeferral(-1);
+                    publication.confirmed(rejection);
+                });
+    }
+}

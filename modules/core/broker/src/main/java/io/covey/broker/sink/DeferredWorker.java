@@ -1,0 +1,138 @@
+package io.covey.broker.sink;
+
+import io.covey.broker.publish.DeferredMessage;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.Message;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Publishes one tenant's deferred messages in order, as its quotas allow. Usage is measured only once per tick, so the
+ * worker begins with a slow start, and again after each rejection. Confined to the shard's event loop.
+ */
+final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.RepublishCallback {
+    private static final int WINDOW = 256;
+    private static final long FIRST_TICK_BYTES = 32 << 10;
+    /** Publishers bypass the queue once it is closed, so it stays open for longer than their retries take. */
+    private static final int IDLE_TICKS = 15;
+    /** The time in an id keeps ids growing if the queue is created again. */
+    private static final int TIME_SHIFT = 16;
+
+    private final SinkPort port;
+    private final String issuer;
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final SinkQueueReader reader;
+    private long tickBytesMax = FIRST_TICK_BYTES;
+    private long tickBytes;
+    private int inFlight;
+    private int idleTicks;
+    private boolean retrying;
+    private boolean paused;
+    private boolean closed;
+
+    private record Entry(long sequence, long position, DeferredMessage deferred) {}
+
+    DeferredWorker(SinkPort port, Result.SinkQueueList.Queue queue) {
+        this.port = port;
+        this.issuer = DeduplicationId.REPUBLISH_PREFIX + queue.id() + "/" + queue.token();
+        this.reader = port.open(queue, WINDOW, this);
+    }
+
+    void tick(boolean tenantDeleted) {
+        idleTicks = entries.isEmpty() ? idleTicks + 1 : 0;
+        if (inFlight == 0 && (tenantDeleted || idleTicks > IDLE_TICKS)) {
+            closed = true;
+            reader.close();
+        }
+        tickBytesMax = retrying ? FIRST_TICK_BYTES : Math.max(tickBytesMax, 2 * tickBytes);
+        tickBytes = 0;
+        paused = false;
+        publish();
+    }
+
+    void reconcile(Result.SinkQueueList.Queue listed) {
+        reader.reconcile(listed);
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void opened(long incarnation, long epoch) {
+        idleTicks = 0;
+    }
+
+    @Override
+    public void received(long sequence, Message message) {
+        idleTicks = 0;
+        entries.add(new Entry(
+                sequence, (message.publishedAtMillis() << TIME_SHIFT) + sequence, DeferredMessage.decode(message)));
+        if (entries.size() == 1) {
+            port.loop().atEndOfTurn(this::publish);
+        }
+    }
+
+    @Override
+    public void fenced() {
+        closed = true;
+    }
+
+    /** A retry is a single message, so that a receiver that is nearly full gets no later one ahead of it. */
+    private void publish() {
+        if (closed || paused || inFlight > 0 || entries.isEmpty() || tickBytes >= tickBytesMax || !port.mayServe()) {
+            return;
+        }
+        Entry first = entries.element();
+        List<SinkPort.Numbered> batch = new ArrayList<>();
+        for (Entry entry : entries) {
+            if (tickBytes >= tickBytesMax
+                    || (retrying && !batch.isEmpty())
+                    || !entry.deferred.publisher().equals(first.deferred.publisher())) {
+                break;
+            }
+            tickBytes += entry.deferred.input().message().sizeBytes();
+            batch.add(new SinkPort.Numbered(
+                    new DeduplicationId(issuer, 0, entry.position, first.position), entry.deferred.input()));
+        }
+        inFlight = batch.size();
+        port.publishDeferred(first.deferred.publisher(), batch, this);
+    }
+
+    private void completed(int published) {
+        retrying = published < inFlight;
+        paused = retrying;
+        inFlight = 0;
+        if (published > 0) {
+            long first = entries.element().sequence;
+            reader.acknowledge(first, first + published - 1);
+            for (int i = 0; i < published; i++) {
+                entries.remove();
+            }
+        }
+        port.loop().submit(this::publish);
+    }
+
+    @Override
+    public void published() {
+        completed(inFlight);
+    }
+
+    @Override
+    public void rejected(int published, QuotaReason reason) {
+        completed(published);
+    }
+
+    @Override
+    public void invalid(int published, String reason) {
+        throw new IllegalStateException("a deferred message is not validated again: " + reason);
+    }
+
+    @Override
+    public void unavailable(int published, String reason) {
+        completed(published);
+    }
+}
