@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic simulation of a whole cluster, on one thread and in virtual time. The nodes run the real core;
  * Hazelcast, the network and the clients are models. One seed determines the scenario and the faults. The invariants of
- * ARCHITECTURE.md are checked after each step and at the end.
+ * docs/internals/invariants.md are checked after each step and at the end.
  */
 public final class ClusterSimulation {
     private static final long ACTIVE_MICROS = 45_000_000;

@@ -28,6 +28,7 @@ class WordBudgetTest {
         "docs/concepts, 3500",
         "docs/guides, 30000",
         "docs/reference, 7500",
+        "ARCHITECTURE.md, 3000",
         "CONTRIBUTING.md, 999"
     })
     void aPartStaysWithinItsBudget(String part, long budget) throws IOException {
