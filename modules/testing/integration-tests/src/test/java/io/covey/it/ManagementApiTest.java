@@ -192,10 +192,10 @@ class ManagementApiTest {
                 409 DELETE /tenants/copy
                 200 POST /tenants/copy/suspend
                 200 DELETE /tenants/copy
-            409 POST /tenants/copy/adopt?clients=none*
-            200 DELETE /tenants/copy?purge=true
+                409 POST /tenants/copy/adopt?clients=none*
+                200 DELETE /tenants/copy?purge=true
                 200 POST /tenants/copy/resume
-            200 POST /tenants/copy/adopt?clients=none*
+                200 POST /tenants/copy/adopt?clients=none*
                 200 DELETE /configuration?key=tenants.copy
                 200 POST /rules/test {"sql": "SELECT * FROM \\"t\\"", "topic": "t", "payload": "{}"}
                 200 POST /publish {"topic": "schema", "payload": "x"}
