@@ -15,7 +15,6 @@ import io.covey.rules.Rule;
 import io.covey.rules.RuleException;
 import io.covey.rules.RuleInput;
 import io.covey.source.log.SourceRecord;
-import io.kubernetes.client.openapi.JSON;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
