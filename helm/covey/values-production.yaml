@@ -2,6 +2,8 @@
 replicaCount: 3
 podAntiAffinityPreset: hard
 rebalance: auto
+# Before Kubernetes 1.35, pods know their zone only with this. It needs a Helm that may list Nodes, so not Argo CD.
+# zone: {lookupNodes: true}
 
 config:
   log: {format: json}

@@ -15,7 +15,8 @@ replicaWatch: true
 config: {}
 # Whether running pods apply changes of reloadable keys. Otherwise they restart, which an older image needs.
 hotReload: true
-# Whether a hook runs `covey check` before an upgrade or an Argo CD sync, and aborts it if the configuration is invalid.
+# Whether a hook runs `covey check` before an upgrade or an Argo CD sync, and aborts it if the configuration is invalid
+# or does not fit the running pods. With replicaWatch, a temporary Role lets it list pods and volume claims.
 checkBeforeUpgrade: true
 # The credentials and certificates of the sinks in config.sinks, from existing Secrets, by sink and configuration key.
 # Example: {archive: {password: {name: postgres-app, key: password}}}
@@ -135,14 +136,20 @@ management:
     tls: []
 
 backup:
-  # Whether a CronJob writes backup files to the volume below.
+  # Whether a CronJob writes backup files to the volume or the bucket below.
   enabled: false
   # The schedule, in the time zone of the Kubernetes control plane.
   schedule: "0 2 * * *"
-  # How many backup files to keep.
+  # How many backup files of this cluster to keep.
   keep: 7
+  # The age of the last backup at which CoveyBackupOverdue fires. Raise it for a schedule that is not daily.
+  maxAge: 30h
   # The volume for backup files, as in a pod: {persistentVolumeClaim: {claimName: ...}}, {nfs: ...} or {csi: ...}.
   volume: {}
+  # S3-compatible storage instead of the volume, which then only stages uploads and is optional. path: BUCKET/PREFIX.
+  # endpoint: a URL, or empty for AWS. existingSecret has AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and any options of
+  # rclone; empty uses workload identity, for which a restore needs an existing ServiceAccount.
+  s3: {path: "", endpoint: "", region: "", existingSecret: "", image: "rclone/rclone:1.73.3"}
   # A Secret whose key `credentials` has an operate token or USER:PASSWORD. If empty, a token is generated, which needs
   # cluster access and an empty management.tokensSecret.
   credentialsSecret: ""
@@ -150,8 +157,10 @@ backup:
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 1Gi}
-  # The backup file that `helm install` restores: its name on the volume, or latest. Upgrades ignore it.
+  # The backup file that `helm install` restores: its name, or latest. Upgrades ignore it.
   restore: ""
+  # Whether this release is a restore drill: no sinks, sources, bridges, backups, monitoring or external addresses.
+  drill: false
 
 websocket:
   # Whether to enable a listener for MQTT over WebSocket (path /mqtt).
@@ -224,11 +233,8 @@ persistence:
 # CPU and memory of a node. The heap is half of the memory limit. Avoid a CPU limit: a node that is throttled for
 # seconds loses its lease.
 resources:
-  requests:
-    cpu: 500m
-    memory: 2Gi
-  limits:
-    memory: 2Gi
+  requests: {cpu: 500m, memory: 2Gi}
+  limits: {memory: 2Gi}
 
 # Additional JVM options.
 javaOptions: ""
@@ -250,8 +256,7 @@ autoscaling:
   maxReplicas: 9
   # The target CPU utilization, in percent of the request. 0 disables it.
   targetCPUUtilizationPercentage: 70
-  # The target memory utilization, in percent of the request. 0 disables it. A poor signal, since the heap grows to its
-  # limit before it is collected.
+  # The target memory utilization, in percent of the request. 0 disables it. A poor signal: the heap grows to its limit.
   targetMemoryUtilizationPercentage: 0
   # The target number of clients per pod. 0 disables it. Needs the custom metric mqtt_connections (docs/guides/operate/kubernetes-scaling.md).
   targetConnections: 0
@@ -260,12 +265,8 @@ autoscaling:
   targetMessagesPerSecond: 0
   # The scaling behavior. The default is one node at a time, since each step migrates data.
   behavior:
-    scaleUp:
-      stabilizationWindowSeconds: 60
-      policies: [{type: Pods, value: 1, periodSeconds: 120}]
-    scaleDown:
-      stabilizationWindowSeconds: 600
-      policies: [{type: Pods, value: 1, periodSeconds: 300}]
+    scaleUp: {stabilizationWindowSeconds: 60, policies: [{type: Pods, value: 1, periodSeconds: 120}]}
+    scaleDown: {stabilizationWindowSeconds: 600, policies: [{type: Pods, value: 1, periodSeconds: 300}]}
 
 scaleDownGuard:
   # Whether the API server rejects the removal of more than cluster.backup-count nodes at a time, also by kubectl or
@@ -278,9 +279,11 @@ networkPolicy:
   # The sources that may reach the MQTT ports, in NetworkPolicy `from` syntax. Empty allows all.
   clientsFrom: []
   # The sources outside the release's namespace that may reach the management port, such as Prometheus:
-  # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]. Health and metrics need no
-  # credentials.
+  # [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]. Metrics need no credentials.
   managementFrom: []
+  # For default-deny namespaces: lets all pods reach DNS, the nodes, and ports 443 and 6443 of the peers in apiServer
+  # (empty: any address). Add egress rules for sinks, sources, bridges, authentication and S3.
+  egress: {enabled: false, apiServer: [], rules: []}
 
 serviceAccount:
   # Whether to create a ServiceAccount. Its only permission is that of replicaWatch.
@@ -305,7 +308,7 @@ serviceMonitor:
   metricRelabelings: []
 
 prometheusRule:
-  # Whether to create a PrometheusRule with the alerts in deploy/prometheus/rules, scoped to this release.
+  # Whether to create a PrometheusRule with the alerts in files/rules, scoped to this release.
   enabled: false
   # The PrometheusRule's namespace. Defaults to the release's namespace.
   namespace: ""
@@ -330,12 +333,8 @@ grafanaDashboard:
 
 # Spreads the pods across zones and machines. A missing label selector is filled in.
 topologySpreadConstraints:
-  - maxSkew: 1
-    topologyKey: topology.kubernetes.io/zone
-    whenUnsatisfiable: ScheduleAnyway
-  - maxSkew: 1
-    topologyKey: kubernetes.io/hostname
-    whenUnsatisfiable: ScheduleAnyway
+  - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
+  - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}
 # Pod anti-affinity: soft prefers separate machines, hard requires them, none adds no rule. Ignored if affinity is set.
 podAntiAffinityPreset: soft
 # Custom affinity rules, which replace the anti-affinity preset.
@@ -365,6 +364,8 @@ initContainers: []
 sidecars: []
 # Additional objects to deploy, as maps or strings. They are rendered as templates.
 extraDeploy: []
+# Fields to merge into the chart's objects, by kind and name suffix; see "Set any field" in README.md.
+merge: {}
 
 # The pod security context. With the container security context, it meets the "restricted" Pod Security Standard. On
 # OpenShift, the ids that have this default are left out, so that the namespace assigns them.
@@ -374,14 +375,12 @@ podSecurityContext:
   runAsGroup: 10001
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
-  seccompProfile:
-    type: RuntimeDefault
+  seccompProfile: {type: RuntimeDefault}
 # Security context of the containers.
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
-  capabilities:
-    drop: [ALL]
+  capabilities: {drop: [ALL]}
 
 # The startup probe checks that the event loops respond. It allows time for JVM startup and recovery from disk.
 startupProbe: {periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
@@ -394,7 +393,8 @@ minReadySeconds: 10
 drain:
   # Whether a terminating pod waits until the cluster can spare it, and drains if it is scaled away.
   enabled: true
-  # How long a restarting pod waits for other nodes. Without replicaWatch, also the limit of a drain (16 s per GiB).
+  # How long a restarting pod waits for other nodes, unless they need it for a quorum. Without replicaWatch, also the
+  # limit of a drain (16 s per GiB).
   deadlineSeconds: 90
 # The time until a terminating pod is killed, and so the limit of a scale-down. At least drain.deadlineSeconds plus 30.
 terminationGracePeriodSeconds: 3600

@@ -31,7 +31,7 @@ step_tutorial() {
 
 step_archive() { # the other steps use the unpacked archive
   local chart expected actual
-  expected=$(cat "$root"/deploy/prometheus/rules/*.yml "$root/helm/covey/templates/_alerts.tpl" | grep -c 'alert: ')
+  expected=$(cat "$root"/deploy/prometheus/rules/*.yml "$root/helm/covey/templates/prometheusrule.yaml" | grep -c 'alert: ')
   for chart in "$archive" helm/covey; do
     helm template mqtt "$chart" --set prometheusRule.enabled=true,grafanaDashboard.enabled=true >rendered.yaml
     actual=$(grep -c 'alert: ' rendered.yaml || true)
@@ -189,7 +189,7 @@ YAML
   mkdir -p parent/charts && cp "$archive" parent/charts
   echo '{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: covey, version: ">=0.0.0-0", condition: covey.enabled}]}' >parent/Chart.yaml
   helm install app parent -n "$namespace" --dry-run=server --set covey.enabled=true,global.imageRegistry=mirror.example >rendered.yaml
-  grep -q 'image: "mirror.example/covey:' rendered.yaml || fail "the subchart ignores global.imageRegistry"
+  grep -q 'image: mirror.example/covey:' rendered.yaml || fail "the subchart ignores global.imageRegistry"
   helm install app parent -n "$namespace" --dry-run=server --set covey.enabled=false >rendered.yaml
   ! grep -q StatefulSet rendered.yaml || fail "the subchart ignores its condition"
 }
@@ -356,8 +356,8 @@ COMMAND
   documented 'kubectl apply -f backups.yaml'
   documented 'helm install mqtt helm/covey --namespace mqtt -f mqtt-values.yaml --set-string auth.password="$PASSWORD" --set backup.restore=latest --timeout 1h' \
     --set config.cluster.partitions=61
-  documented 'kubectl -n mqtt logs job/mqtt-covey-restore'
-  await_rollout
+  documented 'kubectl -n mqtt rollout status statefulset/mqtt-covey' --timeout=900s
+  documented 'kubectl -n mqtt exec mqtt-covey-0 -- cat /data/restore.log'
   [[ "$(in_node covey retained restore/check)" == *restore/check* ]] || fail "the retained message was not restored"
   [[ "$(in_node covey sessions)" == *reader-0* ]] || fail "the sessions were not restored"
   [ "$(password)" = "$PASSWORD" ] || fail "the restore changed the password"

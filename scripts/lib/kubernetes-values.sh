@@ -160,3 +160,34 @@ step_blackout() { # the machine of a pod that is scaled away loses power during 
   await_size 3
   kubectl -n "$namespace" delete pvc data-mqtt-covey-{3,4} >&2 # a later step could not scale up with the removed node's
 }
+
+expect_rejected() { # TEXT ARGUMENT...: the hook rejects an upgrade with this text, and no object changes
+  local before objects=(-n "$namespace" get statefulset/mqtt-covey service/mqtt-covey configmap/mqtt-covey -o 'jsonpath={range .items[*]}{.spec}{.data}{end}')
+  before=$(kubectl "${objects[@]}")
+  ! upgrade "${@:2}" || fail "this upgrade succeeded: ${*:2}"
+  kubectl -n "$namespace" logs job/mqtt-covey-check >check.log
+  grep -qF -- "$1" check.log || fail "the check does not say '$1': $(cat check.log)"
+  ! grep 'cannot read the running pods' check.log >&2 || fail "the check could not use the Kubernetes API"
+  [ "$(kubectl "${objects[@]}")" = "$before" ] || fail "a rejected upgrade changed an object"
+}
+
+step_hurry() { # revokes the former secret while the new one is rolling out
+  local former
+  former=$(kubectl -n "$namespace" get pod mqtt-covey-0 -o 'jsonpath={.spec.volumes[?(@.name=="cluster-secret")].secret.secretName}')
+  kubectl -n "$namespace" create secret generic nodes-3 --from-literal=secret="$(openssl rand -hex 32)" >&2
+  upgrade --set "clusterSecret.existingSecret=nodes-3,clusterSecret.formerSecret=$former"
+  expect_rejected 'wait for the rollout' --set clusterSecret.formerSecret=
+  await_rollout
+}
+
+has_quota() { [ -n "$(kubectl -n "$namespace" get quota tight -o 'jsonpath={.status.used.limits\.memory}')" ]; }
+
+step_promote() { # from the tutorial's values to the production example, under a quota that admits only one small Job
+  define_monitoring_kinds
+  kubectl -n "$namespace" create quota tight --scopes=Terminating --hard=limits.memory=256Mi,requests.cpu=50m >&2
+  eventually 60 has_quota
+  expect_rejected 'persistence.size: ' -f helm/covey/values-production.yaml \
+    --set merge.Job-check.spec.template.spec.activeDeadlineSeconds=240 # which puts the pod into the quota's scope
+  grep -q 'tls.only: ' check.log || fail "the check does not name tls.only: $(cat check.log)"
+  kubectl -n "$namespace" delete quota tight >&2
+}

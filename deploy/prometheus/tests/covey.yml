@@ -550,6 +550,64 @@ tests:
           - labels: 'ALERTS{alertname="CoveyDiskFull", alertstate="firing", instance="a:8080", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveyBackupOverdue
+    interval: 1m
+    input_series:
+      - series: 'covey_backup_age_seconds{job="covey",instance="a:8080"}'
+        values: '0x20 0+60x40'
+      - series: 'covey_backup_age_limit_seconds{job="covey",instance="a:8080"}'
+        values: '600x60'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyBackupOverdue", alertstate="firing"}[40m]))'
+        eval_time: 40m
+        exp_samples: []
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyBackupOverdue", alertstate="firing"}[55m]))'
+        eval_time: 55m
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: CoveyBackupOverdue without a first backup
+    interval: 1m
+    input_series:
+      - series: 'covey_backup_age_seconds{job="covey",instance="a:8080"}'
+        values: '-1x60'
+      - series: 'covey_backup_age_limit_seconds{job="covey",instance="a:8080"}'
+        values: '600x60'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyBackupOverdue", alertstate="firing"}[20m]))'
+        eval_time: 20m
+        exp_samples: []
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyBackupOverdue", alertstate="firing"}[30m]))'
+        eval_time: 30m
+        exp_samples: [{labels: '{}', value: 1}]
+
+  - name: no backups are expected
+    interval: 1m
+    input_series:
+      - series: 'covey_backup_age_seconds{job="covey",instance="a:8080"}'
+        values: '9000+60x60'
+      - series: 'covey_backup_age_limit_seconds{job="covey",instance="a:8080"}'
+        values: '0x60'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyBackupOverdue", alertstate="firing"}[60m]))'
+        eval_time: 60m
+        exp_samples: []
+
+  - name: a new log, its compactions and one migration do not fill a disk
+    interval: 1m
+    input_series:
+      - series: 'covey_storage_usable_bytes{job="covey",instance="a:8080"}'
+        values: '8e9-5e7x25 7.5e9-5e7x20 7.5e9-5e7x20 7.5e9x15 5e9x60'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyDiskFillsUp", alertstate="firing"}[140m]))'
+        eval_time: 140m
+        exp_samples: []
+
   - name: CoveyDiskFillsUp
     interval: 1m
     input_series:
@@ -822,9 +880,37 @@ tests:
           - labels: 'ALERTS{alertname="CoveyStuckSessions", alertstate="firing", instance="a:8080", job="covey", severity="warning"}'
             value: 1
 
+  - name: late hints on a busy node are not lost
+    interval: 1m
+    input_series:
+      - series: 'covey_hints_reconciled_total{job="covey",instance="a:8080"}'
+        values: '0+30000x60'
+      - series: 'mqtt_messages_sent_total{qos="1",job="covey",instance="a:8080"}'
+        values: '0+165000x60'
+      - series: 'covey_link_messages_dropped_total{job="covey",instance="a:8080"}'
+        values: '0x20 2x40'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyHintsLost", alertstate="firing"}[60m]))'
+        eval_time: 60m
+        exp_samples: []
+
+  - name: most hints are late
+    interval: 1m
+    input_series:
+      - series: 'covey_hints_reconciled_total{job="covey",instance="a:8080"}'
+        values: '0+30000x60'
+      - series: 'mqtt_messages_sent_total{qos="1",job="covey",instance="a:8080"}'
+        values: '0+40000x60'
+    promql_expr_test:
+      - expr: 'count(count_over_time(ALERTS{alertname="CoveyHintsLost", alertstate="firing"}[40m]))'
+        eval_time: 40m
+        exp_samples: [{labels: '{}', value: 1}]
+
   - name: CoveyHintsLost
     interval: 1m
     input_series:
+      - series: 'covey_link_messages_dropped_total{job="covey",instance="b:8080"}'
+        values: '0+60x60'
       - series: 'covey_hints_reconciled_total{job="covey",instance="a:8080"}'
         values: '0+6000x60'
     promql_expr_test:

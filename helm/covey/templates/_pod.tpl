@@ -1,258 +1,174 @@
 {{/* The pod of a node. */}}
-{{- define "covey.podSpec" -}}
-serviceAccountName: {{ include "covey.serviceAccountName" . }}
-automountServiceAccountToken: false
-# The Service variables that Kubernetes injects would collide with Covey's own if the release is named covey.
-enableServiceLinks: false
-terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+{{- define "covey.podSpec" }}
+{{- $grace := int .Values.terminationGracePeriodSeconds }}
+{{- $nodes := dict "labelSelector" (dict "matchLabels" .State.nodeLabels) }}
+{{- $apart := merge (dict "topologyKey" "kubernetes.io/hostname") $nodes | toJson }}
 {{- include "covey.podSettings" . }}
-{{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
+serviceAccountName: {{ include "covey.serviceAccountName" . }}
+terminationGracePeriodSeconds: {{ $grace }}
+priorityClassName: {{ toJson .Values.priorityClassName }}
+{{- if .Values.affinity }}
+affinity: {{ toJson .Values.affinity }}
+{{- else if eq .Values.podAntiAffinityPreset "hard" }}
+affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{{ $apart }}]}}
+{{- else if eq .Values.podAntiAffinityPreset "soft" }}
+affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ $apart }}}]}}
 {{- end }}
-{{- include "covey.affinity" . }}
-{{- with .Values.topologySpreadConstraints }}
-topologySpreadConstraints:
-  {{- range . }}
-  - {{ toYaml (merge (dict) . (dict "labelSelector" (dict "matchLabels" (include "covey.nodeLabels" $ | fromYaml)))) | nindent 4 | trim }}
-  {{- end }}
-{{- end }}
+topologySpreadConstraints: [{{ range .Values.topologySpreadConstraints }}{{ merge (deepCopy .) $nodes | toJson }},{{ end }}]
 initContainers:
-  {{- with .Values.initContainers }}
-  {{- include "covey.containers" (dict "list" . "root" $) | nindent 2 }}
-  {{- end }}
-  # A pod keeps its own copy of the file, so that a restarted container does not read the values of a later upgrade.
+  {{- include "covey.containers" (list . .Values.initContainers) }}
+  {{- /* A pod keeps its own copy of the file, so that a restarted container does not read the values of a later upgrade. */}}
   - name: copy-config
-    image: {{ include "covey.image" . | quote }}
-    imagePullPolicy: {{ .Values.image.pullPolicy }}
+    {{- include "covey.container" . | nindent 4 }}
     command: [sh, -c, 'test -s /pod/covey.yaml || cat /release/covey.yaml >/pod/covey.yaml']
-    {{- with .Values.resources }}
-    resources:
-      {{- toYaml . | nindent 6 }}
-    {{- end }}
-    {{- with .Values.securityContext }}
-    securityContext:
-      {{- toYaml . | nindent 6 }}
-    {{- end }}
-    volumeMounts:
-      - {name: config, mountPath: /release, readOnly: true}
-      - {name: pod-config, mountPath: /pod}
+    resources: {{ toJson .Values.resources }}
+    volumeMounts: [{name: config, mountPath: /release, readOnly: true}, {name: pod-config, mountPath: /pod}]
 containers:
   - name: covey
-    image: {{ include "covey.image" . | quote }}
-    imagePullPolicy: {{ .Values.image.pullPolicy }}
+    {{- include "covey.container" . | nindent 4 }}
     command: [sh, /etc/covey/start.sh]
     args: [start, --config, /etc/covey/covey.yaml]
-    {{- with .Values.envFrom }}
-    envFrom:
-      {{- toYaml . | nindent 6 }}
-    {{- end }}
+    resources: {{ toJson .Values.resources }}
+    envFrom: {{ toJson .Values.envFrom }}
     env:
       {{- if .Values.hotReload }}
       {{- /* The ConfigMap has this key only while it differs from the pod's file in nothing but reloadable settings. */}}
-      - name: POD_CHECKSUM
-        valueFrom:
-          fieldRef:
-            fieldPath: metadata.annotations['checksum/config']
-      - name: COVEY_NODE_CONFIG_SOURCE
-        value: /etc/covey/release/$(POD_CHECKSUM).yaml
+      - {name: POD_CHECKSUM, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['checksum/config']"}}}
+      - {name: COVEY_NODE_CONFIG_SOURCE, value: /etc/covey/release/$(POD_CHECKSUM).yaml}
       {{- end }}
-      {{- if include "covey.watchesReplicas" . }}
-      - name: COVEY_CLUSTER_STATEFUL_SET
-        value: {{ include "covey.fullname" . }}
+      {{- if .State.watchesReplicas }}
+      - {name: COVEY_CLUSTER_STATEFUL_SET, value: {{ .State.name }}}
       {{- end }}
       {{- include "covey.environment" . | nindent 6 }}
     ports:
-      {{- range include "covey.clientPorts" . | fromYamlArray }}
-      - name: {{ .target }}
-        containerPort: {{ .container }}
+      {{- range .State.ports }}
+      - {name: {{ .target }}, containerPort: {{ .container }}}
       {{- end }}
-      - name: management
-        containerPort: 8080
-      - name: hazelcast
-        containerPort: 5701
-      - name: event-bus
-        containerPort: 5702
-    startupProbe:
-      httpGet:
-        path: /health/live
-        port: management
-      {{- include "covey.killingProbe" (list . .Values.startupProbe) | nindent 6 }}
-    livenessProbe:
-      httpGet:
-        path: /health/live
-        port: management
-      {{- include "covey.killingProbe" (list . .Values.livenessProbe) | nindent 6 }}
-    readinessProbe:
-      httpGet:
-        path: /health/ready
-        port: management
-      {{- toYaml .Values.readinessProbe | nindent 6 }}
-    {{- with .Values.resources }}
-    resources:
-      {{- toYaml . | nindent 6 }}
-    {{- end }}
-    {{- with .Values.securityContext }}
-    securityContext:
-      {{- toYaml . | nindent 6 }}
+      - {name: management, containerPort: 8080}
+      - {name: hazelcast, containerPort: 5701}
+      - {name: event-bus, containerPort: 5702}
+    {{- range $name, $path := dict "startupProbe" "live" "livenessProbe" "live" "readinessProbe" "ready" }}
+    {{- $probe := dict "httpGet" (dict "path" (print "/health/" $path) "port" "management") }}
+    {{- /* A failed probe must not wait for the pod's grace period, which is long enough for any drain. */}}
+    {{- if and (eq $path "live") (ge $.State.kubernetes 25) }}{{ $_ := set $probe "terminationGracePeriodSeconds" (min 150 $grace) }}{{ end }}
+    {{ $name }}: {{ merge $probe (get $.Values $name | default dict) | toJson }}
     {{- end }}
     volumeMounts:
-      - name: data
-        mountPath: /data
-      - name: pod-config
-        mountPath: /etc/covey/covey.yaml
-        subPath: covey.yaml
-      - name: config
-        mountPath: /etc/covey/start.sh
-        subPath: start.sh
-        readOnly: true
-      - name: config
-        mountPath: /etc/covey/release
-        readOnly: true
-      {{- if include "covey.watchesReplicas" . }}
-      - name: kubernetes-api
-        mountPath: /var/run/secrets/kubernetes.io/serviceaccount
-        readOnly: true
+      - {name: data, mountPath: /data}
+      - {name: pod-config, mountPath: /etc/covey/covey.yaml, subPath: covey.yaml}
+      - {name: config, mountPath: /etc/covey/start.sh, subPath: start.sh, readOnly: true}
+      - {name: config, mountPath: /etc/covey/release, readOnly: true}
+      {{- if .State.watchesReplicas }}
+      - {name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       {{- end }}
-      {{- include "covey.secretMounts" . | nindent 6 }}
-      - name: tmp
-        mountPath: /tmp
-      {{- with .Values.extraVolumeMounts }}
-      {{- toYaml . | nindent 6 }}
+      {{- range .State.secretVolumes }}
+      - {name: {{ .name }}, mountPath: {{ .path }}, readOnly: true}
       {{- end }}
-  {{- with .Values.sidecars }}
-  {{- include "covey.containers" (dict "list" . "root" $) | nindent 2 }}
-  {{- end }}
+      - {name: tmp, mountPath: /tmp}
+      {{- range .Values.extraVolumeMounts }}
+      - {{ toJson . }}
+      {{- end }}
+  {{- include "covey.containers" (list . .Values.sidecars) }}
 volumes:
   {{- if not .Values.persistence.enabled }}
-  - name: data
-    emptyDir:
-      sizeLimit: {{ .Values.persistence.size }}
+  - {name: data, emptyDir: {sizeLimit: {{ .Values.persistence.size }}}}
   {{- end }}
-  - name: config
-    configMap:
-      name: {{ include "covey.fullname" . }}
-  - name: pod-config
-    emptyDir: {}
-  {{- if include "covey.watchesReplicas" . }}
-  {{- /* Unlike automountServiceAccountToken, this gives the token to no other container. */}}
+  - {name: config, configMap: {name: {{ .State.name }}}}
+  - {name: pod-config, emptyDir: {}}
+  {{- if .State.watchesReplicas }}
+  {{- /* Kubernetes renews a token when a fifth of its life is left, but not while the pod terminates. */}}
+  {{- include "covey.apiVolume" (max 3600 (mul 5 $grace)) }}
+  {{- end }}
+  {{- range .State.secretVolumes }}
+  - {name: {{ .name }}, secret: {{ toJson .secret }}}
+  {{- end }}
+  - {name: tmp, emptyDir: {}}
+  {{- range .Values.extraVolumes }}
+  - {{ toJson . }}
+  {{- end }}
+{{- end }}
+
+{{/* Unlike automountServiceAccountToken, this gives the token to no other container. Takes its life in seconds. */}}
+{{- define "covey.apiVolume" }}
   - name: kubernetes-api
     projected:
       sources:
-        - serviceAccountToken: {path: token}
+        - serviceAccountToken: {path: token, expirationSeconds: {{ . }}}
         - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
         - downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}
-  {{- end }}
-  {{- include "covey.secretSources" . | nindent 2 }}
-  - name: tmp
-    emptyDir: {}
-  {{- with .Values.extraVolumes }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-{{- end -}}
-
-{{/* A failed probe must not wait for the pod's grace period, which is long enough for any drain. Takes (list $ PROBE). */}}
-{{- define "covey.killingProbe" -}}
-{{- $root := first . -}}
-{{- $grace := dict "terminationGracePeriodSeconds" (min 150 (int $root.Values.terminationGracePeriodSeconds)) -}}
-{{- toYaml (merge (dict) (last .) (ternary $grace (dict) (semverCompare ">=1.25-0" $root.Capabilities.KubeVersion.Version))) -}}
-{{- end -}}
-
-{{/* What the pods of nodes, jobs and tests have in common. */}}
-{{- define "covey.podSettings" -}}
-{{- with include "covey.pullSecrets" . }}
-imagePullSecrets:
-  {{- . | nindent 2 }}
 {{- end }}
-{{- $context := deepCopy (default dict .Values.podSecurityContext) }}
+
+{{/* What all pods have in common. Service variables would collide with Covey's own in a release named covey. */}}
+{{- define "covey.podSettings" }}
+{{- $secrets := default list .Values.image.pullSecrets }}
+{{- range (default dict .Values.global).imagePullSecrets }}
+{{- $secrets = append $secrets (ternary (dict "name" .) . (kindIs "string" .)) }}
+{{- end }}
+{{- $context := default dict .Values.podSecurityContext }}
 {{- /* OpenShift rejects a pod whose ids are outside the range of its namespace. */}}
 {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
-{{- range $id := list "runAsUser" "runAsGroup" "fsGroup" }}
-{{- if eq (int (get $context $id)) 10001 }}{{- $_ := unset $context $id }}{{- end }}
+{{- range list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if eq (int (get $context .)) 10001 }}{{ $context = omit $context . }}{{ end }}
 {{- end }}
 {{- end }}
-{{- with $context }}
-securityContext:
-  {{- toYaml . | nindent 2 }}
+automountServiceAccountToken: false
+enableServiceLinks: false
+imagePullSecrets: {{ uniq $secrets | toJson }}
+securityContext: {{ toJson $context }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
-{{- with .Values.nodeSelector }}
-nodeSelector:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .Values.tolerations }}
-tolerations:
-  {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- end -}}
 
-{{/* The operator's containers, with the chart's security context as the default. Takes (dict "list" LIST "root" $). */}}
-{{- define "covey.containers" -}}
-{{- $containers := list -}}
-{{- range .list -}}
-{{- $container := deepCopy . -}}
-{{- if and $.root.Values.securityContext (not (hasKey . "securityContext")) -}}
-{{- $_ := set $container "securityContext" $.root.Values.securityContext -}}
-{{- end -}}
-{{- $containers = append $containers $container -}}
-{{- end -}}
-{{- toYaml $containers -}}
-{{- end -}}
-
-{{/*
-The client ports: the container port, its name in the container and the Service, and its key under service.ports.
-Listeners added in `config` have no such key and use the same port everywhere. Loopback listeners are not exposed.
-*/}}
-{{- define "covey.clientPorts" -}}
-{{- $ports := list -}}
-{{- if not .Values.tls.only -}}
-{{- $ports = append $ports (dict "value" "mqtt" "scheme" "mqtt" "name" "tcp-mqtt" "target" "mqtt" "container" 1883) -}}
-{{- if .Values.websocket.enabled -}}
-{{- $ports = append $ports (dict "value" "websocket" "scheme" "ws" "name" "http-websocket" "target" "websocket" "container" 8083) -}}
-{{- end -}}
-{{- end -}}
-{{- if .Values.tls.existingSecret -}}
-{{- $ports = append $ports (dict "value" "mqtts" "scheme" "mqtts" "name" "tcp-mqtts" "target" "mqtts" "container" 8883) -}}
-{{- if .Values.websocket.enabled -}}
-{{- $ports = append $ports (dict "value" "wss" "scheme" "wss" "name" "https-websocket" "target" "wss" "container" 8084) -}}
-{{- end -}}
-{{- end -}}
-{{- include "covey.nestConfig" . -}}
-{{- $listeners := .Values.config.listeners -}}
-{{- range $name := ternary $listeners dict (kindIs "map" $listeners) | keys | sortAlpha -}}
-{{- $listener := index $listeners $name -}}
-{{- $keys := ternary $listener dict (kindIs "map" $listener) -}}
-{{- $port := int (default 0 $keys.port) -}}
-{{- $here := regexMatch "^(localhost|127\\..*|::1|)$" (toString (default "" $keys.host)) -}}
-{{- if and $port (not $here) (ne (toString $keys.enabled) "false") -}}
-{{- $protocol := get (dict "websocket" "http" "secure-websocket" "https") (toString $keys.type) | default "tcp" -}}
-{{- $scheme := get (dict "tls" "mqtts" "websocket" "ws" "secure-websocket" "wss") (toString $keys.type) | default "mqtt" -}}
-{{- $ports = append $ports (dict "value" "" "scheme" $scheme "name" (printf "%s-%d" $protocol $port) "target" (printf "listener-%d" $port) "container" $port) -}}
-{{- end -}}
-{{- end -}}
-{{- toYaml $ports -}}
-{{- end -}}
-
-{{/* The pod affinity and topology spread rules. */}}
-{{- define "covey.affinity" -}}
-{{- if .Values.affinity }}
-affinity:
-  {{- toYaml .Values.affinity | nindent 2 }}
-{{- else if eq .Values.podAntiAffinityPreset "hard" }}
-affinity:
-  podAntiAffinity:
-    requiredDuringSchedulingIgnoredDuringExecution:
-      - topologyKey: kubernetes.io/hostname
-        labelSelector:
-          matchLabels:
-            {{- include "covey.nodeLabels" . | nindent 12 }}
-{{- else if eq .Values.podAntiAffinityPreset "soft" }}
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
-          labelSelector:
-            matchLabels:
-              {{- include "covey.nodeLabels" . | nindent 14 }}
+{{- define "covey.container" }}
+image: {{ include "covey.image" . | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext: {{ toJson .Values.securityContext }}
 {{- end }}
-{{- end -}}
+
+{{/* The operator's containers, with the chart's security context as the default. Takes (list $ CONTAINERS). */}}
+{{- define "covey.containers" }}
+{{- range last . }}
+  - {{ hasKey . "securityContext" | ternary . (merge (deepCopy .) (pick (first $).Values "securityContext" | deepCopy)) | toJson }}
+{{- end }}
+{{- end }}
+
+{{/* The variables of a node. An earlier image ignores an unknown one with single underscores, and rejects any other. */}}
+{{- define "covey.environment" -}}
+- {name: COVEY_NODE__NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+{{- if .State.clustered }}
+- {name: COVEY_CLUSTER__HOST, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+{{- if .Values.zone.enabled }}
+- {name: POD_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.zone.label }}']"}}}
+- {name: MACHINE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+{{- end }}
+{{- end }}
+{{- $secret := .State.secret.name }}
+{{- range $name, $value := dict
+  "NODE__DRILL" .Values.backup.drill
+  "STORAGE_BACKUP_MAX_AGE" (and .Values.backup.enabled .Values.backup.maxAge)
+  "CLUSTER_FORMAT_VERSION" (toString .Values.formatVersion | replace "auto" "")
+  "CLUSTER_REBALANCE" (and (eq .Values.rebalance "auto") "auto")
+  "CLUSTER__DRAIN_ON_STOP" (and .State.clustered .Values.drain.enabled .Values.drain.deadlineSeconds)
+  "CLUSTER__SECRET_FILE" (and $secret "/etc/covey/cluster/secret")
+  "CLUSTER__SECRET_REQUIRED" (and $secret (toString .State.secret.isRequired))
+  "CLUSTER__FORMER_SECRET_FILE" (and $secret .Values.clusterSecret.formerSecret "/etc/covey/cluster-former/secret")
+  "CLUSTER__ENCRYPTION" (and (eq .State.encryption "required") "required")
+  "CLUSTER_ENCRYPTION" (and (eq .State.encryption "permissive") "permissive")
+  "MANAGEMENT__OIDC__CLIENT_SECRET_FILE" (and .Values.management.oidc.existingSecret "/etc/covey/management/oidc/client-secret")
+  "JAVA_OPTS" .Values.javaOptions }}
+{{- if $value }}
+- {name: COVEY_{{ $name }}, value: {{ quote $value }}}
+{{- end }}
+{{- end }}
+{{- range $section, $entries := dict "sinks" .Values.sinkSecrets "sources" .Values.sourceSecrets }}
+{{- range $name, $keys := $entries }}
+{{- range $key, $file := $keys }}
+- name: {{ printf "COVEY_%s__%s__%s_FILE" $section $name (trimSuffix "-file" $key) | upper | replace "-" "_" }}
+  value: /etc/covey/{{ $section }}/{{ $file.name }}/{{ $file.key }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}

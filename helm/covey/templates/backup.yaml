@@ -1,88 +1,136 @@
-{{- include "covey.fillDefaults" . -}}
-{{- if .Values.backup.enabled }}
-{{- $name := include "covey.backupName" . }}
-{{- if not .Values.backup.credentialsSecret }}
-{{- $present := lookup "v1" "Secret" .Release.Namespace $name | default dict }}
-{{- $token := dig "data" "credentials" (randAlphaNum 48 | b64enc) $present | b64dec }}
+{{- include "covey.render" (list . "covey.backup") }}
+
+{{- define "covey.backup" }}
+{{- $backup := .Values.backup }}
+{{- if $backup.enabled }}
+{{- if not $backup.credentialsSecret }}
+{{- $token := lookup "v1" "Secret" .Release.Namespace .State.tokensSecret | dig "data" "credentials" (randAlphaNum 48 | b64enc) }}
 apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
+kind: Secret-backup
 type: Opaque
-data:
-  credentials: {{ $token | b64enc }}
-  tokens: {{ printf "operate %s\n" $token | b64enc }}
----
+data: {credentials: {{ $token }}, tokens: {{ printf "operate %s\n" (b64dec $token) | b64enc }}}
 {{- end }}
-apiVersion: {{ ternary "batch/v1" "batch/v1beta1" (semverCompare ">=1.21-0" .Capabilities.KubeVersion.Version) }}
-kind: CronJob
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
+---
+apiVersion: batch/v1{{ if lt .State.kubernetes 21 }}beta1{{ end }}
+kind: CronJob-backup
 spec:
-  {{- if include "covey.isStopped" . }}
-  suspend: true
-  {{- end }}
-  schedule: {{ .Values.backup.schedule | quote }}
+  suspend: {{ .State.stopped | default "null" }}
+  schedule: {{ quote $backup.schedule }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
       backoffLimit: 3
+      # A Job that is Pending or stalled would otherwise block all later ones.
+      activeDeadlineSeconds: 14400
       template:
-        metadata:
-          labels:
-            {{- include "covey.labels" . | nindent 12 }}
-            app.kubernetes.io/component: backup
-        spec:
-          restartPolicy: Never
-          serviceAccountName: {{ include "covey.serviceAccountName" . }}
-          automountServiceAccountToken: false
-          enableServiceLinks: false
-          {{- include "covey.podSettings" . | trim | nindent 10 }}
-          containers:
-            - name: backup
-              image: {{ include "covey.image" . | quote }}
-              imagePullPolicy: {{ .Values.image.pullPolicy }}
-              command:
-                - sh
-                - -ec
-                - |
-                  cd /backups
-                  covey backup --management http://{{ include "covey.managementName" . }}:8080 \
-                    --to "{{ include "covey.fullname" . }}-$(date -u +%Y%m%dT%H%M%SZ).backup"
-                  # Old files are deleted only after a successful backup.
-                  ls -r {{ include "covey.fullname" . }}-????????T??????Z.backup | tail -n +{{ add1 .Values.backup.keep }} | xargs -r rm -v
-              env:
-                - name: COVEY_CREDENTIALS_FILE
-                  value: /etc/covey/backup/credentials
-              {{- with .Values.backup.resources }}
-              resources:
-                {{- toYaml . | nindent 16 }}
-              {{- end }}
-              {{- with .Values.securityContext }}
-              securityContext:
-                {{- toYaml . | nindent 16 }}
-              {{- end }}
-              volumeMounts:
-                - name: backups
-                  mountPath: /backups
-                - name: credentials
-                  mountPath: /etc/covey/backup
-                  readOnly: true
-                - name: tmp
-                  mountPath: /tmp
-          volumes:
-            - name: backups
-              {{- toYaml .Values.backup.volume | nindent 14 }}
-            - name: credentials
-              secret:
-                secretName: {{ default $name .Values.backup.credentialsSecret }}
-                defaultMode: 288
-            - name: tmp
-              emptyDir: {}
+        {{- include "covey.storePod" (list . "backup") | nindent 8 }}
+{{- end }}
+{{- if .State.restores }}
+---
+# The first node's volume. The default delete policy would delete an existing claim of this name.
+{{- $hook := dict "helm.sh/hook" "pre-install" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "hook-failed" }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ .State.name }}-0
+  labels: {{ toJson .State.nodeLabels }}
+  annotations: {{ merge $hook .Values.persistence.annotations | toJson }}
+{{- include "covey.claimSpec" .Values.persistence }}
+---
+apiVersion: v1
+kind: ConfigMap-restore
+metadata: {annotations: {{ include "covey.hook" (list "pre-install" -1) }}}
+data: {covey.yaml: {{ toJson .State.file }}}
+---
+# A completed pod would prevent the deletion of the claim, so the Job is deleted and leaves its log on the volume.
+apiVersion: batch/v1
+kind: Job-restore
+metadata: {annotations: {{ include "covey.hook" (list "pre-install" 0) }}}
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 3600
+  template:
+    {{- include "covey.storePod" (list . "restore") | nindent 4 }}
+{{- end }}
+{{- end }}
+
+{{/* The pod that writes or reads backup files. Takes (list $ "backup") or (list $ "restore"). */}}
+{{- define "covey.storePod" }}
+{{- $task := last . }}
+{{- $restores := eq $task "restore" }}
+{{- with first . }}
+{{- $name := .State.name }}
+{{- $backup := .Values.backup }}
+{{- $s3 := $backup.s3 }}
+{{- $store := printf "--prefix %s --store %s" $name (ternary "/backups" (print ":s3:" $s3.path) (not $s3.path)) }}
+metadata:
+  labels: {{ set (include "covey.labels" . | fromYaml) "app.kubernetes.io/component" $task | toJson }}
+spec:
+  restartPolicy: Never
+  {{- include "covey.podSettings" . | nindent 2 }}
+  {{- if not (and $restores .Values.serviceAccount.create) }}
+  serviceAccountName: {{ include "covey.serviceAccountName" . }}
+  {{- end }}
+  {{- if $restores }}
+  # The volume is provisioned where this pod runs, which must be a machine that the node may use.
+  affinity: {{ pick (default dict .Values.affinity) "nodeAffinity" | toJson }}
+  {{- end }}
+  {{- if $s3.path }}
+  initContainers:
+    - name: copy-rclone
+      image: {{ include "covey.inRegistry" (list . $s3.image) | quote }}
+      command: [sh, -c, 'cp "$(command -v rclone)" /tmp']
+      resources: {{ toJson $backup.resources }}
+      securityContext: {{ toJson .Values.securityContext }}
+      volumeMounts: [{name: tmp, mountPath: /tmp}]
+  {{- end }}
+  containers:
+    - name: {{ $task }}
+      {{- include "covey.container" . | nindent 6 }}
+      resources: {{ ternary .Values.resources $backup.resources $restores | toJson }}
+      command:
+        - sh
+        - -ec
+        - |
+          PATH=$PATH:/tmp
+          {{- if $restores }}
+          trap 'cat /data/restore.log' EXIT
+          covey restore {{ $store }} --from {{ $backup.restore }} --data /data/node --node {{ $name }}-0
+            {{- if .State.clustered }} --cluster {{ squote .State.config.cluster.name }}{{ end }}
+            {{- with int .State.config.cluster.partitions }} --partitions {{ . }}{{ end }}
+            {{- if $backup.drill }} --drill{{ end }} --config /etc/covey/restore/covey.yaml >/data/restore.log 2>&1
+          {{- else }}
+          exec covey backup {{ $store }} --keep {{ $backup.keep }} --staging /backups \
+            --management {{ $name }}-management:8080 --credentials /etc/covey/backup/credentials
+          {{- end }}
+      {{- if $s3.path }}
+      envFrom: [{{ with $s3.existingSecret }}{secretRef: {name: {{ . }}}}{{ end }}]
+      env:
+        - {name: RCLONE_CONFIG, value: /dev/null}
+        - {name: RCLONE_S3_PROVIDER, value: {{ ternary "AWS" "Other" (not $s3.endpoint) }}}
+        - {name: RCLONE_S3_ENDPOINT, value: "{{ default "" $s3.endpoint }}"}
+        - {name: RCLONE_S3_REGION, value: "{{ default "" $s3.region }}"}
+        - {name: RCLONE_S3_ENV_AUTH, value: "true"}
+        - {name: RCLONE_S3_NO_CHECK_BUCKET, value: "true"}
+        - {name: AWS_EC2_METADATA_DISABLED, value: "{{ not (empty $s3.existingSecret) }}"}
+      {{- end }}
+      volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        - {name: backups, mountPath: /backups, readOnly: {{ $restores }}}
+        - {name: settings, mountPath: /etc/covey/{{ $task }}, readOnly: true}
+        {{- if $restores }}
+        - {name: data, mountPath: /data}
+        {{- end }}
+  volumes:
+    - {name: tmp, emptyDir: {}}
+    {{- /* A restore from S3 streams the file. */}}
+    {{- $volume := and (not (and $restores $s3.path)) $backup.volume | default (dict "emptyDir" dict) }}
+    - {{ set (deepCopy $volume) "name" "backups" | toJson }}
+    {{- if $restores }}
+    - {name: settings, configMap: {name: {{ $name }}-restore}}
+    - {name: data, persistentVolumeClaim: {claimName: data-{{ $name }}-0}}
+    {{- else }}
+    - {name: settings, secret: {secretName: {{ default .State.tokensSecret $backup.credentialsSecret }}, defaultMode: 288}}
+    {{- end }}
+{{- end }}
 {{- end }}

@@ -1,23 +1,21 @@
-{{- include "covey.fillDefaults" . -}}
-{{- include "covey.validate" . -}}
+{{- include "covey.render" (list . "covey.configMap") }}
+
+{{- define "covey.configMap" }}
 apiVersion: v1
 kind: ConfigMap
-metadata:
-  name: {{ include "covey.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
 data:
-  covey.yaml: |
-    {{- include "covey.config" . | nindent 4 }}
+  covey.yaml: {{ toJson .State.file }}
+  encryption: {{ .State.encryption }}
+  start.sh: {{ include "covey.startScript" . | toJson }}
   {{- if .Values.hotReload }}
-  {{ printf "%s.yaml" (include "covey.podChecksum" .) | quote }}: |
-    {{- include "covey.config" . | nindent 4 }}
-  {{- with include "covey.filesOfOlderPods" . | fromJson }}
-  {{- toYaml . | nindent 2 }}
+  {{- $own := print (include "covey.podChecksum" .) ".yaml" }}
+  {{ $own }}: {{ toJson .State.file }}
+  # The pods that are yet to be replaced may not have received their last update.
+  {{- $installed := print (dig "spec" "template" "metadata" "annotations" "checksum/config" "" .State.installed) ".yaml" }}
+  {{- range $key, $file := omit .State.installedFiles $own }}
+  {{- if and (regexMatch `^[0-9a-f]{64}\.yaml$` $key) (or (eq $key $installed) (not $.State.rolledOut)) }}
+  {{ $key }}: {{ toJson $file }}
   {{- end }}
   {{- end }}
-  {{- /* The keys below are not in the pods' checksum, so changing them restarts no node. */}}
-  encryption: {{ include "covey.encryption" . }}
-  start.sh: |
-    {{- include "covey.startScript" . | nindent 4 }}
+  {{- end }}
+{{- end }}

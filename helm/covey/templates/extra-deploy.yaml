@@ -1,3 +1,4 @@
+{{- $_ := include "covey.init" . }}
 {{- range .Values.extraDeploy }}
 ---
 {{ tpl (ternary (toString .) (toYaml .) (kindIs "string" .)) $ }}

@@ -1,44 +1,47 @@
-{{- if .Values.networkPolicy.enabled }}
+{{- include "covey.render" (list . "covey.networkPolicies") }}
+
+{{- define "covey.networkPolicies" }}
+{{- $policy := .Values.networkPolicy }}
+{{- $release := omit .State.nodeLabels "app.kubernetes.io/component" | toJson }}
+{{- if $policy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata:
-  name: {{ include "covey.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
 spec:
-  podSelector:
-    matchLabels:
-      {{- include "covey.nodeLabels" . | nindent 6 }}
+  podSelector: {matchLabels: {{ toJson .State.nodeLabels }}}
   policyTypes: [Ingress]
   ingress:
-    # Clients.
-    - ports:
-        {{- range include "covey.clientPorts" . | fromYamlArray }}
-        - port: {{ .target }}
-          protocol: TCP
-        {{- end }}
-      {{- with .Values.networkPolicy.clientsFrom }}
-      from:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-    # Cluster traffic.
-    - ports:
-        - port: hazelcast
-          protocol: TCP
-        - port: event-bus
-          protocol: TCP
-      from:
-        - podSelector:
-            matchLabels:
-              {{- include "covey.nodeLabels" . | nindent 14 }}
-    # Management and metrics.
-    - ports:
-        - port: management
-          protocol: TCP
-      from:
-        - podSelector: {}
-        {{- with .Values.networkPolicy.managementFrom }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+    - ports: [{{ range .State.ports }}{port: {{ .target }}, protocol: TCP},{{ end }}]
+      from: {{ toJson $policy.clientsFrom }}
+    - ports: [{port: hazelcast, protocol: TCP}, {port: event-bus, protocol: TCP}]
+      from: [{podSelector: {matchLabels: {{ toJson .State.nodeLabels }}}}]
+    - ports: [{port: management, protocol: TCP}]
+      from: [{podSelector: {}}{{ range $policy.managementFrom }}, {{ toJson . }}{{ end }}]
+{{- end }}
+{{- if $policy.egress.enabled }}
+{{- /* Hooks run before Helm creates the first of these policies. */}}
+{{- range $name, $pods := dict "egress" "node, backup, test" "hooks" "check, restore" }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy-{{ $name }}
+{{- if eq $name "hooks" }}
+metadata: {annotations: {{ include "covey.hook" (list "pre-install,pre-upgrade" -1) }}}
+{{- end }}
+spec:
+  podSelector:
+    matchLabels: {{ $release }}
+    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [{{ $pods }}]}]
+  policyTypes: [Egress]
+  egress:
+    - to: [{podSelector: {matchLabels: {{ toJson $.State.nodeLabels }}}}]
+    # DNS, which is on port 5353 in OpenShift.
+    - ports: [{{ range list 53 5353 }}{port: {{ . }}, protocol: UDP}, {port: {{ . }}, protocol: TCP},{{ end }}]
+    {{- if $.Values.replicaWatch }}
+    - ports: [{port: 443, protocol: TCP}, {port: 6443, protocol: TCP}]
+      to: {{ toJson $policy.egress.apiServer }}
+    {{- end }}
+    {{- range $policy.egress.rules }}
+    - {{ toJson . }}
+    {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -1,27 +1,44 @@
+{{- include "covey.render" (list . "covey.alerts") }}
+
+{{- define "covey.alerts" }}
+{{- $values := .Values.prometheusRule }}
 {{- /* A release that was stopped on purpose has no outage. */}}
-{{- if and .Values.prometheusRule.enabled (not (include "covey.isStopped" .)) }}
+{{- if and $values.enabled (not .State.stopped) }}
+{{- $selector := printf "job=%q,namespace=%q" .State.name .Release.Namespace }}
+{{- $file := print (.Files.Get "files/rules/covey.yml") (include "covey.podAlerts" .State.founders) }}
+{{- $names := list }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata:
-  name: {{ include "covey.fullname" . }}
-  namespace: {{ default .Release.Namespace .Values.prometheusRule.namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+metadata: {{ pick $values "namespace" "labels" | toJson }}
 spec:
   groups:
-    {{- /* Replaces the selector job="covey" in the rules with one for this release's nodes. */}}
-    {{- $mine := printf "job=%q,namespace=%q" (include "covey.fullname" .) .Release.Namespace }}
-    {{- $files := .Files.Glob "files/rules/*.yml" }}
-    {{- if not $files }}
-    {{- fail "prometheusRule.enabled: this copy of the chart has no files/rules; use the chart archive of a release" }}
+    {{- range (replace `job="covey"` $selector $file | fromYaml).groups }}
+    {{- $rules := list }}
+    {{- range .rules }}
+    {{- $names = append $names .alert }}
+    {{- $severity := get (default dict $values.severities) .labels.severity | default .labels.severity }}
+    {{- $_ := set . "labels" (merge (dict "severity" $severity) (default dict $values.alertLabels) .labels) }}
+    {{- if not (has .alert $values.disabled) }}{{ $rules = append $rules . }}{{ end }}
     {{- end }}
-    {{- $groups := list }}
-    {{- range $path, $unused := $files }}
-    {{- $groups = concat $groups ($.Files.Get $path | replace "job=\"covey\"" $mine | fromYaml).groups }}
+    {{- if $rules }}
+    - {{ set . "rules" $rules | toJson }}
     {{- end }}
-    {{- $groups = append $groups (include "covey.podAlerts" (dict "selector" $mine "pods" (include "covey.founders" .)) | fromYaml) }}
-    {{- include "covey.customizeAlerts" (dict "groups" $groups "values" .Values.prometheusRule) | nindent 4 }}
+    {{- end }}
+{{- range $values.disabled }}{{ if not (has . $names) }}
+{{- fail (printf "prometheusRule.disabled: '%s' is not an alert; expected one of %s" . (join ", " $names)) }}
+{{- end }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes the number of pods. A Pending pod has no address, so Prometheus has no target for it. */}}
+{{- define "covey.podAlerts" }}
+  - name: covey-pods
+    rules:
+      - alert: CoveyPodsMissing
+        expr: count by (namespace, job) (up{job="covey"}) < {{ . }}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ `{{ $labels.job }} has {{ $value }}` }} of {{ . }} pods"
+          description: "The others are Pending or have not been created. Check the events of the pods and the StatefulSet."
 {{- end }}

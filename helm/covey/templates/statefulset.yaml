@@ -1,81 +1,56 @@
-{{- include "covey.fillDefaults" . -}}
-{{- $kube := .Capabilities.KubeVersion.Version }}
+{{- include "covey.render" (list . "covey.statefulSet") }}
+
+{{- define "covey.statefulSet" }}
+{{- $volumes := .Values.persistence }}
+{{- $annotations := dict "checksum/config" (include "covey.podChecksum" .) "kubectl.kubernetes.io/default-container" "covey" }}
+{{- if $volumes.enabled }}
+{{- $_ := set $annotations "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp,pod-config" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "covey.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
   annotations:
-    {{- /* The next upgrade reads this; see covey.replicas. */}}
-    covey/replica-count: {{ include "covey.replicaCountMark" . | quote }}
-    {{- if include "covey.isStopped" . }}
-    covey/stopped-at: {{ include "covey.sizeBeforeStop" . | quote }}
+    covey/replica-count: {{ quote .State.replicaMark }}
+    {{- if .State.stopped }}
+    covey/stopped-at: {{ quote .State.sizeBeforeStop }}
     {{- end }}
 spec:
-  serviceName: {{ include "covey.headlessName" . }}
-  {{- with include "covey.replicas" . }}
-  replicas: {{ . }}
-  {{- end }}
-  # Start all pods in parallel, since the cluster forms or recovers only when its nodes run together. Updates still
-  # replace one pod at a time and wait for readiness.
+  serviceName: {{ .State.name }}-headless
+  replicas: {{ toJson .State.replicas }}
+  # The cluster forms only when its nodes run together. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
-  updateStrategy:
-    type: RollingUpdate
-    # Set explicitly although it is the default. Otherwise a pod deleted during an update is recreated with the old
-    # revision.
-    rollingUpdate:
-      partition: 0
-  {{- if semverCompare ">=1.23-0" $kube }}
+  # Without the partition, a pod that is deleted during an update is recreated with the old revision.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- if ge .State.kubernetes 23 }}
   minReadySeconds: {{ .Values.minReadySeconds }}
   {{- end }}
-  {{- if and .Values.persistence.enabled (semverCompare ">=1.27-0" $kube) }}
-  persistentVolumeClaimRetentionPolicy:
-    whenDeleted: {{ .Values.persistence.retention.whenDeleted }}
-    whenScaled: {{ .Values.persistence.retention.whenScaled }}
-  {{- end }}
-  selector:
-    matchLabels:
-      {{- include "covey.nodeLabels" . | nindent 6 }}
+  selector: {matchLabels: {{ toJson .State.nodeLabels }}}
   template:
     metadata:
       # Omits the chart version, so that a chart-only change does not restart the nodes.
-      labels:
-        {{- include "covey.nodeLabels" . | nindent 8 }}
-        {{- with mustMerge (dict) .Values.podLabels .Values.commonLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      annotations:
-        checksum/config: {{ include "covey.podChecksum" . | quote }}
-        {{- /* Otherwise the cluster autoscaler would not remove a machine with these volumes. */}}
-        {{- $evictable := dict "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes" "tmp,pod-config" }}
-        {{- $default := dict "kubectl.kubernetes.io/default-container" "covey" }}
-        {{- with mustMerge (dict) .Values.podAnnotations $default (ternary $evictable (dict) .Values.persistence.enabled) }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      labels: {{ merge (dict) .State.nodeLabels .Values.podLabels .Values.commonLabels | toJson }}
+      annotations: {{ merge (dict) .Values.podAnnotations $annotations | toJson }}
     spec:
       {{- include "covey.podSpec" . | nindent 6 }}
-  {{- if .Values.persistence.enabled }}
+  {{- if $volumes.enabled }}
+  {{- if ge .State.kubernetes 27 }}
+  persistentVolumeClaimRetentionPolicy: {{ toJson $volumes.retention }}
+  {{- end }}
   volumeClaimTemplates:
-    {{- /* The API server adds apiVersion and kind. Without them here, Argo CD's server-side apply is never in sync. */}}
+    # Without apiVersion and kind, Argo CD's server-side apply is never in sync.
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
         name: data
-        labels:
-          {{- include "covey.selectorLabels" . | nindent 10 }}
-        {{- with .Values.persistence.annotations }}
-        annotations:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-      spec:
-        accessModes:
-          {{- toYaml .Values.persistence.accessModes | nindent 10 }}
-        {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.persistence.size }}
+        labels: {{ omit .State.nodeLabels "app.kubernetes.io/component" | toJson }}
+        annotations: {{ toJson $volumes.annotations }}
+      {{- include "covey.claimSpec" $volumes | nindent 6 }}
   {{- end }}
+{{- end }}
+
+{{- define "covey.claimSpec" }}
+spec:
+  accessModes: {{ toJson .accessModes }}
+  storageClassName: {{ toJson .storageClass }}
+  resources: {requests: {storage: {{ quote .size }}}}
+{{- end }}

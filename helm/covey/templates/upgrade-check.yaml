@@ -1,128 +1,145 @@
+{{- include "covey.render" (list . "covey.check") }}
+
 {{- /*
-Runs `covey check` with the new image and values before an upgrade changes anything. Argo CD runs it before each sync.
-It runs before the upgrade creates its objects, so it must not depend on one that may be new. It does not run before a
-rollback, because a failure there leaves the release pending, and Helm then rejects every upgrade.
-*/ -}}
-{{- include "covey.fillDefaults" . -}}
-{{- if and .Values.checkBeforeUpgrade (not (include "covey.isStopped" .)) }}
-{{- $name := printf "%s-check" (include "covey.fullname" .) }}
-{{- $pod := include "covey.checkPod" . }}
+Runs `covey check` before an upgrade or an Argo CD sync changes anything, so it must not depend on an object that may be
+new. It does not run before a rollback: a failure there leaves the release pending, and Helm then rejects every upgrade.
+*/}}
+{{- define "covey.check" }}
+{{- if .Values.checkBeforeUpgrade }}
+{{- $name := .State.name }}
+{{- $metadata := printf "{annotations: %s}" (include "covey.hook" (list "pre-upgrade" -1)) }}
+{{- $release := dict
+  "statefulSet" (include "covey.render" (list . "covey.statefulSet") | fromYaml)
+  "values" (pick .Values "replicaWatch" "autoscaling" "persistence" "scaleDownGuard") }}
+{{- if .State.seesCluster }}
+{{- /* For a Job that cannot reach the API server. */}}
+{{- $_ := set $release "installed" (dict "statefulSet" .State.installed "configMap" (dict "data" (pick .State.installedFiles "covey.yaml"))) }}
+{{- end }}
+{{- /* The nodes' account may have pull secrets, but the upgrade may be about to create it. */}}
+{{- $account := include "covey.serviceAccountName" . }}
+{{- if and .Values.serviceAccount.create (ne $account (dig "spec" "template" "spec" "serviceAccountName" "" .State.installed)) }}
+{{- $account = print $name "-check" }}
 apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/hook: pre-upgrade
-    helm.sh/hook-weight: "-1"
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-data:
-  covey.yaml: |
-    {{- include "covey.config" . | nindent 4 }}
-  start.sh: |
-    {{- include "covey.startScript" . | nindent 4 }}
+kind: ServiceAccount-check
+metadata: {{ $metadata }}
+{{- end }}
+{{- if .Values.replicaWatch }}
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role-check
+metadata: {{ $metadata }}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}], verbs: [get]}
+  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding-check
+metadata: {{ $metadata }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-check}
+subjects: [{kind: ServiceAccount, name: {{ $account }}, namespace: {{ quote .Release.Namespace }}}]
+{{- end }}
+---
+apiVersion: v1
+kind: ConfigMap-check
+metadata: {{ $metadata }}
+data:
+  covey.yaml: {{ toJson .State.file }}
+  start.sh: {{ include "covey.startScript" . | toJson }}
+  release.json: {{ toJson $release | toJson }}
+---
+{{- $pod := include "covey.checkPod" . }}
+{{- $labels := dict "app.kubernetes.io/component" "check" "sidecar.istio.io/inject" "false" }}
 apiVersion: batch/v1
-kind: Job
+kind: Job-check
 metadata:
-  {{- /* `kubectl apply` ignores hooks, and cannot change a Job. */}}
-  name: {{ $name }}{{ if not (include "covey.seesCluster" .) }}-{{ print $pod (include "covey.config" .) | sha256sum | trunc 8 }}{{ end }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
+  {{- if not .State.seesCluster }}
+  # `kubectl apply` ignores hooks, and cannot change a Job.
+  name: {{ $name }}-check-{{ print $pod .State.file $release .Values.merge | sha256sum | trunc 8 }}
+  {{- end }}
   annotations:
     helm.sh/hook: pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # Argo CD shows no notes, so its users read the warnings in the log.
+    helm.sh/hook-delete-policy: before-hook-creation{{ if .State.seesCluster }},hook-succeeded{{ end }}
     helm.sh/hook-output-log-policy: hook-failed
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 240
   ttlSecondsAfterFinished: 3600
   template:
-    {{- $pod | nindent 4 }}
+    metadata:
+      labels: {{ merge $labels $release.statefulSet.spec.template.metadata.labels | toJson }}
+      annotations: {linkerd.io/inject: disabled}
+    spec:
+      serviceAccountName: {{ $account }}
+      {{- $pod | nindent 6 }}
+{{- end }}
 {{- end }}
 
-{{- define "covey.checkPod" -}}
-{{- $fileOnly := or .Values.envFrom .Values.extraVolumes .Values.extraVolumeMounts .Values.initContainers -}}
-{{- range .Values.extraEnv }}{{- $fileOnly = or $fileOnly .valueFrom }}{{- end -}}
-{{- $mounts := ternary list (include "covey.secretMounts" . | fromYamlArray) (not (empty $fileOnly)) -}}
-{{- $sources := ternary list (include "covey.secretSources" . | fromYamlArray) (not (empty $fileOnly)) -}}
-metadata:
-  labels:
-    {{- include "covey.selectorLabels" . | nindent 4 }}
-    app.kubernetes.io/component: check
-    sidecar.istio.io/inject: "false"
-    {{- with mustMerge (dict) .Values.podLabels .Values.commonLabels }}
-    {{- with omit . "sidecar.istio.io/inject" }}
-    {{- toYaml . | nindent 4 }}
+{{- define "covey.checkPod" }}
+{{- $merged := dig "StatefulSet" "spec" "template" "spec" "containers" list .Values.merge }}
+{{- $fileOnly := or .Values.envFrom .Values.extraVolumes .Values.extraVolumeMounts .Values.initContainers $merged }}
+{{- range .Values.extraEnv }}{{ $fileOnly = or $fileOnly .valueFrom }}{{ end }}
+{{- $secrets := ternary .State.secretVolumes list (not $fileOnly) }}
+{{- $limits := default dict (default dict .Values.resources).limits }}
+{{- include "covey.podSettings" . }}
+restartPolicy: Never
+containers:
+  - name: check
+    {{- include "covey.container" . | nindent 4 }}
+    command:
+      - sh
+      - -ec
+      - |
+        # Some settings are checked against the maximum heap of a node, of which the check uses little.
+        export COVEY_JAVA_OPTS="{{ with include "covey.bytes" $limits.memory | int64 }}-XX:MaxRAM={{ . }} {{ end }}-XX:MaxRAMPercentage=50 ${COVEY_JAVA_OPTS:-} -Xms32m -Xmn16m"
+        set -- --config /etc/covey/check/covey.yaml
+        options=$(covey check --help)
+        case $options in
+          *--upgrade*) set -- "$@" --upgrade /etc/covey/check ;;
+          {{- if .Values.backup.enabled }}
+          *) echo "covey: backup.enabled: this image is older than the chart; use the chart of its release" && exit 2 ;;
+          {{- else }}
+          *) echo "covey: the running pods were not checked, because this image is older than the chart" ;;
+          {{- end }}
+        esac
+        {{- if not $fileOnly }}
+        missing=
+        {{- range $secrets }}{{ if not .secret.optional }}
+        [ -n "$(ls {{ .path }})" ] || missing="$missing {{ .secret.secretName }}"
+        {{- end }}{{ end }}
+        [ -n "$missing" ] || exec sh /etc/covey/check/start.sh check "$@" >/dev/null
+        echo "covey: checking only the keys and values, because Secrets do not exist yet:$missing"
+        {{- end }}
+        case $options in
+          *--file-only*) exec covey check --file-only "$@" ;;
+          *) echo "covey: nothing was checked, because this image has no covey check --file-only" ;;
+        esac
+    {{- if not $fileOnly }}
+    env:
+      {{- include "covey.environment" . | nindent 6 }}
     {{- end }}
-    {{- end }}
-  annotations:
-    linkerd.io/inject: disabled
-spec:
-  restartPolicy: Never
-  {{- /* The account may have pull secrets, but the upgrade may be about to create it. */}}
-  {{- $account := include "covey.serviceAccountName" . }}
-  {{- if or (not .Values.serviceAccount.create) (eq $account (dig "spec" "template" "spec" "serviceAccountName" "" (include "covey.installed" . | fromJson))) }}
-  serviceAccountName: {{ $account }}
+    terminationMessagePolicy: FallbackToLogsOnError
+    {{- include "covey.smallResources" . | nindent 4 }}
+    volumeMounts:
+      - {name: config, mountPath: /etc/covey/check, readOnly: true}
+      - {name: kubernetes-api, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+      - {name: tmp, mountPath: /tmp}
+      {{- range $secrets }}
+      - {name: {{ .name }}, mountPath: {{ .path }}, readOnly: true}
+      {{- end }}
+volumes:
+  - {name: config, configMap: {name: {{ .State.name }}-check}}
+  {{- include "covey.apiVolume" 600 }}
+  - {name: tmp, emptyDir: {}}
+  {{- range $secrets }}
+  - {name: {{ .name }}, secret: {{ merge (dict "optional" true) .secret | toJson }}}
   {{- end }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  {{- include "covey.podSettings" . | trim | nindent 2 }}
-  containers:
-    - name: check
-      image: {{ include "covey.image" . | quote }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      command:
-        - sh
-        - -ec
-        - |
-          {{- if not $fileOnly }}
-          missing=
-          {{- range $index, $source := $sources }}
-          {{- if not $source.secret.optional }}
-          [ -n "$(ls {{ (index $mounts $index).mountPath }})" ] || missing="$missing {{ $source.secret.secretName }}"
-          {{- end }}
-          {{- end }}
-          [ -n "$missing" ] || exec sh /etc/covey/check/start.sh check --config /etc/covey/check/covey.yaml >/dev/null
-          echo "covey: checking only the keys and values, because Secrets do not exist yet:$missing"
-          {{- end }}
-          case $(covey check --help) in
-            *--file-only*) exec covey check --file-only --config /etc/covey/check/covey.yaml ;;
-            *) echo "covey: nothing was checked, because this image has no covey check --file-only" ;;
-          esac
-      {{- if not $fileOnly }}
-      env:
-        {{- include "covey.environment" . | nindent 8 }}
-      {{- end }}
-      terminationMessagePolicy: FallbackToLogsOnError
-      resources:
-        requests: {cpu: 50m, memory: 128Mi}
-        {{- /* Some settings are checked against the heap, which follows from the limit. */}}
-        {{- with dig "limits" dict (default dict .Values.resources) }}
-        limits:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-      {{- with .Values.securityContext }}
-      securityContext:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      volumeMounts:
-        - {name: config, mountPath: /etc/covey/check, readOnly: true}
-        - {name: tmp, mountPath: /tmp}
-        {{- with $mounts }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-  volumes:
-    - name: config
-      configMap:
-        name: {{ include "covey.fullname" . }}-check
-    - name: tmp
-      emptyDir: {}
-    {{- range $sources }}
-    {{- $_ := set .secret "optional" true }}
-    - {{ toYaml . | nindent 6 | trim }}
-    {{- end }}
-{{- end -}}
+{{- end }}
+
+{{/* A ResourceQuota that made the operator limit the nodes' CPU requires a limit here too. */}}
+{{- define "covey.smallResources" }}
+resources:
+  requests: {cpu: 50m, memory: 128Mi}
+  limits: {memory: 256Mi{{ if dig "limits" "cpu" "" (default dict .Values.resources) }}, cpu: 250m{{ end }}}
+{{- end }}

@@ -178,8 +178,19 @@ groups:
           summary: "The disk of {{ or $labels.pod $labels.instance }} is full or at storage.max-size; QoS 1 and 2 publishes are rejected"
           description: "Delivery continues. Free disk space or shorten the queues, and the node accepts publishes again automatically."
 
+      - alert: CoveyBackupOverdue
+        # Before the first backup, the longest uptime stands for its age.
+        expr: (min by (namespace, job) (covey_backup_age_seconds{job="covey"} >= 0) or max by (namespace, job) (process_uptime_seconds{job="covey"})) > max by (namespace, job) (covey_backup_age_limit_seconds{job="covey"} > 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has had no complete backup for {{ $value | humanizeDuration }}"
+          description: "That exceeds storage.backup-max-age. Check the job that runs covey backup: it may be Pending, suspended, or unable to upload."
+
       - alert: CoveyDiskFillsUp
-        expr: predict_linear(covey_storage_usable_bytes{job="covey"}[1h], 4 * 3600) < 0
+        # The log grows and is compacted in cycles, so the peaks of free space must fall too, and still be falling.
+        expr: predict_linear(covey_storage_usable_bytes{job="covey"}[1h], 4 * 3600) < 0 and predict_linear(covey_storage_usable_bytes{job="covey"}[15m], 4 * 3600) < 0 and max_over_time(covey_storage_usable_bytes{job="covey"}[30m]) < 0.85 * max_over_time(covey_storage_usable_bytes{job="covey"}[30m] offset 1h)
         for: 15m
         labels:
           severity: warning
@@ -298,7 +309,8 @@ groups:
           description: "The node's log names the clients and what they wait for. Run `covey explain` for one of them, and see docs/reference/troubleshooting.md."
 
       - alert: CoveyHintsLost
-        expr: rate(covey_hints_reconciled_total{job="covey"}[15m]) > 10
+        # On a busy node, many hints are only a few milliseconds late.
+        expr: rate(covey_hints_reconciled_total{job="covey"}[15m]) > 10 and on (namespace, job) (rate(covey_link_messages_dropped_total{job="covey"}[5m]) > 0 or rate(covey_hints_reconciled_total{job="covey"}[15m]) > 0.5 * sum without (qos) (rate(mqtt_messages_sent_total{job="covey"}[15m])))
         for: 15m
         labels:
           severity: warning

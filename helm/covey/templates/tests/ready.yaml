@@ -1,49 +1,30 @@
+{{- include "covey.render" (list . "covey.test") }}
+
+{{- define "covey.test" }}
 {{- /* Without cluster access the output goes to kubectl or Argo CD, which would run the test as an ordinary pod. */}}
-{{- if include "covey.seesCluster" . }}
-# `helm test` checks that every node is ready.
+{{- if .State.seesCluster }}
 apiVersion: v1
-kind: Pod
+kind: Pod-test-ready
 metadata:
-  name: {{ include "covey.fullname" . }}-test-ready
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "covey.labels" . | nindent 4 }}
-    app.kubernetes.io/component: test
-  annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  labels: {app.kubernetes.io/component: test}
+  annotations: {{ include "covey.hook" (list "test" 0) }}
 spec:
   restartPolicy: Never
   serviceAccountName: {{ include "covey.serviceAccountName" . }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  {{- include "covey.podSettings" . | trim | nindent 2 }}
+  {{- include "covey.podSettings" . | nindent 2 }}
   containers:
     - name: ready
-      image: {{ include "covey.image" . | quote }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- include "covey.container" . | nindent 6 }}
+      {{- include "covey.smallResources" . | nindent 6 }}
       command:
         - sh
         - -c
         - |
-          for node in{{ range until (int (include "covey.founders" .)) }} {{ . }}{{ end }}; do
+          for node in {{ until .State.founders | join " " }}; do
             echo "node $node:"
-            covey health ready --management "http://{{ include "covey.fullname" . }}-$node.{{ include "covey.headlessName" . }}:8080" || exit 1
+            covey health ready --management "http://{{ .State.name }}-$node.{{ .State.name }}-headless:8080" || exit 1
           done
-      resources:
-        requests:
-          cpu: 50m
-          memory: 64Mi
-        limits:
-          memory: 256Mi
-      {{- with .Values.securityContext }}
-      securityContext:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      volumeMounts:
-        - name: tmp
-          mountPath: /tmp
-  volumes:
-    - name: tmp
-      emptyDir: {}
+      volumeMounts: [{name: tmp, mountPath: /tmp}]
+  volumes: [{name: tmp, emptyDir: {}}]
+{{- end }}
 {{- end }}

@@ -13,20 +13,10 @@ class BackupJobsTest {
     private static final String VOLUME = "volume: {persistentVolumeClaim: {claimName: backups}}";
     private static final String BACKUP = "backup: {enabled: true, keep: 2, " + VOLUME + "}";
     private static final String RESTORE = "backup: {restore: latest, " + VOLUME + "}";
-    private static final String OLDER = "demo-covey-20200101T020000Z.backup";
-    private static final String NEWER = "demo-covey-20200102T020000Z.backup";
 
     @AfterEach
     void uninstall() {
         FakeCluster.clear();
-    }
-
-    private static PodShell withTwoBackups(Path directory) throws Exception {
-        PodShell pod = new PodShell(directory);
-        pod.write("backups/" + OLDER, "");
-        pod.write("backups/" + NEWER, "");
-        pod.write("backups/other-covey-20300101T020000Z.backup", "");
-        return pod;
     }
 
     private static String restoreScript(String values) {
@@ -37,20 +27,15 @@ class BackupJobsTest {
     }
 
     @Test
-    void oldFilesOfTheReleaseAreDeletedOnlyAfterASuccessfulBackup(@TempDir Path directory) throws Exception {
-        PodShell pod = withTwoBackups(directory);
-        String script = String.valueOf(Manifests.at(
-                Chart.render(BACKUP).get("CronJob", Chart.NAME + "-backup"),
-                "spec.jobTemplate.spec.template.spec.containers.0.command.2"));
+    void aBackupHasADeadlineARetentionAndAnExpectedAge(@TempDir Path directory) throws Exception {
+        Manifests manifests = Chart.render(BACKUP);
+        Object job = Manifests.at(manifests.get("CronJob", Chart.NAME + "-backup"), "spec.jobTemplate.spec");
+        String script = String.valueOf(Manifests.at(job, "template.spec.containers.0.command.2"));
 
-        assertThat(pod.run(script, "exit 2", Map.of()).status()).isEqualTo(2);
-        assertThat(directory.resolve("backups").toFile().list()).hasSize(3).contains(OLDER);
-
-        assertThat(pod.run(script, "touch \"$5\"", Map.of()).status()).isZero();
-        assertThat(directory.resolve("backups").toFile().list())
-                .hasSize(3)
-                .contains(NEWER)
-                .doesNotContain(OLDER);
+        assertThat(Manifests.at(job, "activeDeadlineSeconds")).isEqualTo(14_400);
+        assertThat(manifests.variable("COVEY_STORAGE_BACKUP_MAX_AGE")).isEqualTo("30h");
+        assertThat(new PodShell(directory).run(script, "echo \"$@\"", Map.of()).output())
+                .startsWith("backup --prefix demo-covey --store /backups --keep 2 ");
     }
 
     @Test
@@ -68,21 +53,71 @@ class BackupJobsTest {
             throws Exception {
         String script = restoreScript(RESTORE + "\nconfig: {cluster: {partitions: 127}}");
 
-        assertThat(withTwoBackups(directory)
-                        .run(script, "echo \"$@\"", Map.of())
-                        .output())
-                .endsWith("restore --from " + NEWER
-                        + " --data /data/node --node demo-covey-0 --cluster demo-covey --partitions 127\n");
+        PodShell pod = new PodShell(directory);
+        Path log = pod.write("data/restore.log", "");
+
+        PodShell.Outcome outcome = pod.run(script, "echo \"$@\"; exit 2", Map.of());
+
+        assertThat(outcome.status()).isEqualTo(2);
+        assertThat(outcome.output())
+                .startsWith("restore --prefix demo-covey --store /backups --from latest --data /data/node"
+                        + " --node demo-covey-0 --cluster demo-covey --partitions 127 --config ");
+        assertThat(log).isNotEmptyFile();
     }
 
     @Test
-    void restoreOfAMissingFileFailsAndListsTheVolume(@TempDir Path directory) throws Exception {
-        String script = restoreScript("backup: {restore: yesterday, " + VOLUME + "}");
+    void aDrillFromObjectStorageClaimsNothingOfProduction() {
+        String values = ValueSets.of("monitoring")
+                + """
+    backup: {enabled: true, restore: latest, drill: true, s3: {path: b/p, existingSecret: s3}, %s}
+    service: {type: LoadBalancer, annotations: {hostname: mqtt.example}}
+    merge: {Service: {spec: {externalName: mqtt.example}}}
+    websocket: {enabled: true}
+    clusterSecret: {existingSecret: of-production}
+    ingress: {enabled: true, host: mqtt.example}
+    """
+                        .formatted(VOLUME);
 
-        PodShell.Outcome outcome = withTwoBackups(directory).run(script, "true", Map.of());
+        Manifests manifests = Chart.renderWithHooks(values);
 
-        assertThat(outcome.status()).isEqualTo(2);
-        assertThat(outcome.output()).contains("'yesterday' was not found", OLDER);
+        assertThat(restoreScript(values)).contains("--store :s3:b/p ", " --drill ");
+        assertThat(manifests.variable("COVEY_NODE__DRILL")).isEqualTo("true");
+        assertThat(manifests.toString())
+                .doesNotContain(
+                        "of-production",
+                        "CronJob",
+                        "LoadBalancer",
+                        "mqtt.example",
+                        "namespace=monitoring",
+                        "claimName=backups");
+        assertThat(manifests.get("Job", Chart.NAME + "-restore").toString()).contains("hook-succeeded");
+    }
+
+    @Test
+    void anUpgradeKeepsTheWaitUntilTheRestoredClusterIsReady() {
+        Manifests restoring = Chart.render(RESTORE);
+        FakeCluster.install(restoring);
+        assertThat(PodShell.startScript(Chart.render("{}"))).contains("waiting for the restored node");
+
+        restoring
+                .statefulSet()
+                .put("status", Map.of("currentRevision", "b", "updateRevision", "b", "readyReplicas", 3));
+        FakeCluster.install(restoring);
+        assertThat(PodShell.startScript(Chart.render("{}"))).doesNotContain("waiting for the restored node");
+    }
+
+    @Test
+    void aReplacedVolumeDoesNotWaitForTheRestoreAgain(@TempDir Path directory) throws Exception {
+        PodShell pod = new PodShell(directory);
+        String script = PodShell.startScript(Chart.render(RESTORE)).replace("sleep 2", "exit 1");
+
+        assertThat(pod.run(script, "[ $1 = start ]", Map.of("COVEY_NODE__NAME", "demo-covey-0"))
+                        .status())
+                .isZero();
+        assertThat(pod.run(script, "case $4 in demo-covey-0.*) exit 1; esac", Map.of())
+                        .status())
+                .as("the first pod is down")
+                .isZero();
     }
 
     @Test
@@ -93,8 +128,8 @@ class BackupJobsTest {
                 [ -f "$0.up" ] && echo 'the cluster is not formed yet' || touch "$0.up"
                 exit 1""";
 
-        PodShell.Outcome outcome =
-                new PodShell(directory).run(PodShell.startScript(Chart.render(RESTORE)), covey, Map.of());
+        PodShell.Outcome outcome = new PodShell(directory)
+                .run(PodShell.startScript(Chart.render(RESTORE)), covey, Map.of("POD_ZONE", "a"));
 
         assertThat(outcome.output()).isEqualTo("covey: waiting for the restored node; node=demo-covey-0\nstarted\n");
     }

@@ -3,12 +3,17 @@ package io.covey.helm;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
+import io.covey.cli.kubernetes.UpgradeCheck;
+import io.covey.server.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The chart, and Helm itself (its library, within this process) to render it. */
@@ -47,9 +52,22 @@ final class Chart {
         return new Helm(SOURCE).lint().strict().call();
     }
 
-    /** Renders with these values (YAML) for the newest version of Kubernetes. */
+    /** Renders with these values (YAML) for the newest version of Kubernetes. An upgrade must pass its hook. */
     static Manifests render(String values) {
+        if (FakeCluster.hasRelease()) {
+            List<String> problems = checkUpgrade(renderWithHooks(values), FakeCluster.api(), warning -> {});
+            if (!problems.isEmpty()) {
+                throw new IllegalStateException(String.join("\n", problems));
+            }
+        }
         return render(values, NEWEST);
+    }
+
+    /** Runs the hook's comparison with the installed release, and returns its reasons against the upgrade. */
+    static List<String> checkUpgrade(Manifests withHooks, KubernetesApi api, Consumer<String> warn) {
+        Map<String, Object> files =
+                Manifests.map(withHooks.get("ConfigMap", NAME + "-check").get("data"));
+        return UpgradeCheck.problems((String) files.get("release.json"), (String) files.get("covey.yaml"), api, warn);
     }
 
     static Manifests render(String values, String kubernetes) {
@@ -81,7 +99,7 @@ final class Chart {
     /** The message with which these values are refused; fails where they are not. */
     static String refusal(String values) {
         try {
-            template(SOURCE, values, NEWEST);
+            render(values);
         } catch (IllegalStateException refused) {
             return String.valueOf(refused.getMessage());
         }

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which changes of the configuration restart pods, and what keeps an invalid one from running pods. */
 class ConfigurationChangeTest {
     private static final String SINK = "config: {sinks: {hook: {type: http, url: 'http://app/', topics: 'a/#'}}}";
-    private static final String COVEY = "[ \"$2\" != --help ] || exec echo --file-only; echo \"covey $*\" >&2";
+    private static final String COVEY =
+            "[ \"$2\" != --help ] || exec echo --file-only --upgrade; echo \"covey $*\" >&2";
 
     @TempDir
     Path root;
@@ -97,7 +98,8 @@ class ConfigurationChangeTest {
 
         pod.write("etc/covey/cluster/secret", "");
         assertThat(pod.run(script, COVEY + "; exit 2", Map.of()))
-                .isEqualTo(new PodShell.Outcome(2, "covey check --config /etc/covey/check/covey.yaml\n"));
+                .isEqualTo(new PodShell.Outcome(
+                        2, "covey check --config /etc/covey/check/covey.yaml --upgrade /etc/covey/check\n"));
     }
 
     @Test
@@ -111,5 +113,16 @@ class ConfigurationChangeTest {
                 .doesNotContain("created-by");
         assertThat(pod.run(checkScript(values), COVEY, Map.of()).output()).contains("covey check --file-only");
         assertThat(pod.run(checkScript(values), "true", Map.of()).output()).contains("nothing was checked");
+    }
+
+    @Test
+    void onlyAnImageOfThisChartComparesPodsAndTakesBackups() throws IOException, InterruptedException {
+        PodShell pod = new PodShell(root);
+        String script = checkScript("backup: {enabled: true, volume: {emptyDir: {}}}");
+
+        assertThat(pod.run(script, COVEY, Map.of()).status()).isZero();
+        assertThat(pod.run(script, "echo --file-only", Map.of()).status()).isEqualTo(2);
+        assertThat(pod.run(checkScript("{}"), "echo --file-only", Map.of()).output())
+                .contains("pods were not checked");
     }
 }

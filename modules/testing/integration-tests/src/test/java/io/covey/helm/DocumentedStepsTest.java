@@ -57,7 +57,8 @@ class DocumentedStepsTest {
 
     private static String steps() throws IOException {
         return Files.readString(Chart.repository("scripts/lib/kubernetes-steps.sh"))
-                + Files.readString(Chart.repository("scripts/lib/kubernetes-values.sh"));
+                + Files.readString(Chart.repository("scripts/lib/kubernetes-values.sh"))
+                + Files.readString(Chart.repository("scripts/lib/kubernetes-drill.sh"));
     }
 
     /** An upgrade is run by a function of the script that adds the values. */

@@ -3,6 +3,7 @@ package io.covey.helm;
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.covey.server.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -10,7 +11,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ final class FakeCluster {
 
     private static final Map<String, String> OBJECTS = new ConcurrentHashMap<>();
     private static boolean started;
+    private static int port;
     private static volatile boolean unreachable;
 
     private FakeCluster() {}
@@ -57,6 +61,7 @@ final class FakeCluster {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", FakeCluster::answer);
             server.start();
+            port = server.getAddress().getPort();
             Files.writeString(
                     Path.of(kubeconfig),
                     """
@@ -76,6 +81,62 @@ final class FakeCluster {
 
     /** From now on there is what was rendered, as after an installation. */
     static void install(Manifests manifests) {
+        apply(manifests);
+        for (Map<String, Object> set : manifests.of("StatefulSet")) {
+            OBJECTS.keySet().removeIf(path -> path.contains("/pods/"));
+            Object count = Objects.requireNonNullElse(
+                    Manifests.at(set, "status.replicas"),
+                    Objects.requireNonNullElse(Manifests.at(set, "spec.replicas"), 3));
+            for (int ordinal = 0; ordinal < (Integer) count; ordinal++) {
+                replacePod(ordinal, manifests, true);
+            }
+        }
+    }
+
+    /** Runs one pod with the template of a rendering. */
+    static void replacePod(int ordinal, Manifests manifests, boolean isReady) {
+        String name = Chart.NAME + "-" + ordinal;
+        OBJECTS.put(
+                "/api/v1/namespaces/" + Chart.NAMESPACE + "/pods/" + name,
+                new Gson()
+                        .toJson(Map.of(
+                                "metadata",
+                                        Map.of(
+                                                "name",
+                                                name,
+                                                "annotations",
+                                                Manifests.at(manifests.pod(), "metadata.annotations")),
+                                "spec", manifests.pod().get("spec"),
+                                "status",
+                                        Map.of(
+                                                "conditions",
+                                                List.of(Map.of("type", "Ready", "status", isReady ? "True" : "False")),
+                                                "containerStatuses",
+                                                List.of(Map.of("name", "covey", "started", true))))));
+    }
+
+    /** Returns whether an upgrade would find a StatefulSet or pods. */
+    static boolean hasRelease() {
+        return !unreachable && OBJECTS.keySet().stream().anyMatch(path -> path.matches(".*/(statefulsets|pods)/.*"));
+    }
+
+    /** Returns the client that a pod would have. */
+    static KubernetesApi api() {
+        try {
+            Path account = Files.createDirectories(Path.of(System.getenv("KUBECONFIG") + "-account"));
+            Files.writeString(account.resolve("token"), "token");
+            Files.writeString(account.resolve("namespace"), Chart.NAMESPACE);
+            return new KubernetesApi(
+                    "http",
+                    Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", String.valueOf(port)),
+                    account);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Like {@link #install}, but the pods stay as they are. */
+    static void apply(Manifests manifests) {
         Map<String, String> paths = Map.of(
                 "Secret", "/api/v1/namespaces/%s/secrets/%s",
                 "ConfigMap", "/api/v1/namespaces/%s/configmaps/%s",
@@ -101,17 +162,23 @@ final class FakeCluster {
         unreachable = true;
     }
 
+    static void reconnect() {
+        unreachable = false;
+    }
+
     private static @Nullable String find(String path) {
         if (unreachable) {
             return null;
         }
-        if (!path.matches(".*/(statefulsets|persistentvolumeclaims|nodes)")) {
+        if (!path.matches(".*/(statefulsets|persistentvolumeclaims|nodes|pods)")) {
             return OBJECTS.get(path);
         }
+        String kind = path.endsWith("pods") ? "Pod" : path.endsWith("claims") ? "PersistentVolumeClaim" : "";
         return OBJECTS.entrySet().stream()
                 .filter(object -> object.getKey().startsWith(path + "/"))
                 .map(Map.Entry::getValue)
-                .collect(Collectors.joining(",", "{\"kind\":\"List\",\"apiVersion\":\"v1\",\"items\":[", "]}"));
+                .collect(Collectors.joining(
+                        ",", "{\"kind\":\"" + kind + "List\",\"apiVersion\":\"v1\",\"items\":[", "]}"));
     }
 
     private static void answer(HttpExchange exchange) throws IOException {

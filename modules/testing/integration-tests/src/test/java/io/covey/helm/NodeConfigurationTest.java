@@ -142,6 +142,7 @@ class NodeConfigurationTest {
         List<Object> variables =
                 new ArrayList<>(Manifests.maps(manifests.container().get("env")));
         exported.lines()
+                .filter(line -> line.startsWith("COVEY_"))
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> variables.add(Map.of("name", pair[0], "value", pair[1])));
         manifests.container().put("env", variables);

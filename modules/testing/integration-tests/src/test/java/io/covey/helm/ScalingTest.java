@@ -64,11 +64,11 @@ class ScalingTest {
                 "replicaWatch: false",
                 "persistence: {enabled: false}",
                 "persistence: {retention: {whenScaled: Delete}}")) {
+            FakeCluster.clear();
             install("{replicaCount: 4, " + values + "}");
             assertThat(Chart.refusal("{replicaCount: 2, " + values + "}"))
                     .as(values)
                     .contains("from 4 nodes to 2 in one step");
-            FakeCluster.clear();
         }
     }
 

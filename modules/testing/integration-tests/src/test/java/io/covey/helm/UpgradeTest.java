@@ -211,8 +211,7 @@ class UpgradeTest {
     void nodeAloneDoesNotBecomeAClusterByAnUpgrade() {
         install("replicaCount: 1");
 
-        assertThat(Chart.refusal("replicaCount: 3"))
-                .contains("replicaCount: this release (replicas: 1) is a standalone node");
+        assertThat(Chart.refusal("replicaCount: 3")).contains("replicaCount: this release is a standalone node");
     }
 
     @Test

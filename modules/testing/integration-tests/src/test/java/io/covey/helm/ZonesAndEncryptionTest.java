@@ -72,7 +72,7 @@ class ZonesAndEncryptionTest {
                 .contains("first roll out clusterEncryption=permissive");
 
         Manifests permissive = Chart.render("clusterEncryption: permissive");
-        FakeCluster.install(permissive);
+        FakeCluster.apply(permissive);
         assertThat(Chart.refusal("clusterEncryption: required")).contains("wait for the rollout");
 
         permissive

@@ -1,0 +1,24 @@
+{{- include "covey.render" (list . "covey.rbac") }}
+
+{{- define "covey.rbac" }}
+{{- $account := include "covey.serviceAccountName" . }}
+{{- if .Values.serviceAccount.create }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $account }}
+  annotations: {{ toJson .Values.serviceAccount.annotations }}
+automountServiceAccountToken: false
+{{- end }}
+{{- if .State.watchesReplicas }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+rules: [{apiGroups: [apps], resources: [statefulsets/scale], resourceNames: [{{ .State.name }}], verbs: [get]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .State.name }}}
+subjects: [{kind: ServiceAccount, name: {{ $account }}, namespace: {{ quote .Release.Namespace }}}]
+{{- end }}
+{{- end }}
