@@ -29,7 +29,7 @@ containers:
     command: [sh, /etc/covey/start.sh]
     args: [start, --config, /etc/covey/covey.yaml]
     resources: {{ toJson .Values.resources }}
-    envFrom: {{ toJson .Values.envFrom }}
+    envFrom: {{ default list .Values.envFrom | toJson }}
     env:
       {{- if .Values.hotReload }}
       {{- /* The ConfigMap has this key only while it differs from the pod's file in nothing but reloadable settings. */}}
