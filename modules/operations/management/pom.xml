@@ -90,11 +90,6 @@
       <artifactId>uplot</artifactId>
     </dependency>
     <dependency>
-      <!-- Decodes Sparkplug payloads. -->
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-text</artifactId>
     </dependency>

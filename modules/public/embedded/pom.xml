@@ -125,7 +125,7 @@
                   <exclude>org.ow2.asm:*</exclude>
                   <exclude>com.github.stephenc.jcip:*</exclude>
                   <exclude>io.covey:covey-api</exclude>
-                  <exclude>com.fasterxml.jackson.dataformat:*</exclude>
+                  <exclude>com.fasterxml.jackson.dataformat:jackson-dataformat-csv</exclude>
                   <exclude>com.fasterxml:classmate</exclude>
                   <exclude>com.github.victools:*</exclude>
                   <!-- A test with users in a database has its driver. -->

@@ -39,6 +39,7 @@ import io.covey.broker.publish.MessageStamps;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.publish.Publisher;
 import io.covey.broker.publish.RouteCache;
+import io.covey.broker.publish.SparkplugBirths;
 import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.publish.SpreadAppends;
 import io.covey.broker.publish.TenantAdmission;
@@ -252,7 +253,8 @@ final class Shard implements ShardLifecycle {
                 new TenantAdmission(tenants, status, limits, events, sinkAppends::append),
                 events,
                 tracing,
-                new MessageStamps(limits, status, loop::uniqueLong));
+                new MessageStamps(limits, status, loop::uniqueLong),
+                new SparkplugBirths(clock, limits, status, retained(), sinkAppends::selects));
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 
@@ -524,7 +526,18 @@ final class Shard implements ShardLifecycle {
         @Override
         public SessionOpener opener(ShardConnection client, WireOutput output, Connection protocol) {
             return new SessionOpener(
-                    client, self, loop, clock, status, lanes, ownership, tenants, authenticator, output, protocol);
+                    client,
+                    self,
+                    loop,
+                    clock,
+                    status,
+                    limits,
+                    lanes,
+                    ownership,
+                    tenants,
+                    authenticator,
+                    output,
+                    protocol);
         }
 
         @Override

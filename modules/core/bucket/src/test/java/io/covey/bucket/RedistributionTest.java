@@ -8,9 +8,12 @@ import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.SharedCommand;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventTopics;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,5 +126,46 @@ class RedistributionTest {
 
         assertThat(restored.tick()).isEmpty();
         assertThat(restored.owner.statistics().queues().messages()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void deletedRunsYieldTheirOutcomesAfterTheRestore(int count) { // [one outcome]
+        List<String> expected = new ArrayList<>();
+        for (int i = 0; i < SESSIONS; i++) {
+            offline("s" + i, TestBucket.NEVER_EXPIRES);
+            expected.addAll(List.of("s" + i + " a", "s" + i + " b"));
+        }
+        for (TestBucket bucket : before.buckets) {
+            for (String id : List.of("a", "b")) {
+                bucket.publish(bucket.message("t", id.repeat(2_000), QoS.AT_LEAST_ONCE)
+                        .withTopic(
+                                "t",
+                                Properties.builder()
+                                        .addUserProperty(Message.ID_PROPERTY, id)
+                                        .build())
+                        .withTracking(true));
+            }
+            bucket.spillAll(200);
+        }
+        for (int i = 0; i < SESSIONS; i++) {
+            before.ofClient("s" + i).open("s" + i, true, 0);
+        }
+        assertThat(before.buckets).as("outcomes before the runs are read").allMatch(bucket -> bucket.outbox.isEmpty());
+
+        List<String> outcomes = new ArrayList<>();
+        for (TestBucket bucket : before.restore(count).buckets) {
+            bucket.loadAll();
+            while (!bucket.outbox.isEmpty()) {
+                OutboxEntry page = bucket.outbox.remove(0);
+                ((OutboxEffect.PublishEvents) page.effect())
+                        .events()
+                        .forEach(event -> outcomes.add(event.clientId() + " "
+                                + ((DeliveryOutcome) event.detail()).message().id()));
+                bucket.batch(new Command.FinishOutbox(new long[] {page.number()}));
+            }
+            assertThat(bucket.owner.spilled().messages()).isZero();
+        }
+        assertThat(outcomes).containsExactlyInAnyOrderElementsOf(expected);
     }
 }

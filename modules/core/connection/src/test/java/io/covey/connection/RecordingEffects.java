@@ -1,7 +1,7 @@
 package io.covey.connection;
 
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;

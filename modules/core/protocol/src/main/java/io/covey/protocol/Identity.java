@@ -39,9 +39,15 @@ public record Identity(String user, String claimedUser, Map<String, String> attr
 
     /** Returns the stored form, without the method. That of a plain identity is its user name. */
     public String encode() {
-        if (isPlain()) {
-            return field(user);
-        }
+        return isPlain() ? field(user) : allFields();
+    }
+
+    /** Like {@link #encode}, but {@link #decode} also restores whether the user is verified. */
+    public String encodeWithMethod() {
+        return method.isEmpty() ? encode() : allFields() + SEPARATOR + field(method);
+    }
+
+    private String allFields() {
         List<String> fields = new ArrayList<>(List.of(field(user), field(claimedUser)));
         new TreeMap<>(attributes).forEach((name, value) -> fields.addAll(List.of(field(name), field(value))));
         return String.join(SEPARATOR, fields);
@@ -61,6 +67,7 @@ public record Identity(String user, String claimedUser, Map<String, String> attr
         for (int i = 2; i + 1 < fields.length; i += 2) {
             attributes.put(fields[i], fields[i + 1]);
         }
-        return new Identity(fields[0], fields[1], Map.copyOf(attributes), "");
+        return new Identity(
+                fields[0], fields[1], Map.copyOf(attributes), fields.length % 2 == 0 ? "" : fields[fields.length - 1]);
     }
 }

@@ -23,6 +23,9 @@ public final class Message {
      */
     public static final int LARGE_PAYLOAD_BYTES = 64 << 10;
 
+    /** The User Property with a tracked message's id. */
+    public static final String ID_PROPERTY = "message-id";
+
     /** The property, and one more byte for each of the two lengths that include it. */
     private static final int SUBSCRIPTION_ID_BYTES_MAX = 7;
 
@@ -241,5 +244,17 @@ public final class Message {
     @Override
     public String toString() {
         return "Message[" + topic + ", " + payload.length + " bytes, " + qos + (retain ? ", retain]" : "]");
+    }
+
+    /** Returns the first value of {@link #ID_PROPERTY}, or null. */
+    public static @Nullable String idOf(Properties properties) {
+        List<Properties.Entry> entries = properties.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).value() instanceof UserProperty pair
+                    && pair.name().equals(ID_PROPERTY)) {
+                return pair.value();
+            }
+        }
+        return null;
     }
 }

@@ -61,6 +61,7 @@ public final class Plugins implements AutoCloseable {
      */
     public static Plugins load(Configuration configuration, String nodeName, Map<String, Plugin> supplied) {
         Plugins all = new Plugins();
+        all.functions = FunctionTable.builtIn(SchemaReader.all(configuration));
         try {
             for (String name : configuration.names(PluginKeys.SECTION)) {
                 LoadedPlugin plugin = new LoadedPlugin(configuration, name, nodeName, all.meters, supplied.get(name));

@@ -1,12 +1,13 @@
 package io.covey.rules;
 
+import io.covey.payload.DecodeBudget;
 import io.covey.rules.RuleException.Reason;
 
 /**
  * Bounds the time and memory of one evaluation. It counts steps instead of reading a clock, so that a message has the
  * same outcome on every node. Every operation whose cost depends on its input must charge it, before it allocates.
  */
-final class Budget {
+final class Budget implements DecodeBudget {
     static final int STEPS_MAX = 2_000_000;
     static final int BYTES_PER_STEP = 16;
     static final int DEPTH_MAX = 128;
@@ -29,7 +30,8 @@ final class Budget {
         return new Budget(Long.MAX_VALUE);
     }
 
-    void charge(long steps) {
+    @Override
+    public void charge(long steps) {
         used += steps;
         if (used > limit) {
             throw new RuleException(Reason.STEP_LIMIT, "the limit of " + limit + " steps per message is exceeded");
@@ -37,8 +39,14 @@ final class Budget {
     }
 
     /** Charges for reading or producing this many bytes or characters. */
-    void chargeBytes(long bytes) {
+    @Override
+    public void chargeBytes(long bytes) {
         charge(bytes / BYTES_PER_STEP);
+    }
+
+    @Override
+    public void enter(int depth) {
+        checkDepth(depth);
     }
 
     long used() {

@@ -6,7 +6,7 @@ import org.antlr.v4.runtime.tree.ParseTree;
 /** A SQL expression that is true or false for a message, like the WHERE clause of a rule. Immutable and thread-safe. */
 public final class Condition {
     private final ZoneId localZone = ZoneId.systemDefault();
-    private final Expression expression;
+    final Expression expression;
     private final int steps;
 
     /**
@@ -44,8 +44,12 @@ public final class Condition {
      * @throws RuleException if the expression fails on this message
      */
     public boolean test(RuleInput input) {
+        return expression.test(scopeOf(input));
+    }
+
+    Scope scopeOf(RuleInput input) {
         Scope scope = new Scope(input, localZone);
         scope.budget.charge(steps);
-        return expression.test(scope);
+        return scope;
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.rules;
 
+import io.covey.payload.PayloadException;
 import io.covey.rules.RuleSqlParser.CallContext;
 import io.covey.rules.RuleSqlParser.ComparisonContext;
 import io.covey.rules.RuleSqlParser.ConditionalContext;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.antlr.v4.runtime.Token;
@@ -247,7 +249,21 @@ final class ExpressionCompiler {
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = i == function.regexArgument() ? regex(given.get(i)) : expression(given.get(i));
         }
+        try {
+            functions
+                    .literalCheckOf(function.name())
+                    .accept(given.stream().map(ExpressionCompiler::literalOf).toList());
+        } catch (PayloadException e) {
+            throw SyntaxCheck.error(context.name, name + "(): " + e.getMessage());
+        }
         return scope -> function.call(evaluateAll(arguments, scope), scope);
+    }
+
+    private static Optional<String> literalOf(ExpressionContext context) {
+        String text = context.start.getText();
+        return context.start.equals(context.stop) && text.startsWith("'")
+                ? Optional.of(text.substring(1, text.length() - 1))
+                : Optional.empty();
     }
 
     /** Compiling a pattern cannot be metered, so a publisher must not be able to supply one. */

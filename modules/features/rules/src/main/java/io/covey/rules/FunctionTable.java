@@ -1,8 +1,12 @@
 package io.covey.rules;
 
+import io.covey.payload.NamedSchema;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -10,14 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The functions that a rule can call, by name. Immutable once it is built. */
 public final class FunctionTable {
-    public static final FunctionTable BUILT_IN = builtIn();
+    public static final FunctionTable BUILT_IN = builtIn(List.of());
 
     private final Map<String, SqlFunction> functions = new TreeMap<>();
 
-    private FunctionTable() {}
+    private final Map<String, Consumer<List<Optional<String>>>> literalChecks = new HashMap<>();
+    private final List<NamedSchema> schemas;
 
-    private static FunctionTable builtIn() {
-        FunctionTable table = new FunctionTable();
+    private FunctionTable(List<NamedSchema> schemas) {
+        this.schemas = List.copyOf(schemas);
+    }
+
+    /** Returns the built-in functions, with the schemas that {@code schema_decode} can name. */
+    public static FunctionTable builtIn(List<NamedSchema> schemas) {
+        FunctionTable table = new FunctionTable(schemas);
         MessageFunctions.addTo(table);
         TypeFunctions.addTo(table);
         MathFunctions.addTo(table);
@@ -26,13 +36,16 @@ public final class FunctionTable {
         CollectionFunctions.addTo(table);
         EncodingFunctions.addTo(table);
         TimeFunctions.addTo(table);
+        PayloadFunctions.addTo(table);
         return table;
     }
 
     /** Returns a copy with a plugin's function, which replaces any function of that name. */
     public FunctionTable with(String name, int argumentsMin, int argumentsMax, Consumer<FunctionCall> body) {
-        FunctionTable table = new FunctionTable();
+        FunctionTable table = new FunctionTable(schemas);
         table.functions.putAll(functions);
+        table.literalChecks.putAll(literalChecks);
+        table.literalChecks.remove(name);
         table.add(name, argumentsMin, argumentsMax, arguments -> {
             FunctionCall call = new FunctionCall(arguments);
             body.accept(call);
@@ -66,5 +79,18 @@ public final class FunctionTable {
 
     Collection<SqlFunction> all() {
         return Collections.unmodifiableCollection(functions.values());
+    }
+
+    public List<NamedSchema> schemas() {
+        return schemas;
+    }
+
+    /** Adds a check of a function's string literals, which throws a {@link PayloadException} when a rule is loaded. */
+    void checkLiterals(String name, Consumer<List<Optional<String>>> check) {
+        literalChecks.put(name, check);
+    }
+
+    Consumer<List<Optional<String>>> literalCheckOf(String name) {
+        return literalChecks.getOrDefault(name, literals -> {});
     }
 }

@@ -9,6 +9,7 @@ import io.covey.protocol.Property;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.topic.EventTopics;
 import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -67,6 +68,7 @@ public final class RuleInput {
     private long parseSteps;
     private @Nullable Map<String, Object> eventFields;
     private @Nullable RecordFields record;
+    private SparkplugMetrics sparkplugMetrics = SparkplugMetrics.NONE;
 
     /**
      * The columns that a Kafka record has in addition to those of a message.
@@ -124,6 +126,37 @@ public final class RuleInput {
         return record == null ? COLUMNS : RECORD_COLUMNS;
     }
 
+    /** Sets what the message's Sparkplug birth has declared, and returns this input. */
+    public RuleInput declaring(SparkplugMetrics metrics) {
+        sparkplugMetrics = metrics;
+        return this;
+    }
+
+    SparkplugMetrics sparkplugMetrics() {
+        return sparkplugMetrics;
+    }
+
+    RuleInput withPayload(byte[] payload) {
+        Message other = new Message(
+                message.topic(),
+                payload,
+                message.qos(),
+                message.retain(),
+                message.properties(),
+                message.publishedAtMillis(),
+                message.expiresAtMillis());
+        return new RuleInput(
+                        other.withTracking(message.isTracked()),
+                        clientId,
+                        identity,
+                        peerAddress,
+                        node,
+                        timestampMillis,
+                        messageId,
+                        random)
+                .declaring(sparkplugMetrics);
+    }
+
     public Message message() {
         return message;
     }
@@ -175,7 +208,7 @@ public final class RuleInput {
             case "qos" -> (long) message.qos().value();
             case "timestamp" -> timestampMillis;
             case "publish_received_at" -> message.publishedAtMillis();
-            case "id" -> id();
+            case "id" -> id(budget);
             case "flags" -> flags();
             case "pub_props" -> properties(budget);
             case "peername" -> peerAddress == null ? Nil.MISSING : peerAddress;
@@ -256,7 +289,11 @@ public final class RuleInput {
         return identity.attributes().isEmpty() ? Map.of() : new TreeMap<>(identity.attributes());
     }
 
-    private String id() {
+    private String id(Budget budget) {
+        if (message.isTracked()) { // so that a table of commands joins with one of their receipts
+            budget.charge(message.properties().entries().size());
+            return Objects.requireNonNullElse(Message.idOf(message.properties()), "");
+        }
         HexFormat hex = HexFormat.of().withUpperCase();
         return hex.toHexDigits(message.publishedAtMillis() * 1000) + hex.toHexDigits(messageId);
     }
@@ -314,8 +351,9 @@ public final class RuleInput {
         out.string(clientId).string(node).varLong(timestampMillis).i64(messageId);
         writeOptional(identity.user().isEmpty() ? null : identity.user(), out);
         writeOptional(peerAddress, out);
-        if (!identity.isPlain()) {
+        if (!identity.isPlain() || !sparkplugMetrics.isEmpty()) {
             out.string(identity.encode()); // earlier releases stop reading before it
+            sparkplugMetrics.writeUsedBy(message.payload(), out);
         }
     }
 
@@ -335,6 +373,7 @@ public final class RuleInput {
         String user = in.bool() ? in.string() : "";
         String peerAddress = in.bool() ? in.string() : null;
         Identity identity = in.remaining() > 0 ? Identity.decode(in.string()) : Identity.unverified(user);
-        return new RuleInput(message, clientId, identity, peerAddress, node, timestamp, id, random);
+        return new RuleInput(message, clientId, identity, peerAddress, node, timestamp, id, random)
+                .declaring(SparkplugMetrics.read(in));
     }
 }

@@ -43,7 +43,7 @@ class SyntaxErrorTest {
             FOREACH * FROM "t"                          | 9  | FOREACH needs an array
             SELECT a FROM "t", "a/#/b"                  | 20 | "a/#/b" is not a valid Topic Filter
             SELECT a FROM "$share/g/t"                  | 15 | "$share/g/t" is a Shared Subscription
-            SELECT * FROM "$events/message_acked"       | 15 | "$events/message_acked" matches no client event; the events are $events/client_connected,
+            SELECT * FROM "$events/client_connack"      | 15 | "$events/client_connack" matches no client event; the events are $events/client_connected,
             """)
     void reportsThePositionAndTheProblem(String sql, int column, String problem) {
         assertThatThrownBy(() -> Rule.parse(sql))

@@ -115,14 +115,15 @@ final class RuleRouter implements SinkRouter {
     public @Nullable QuotaReason evaluate(
             SinkInput source, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer) {
         RuleInput input = new RuleInput(
-                source.message(),
-                SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
-                source.identity(),
-                source.peerAddress().isEmpty() ? null : source.peerAddress(),
-                node,
-                source.message().publishedAtMillis(),
-                messageId++,
-                random);
+                        source.message(),
+                        SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                        source.identity(),
+                        source.peerAddress().isEmpty() ? null : source.peerAddress(),
+                        node,
+                        source.message().publishedAtMillis(),
+                        messageId++,
+                        random)
+                .declaring(source.sparkplugMetrics());
         QuotaReason full = null;
         for (int i = 0; i < matched.size(); i++) {
             Sink sink = matched.get(i).sink;
@@ -151,6 +152,16 @@ final class RuleRouter implements SinkRouter {
             }
         }
         return full;
+    }
+
+    @Override
+    public boolean isFullForTenant(String topic) {
+        return matches(topic)
+                && matched.stream()
+                        .map(target -> target.sink)
+                        .anyMatch(sink -> sink.monitor().isByTenant(topic)
+                                && sink.monitor().isFullFor(topic)
+                                && sink.settings().selection.overflow() != SinkSettings.Overflow.DROP);
     }
 
     private long expiryOf(SinkInput source) {

@@ -9,6 +9,7 @@ import io.covey.config.WatchedFile;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.Condition;
 import io.covey.rules.FunctionTable;
+import io.covey.rules.PayloadExpression;
 import io.covey.rules.RuleException;
 import io.covey.rules.RuleInput;
 import io.covey.validation.ValidationFailure.Reason;
@@ -33,6 +34,7 @@ final class Validation {
     private final @Nullable PayloadSchema inline;
     private final @Nullable WatchedFile<PayloadSchema> file;
     private final @Nullable Condition condition;
+    private final @Nullable PayloadExpression decoder;
 
     /** Reads and compiles a validation, or throws a {@link ConfigurationException}. */
     Validation(String name, Configuration configuration, FunctionTable functions) {
@@ -47,10 +49,12 @@ final class Validation {
         inline = compile(configuration, schema, json -> new PayloadSchema(json, schema.name(), null));
         file = open(configuration, ValidationKeys.SCHEMA_FILE.named(name));
         condition = compile(configuration, ValidationKeys.CONDITION.named(name), sql -> new Condition(sql, functions));
+        decoder =
+                compile(configuration, ValidationKeys.DECODE.named(name), sql -> new PayloadExpression(sql, functions));
         if (inline != null && file != null) {
             throw error(configuration, schema, "set either schema or schema-file");
         }
-        if (inline == null && file == null && condition == null) {
+        if (inline == null && file == null && condition == null && decoder == null) {
             throw error(configuration, topics, "the validation also needs a schema, schema-file or condition");
         }
     }
@@ -131,11 +135,12 @@ final class Validation {
             return new ValidationFailure(Reason.SIZE_LIMIT, "the payload exceeds " + payloadBytesMax + " bytes");
         }
         try {
+            RuleInput decoded = decoder == null ? input : decoder.apply(input);
             PayloadSchema schema = file == null ? inline : file.content();
             if (schema != null) {
-                schema.check(payload);
+                schema.check(decoded.message().payload());
             }
-            return condition == null || condition.test(input)
+            return condition == null || condition.test(decoded)
                     ? null
                     : new ValidationFailure(Reason.CONDITION, "the condition is not met");
         } catch (ValidationFailure failure) {

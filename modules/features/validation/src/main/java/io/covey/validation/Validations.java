@@ -142,14 +142,15 @@ public final class Validations {
 
     RuleInput inputOf(SinkInput source) {
         return new RuleInput(
-                source.message(),
-                SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
-                verified(source.identity()),
-                source.peerAddress().isEmpty() ? null : source.peerAddress(),
-                node,
-                source.message().publishedAtMillis(),
-                random(),
-                Validations::random);
+                        source.message(),
+                        SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                        verified(source.identity()),
+                        source.peerAddress().isEmpty() ? null : source.peerAddress(),
+                        node,
+                        source.message().publishedAtMillis(),
+                        random(),
+                        Validations::random)
+                .declaring(source.sparkplugMetrics());
     }
 
     /** A condition decides about a client, so it must not see a name that nothing has checked. */

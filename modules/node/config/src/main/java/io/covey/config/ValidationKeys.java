@@ -2,10 +2,13 @@ package io.covey.config;
 
 import java.util.List;
 
-/** The configuration keys of message validations. Bind them with {@link Key#named}. */
+/** The configuration keys of message validations and payload schemas. Bind them with {@link Key#named}. */
 public final class ValidationKeys {
     /** The section that contains the validations by name. */
     public static final String SECTION = "validations";
+
+    /** The section that contains the payload schemas by name. */
+    public static final String SCHEMAS = "schemas";
 
     static final KeyGroup KEYS = new KeyGroup();
 
@@ -30,6 +33,12 @@ public final class ValidationKeys {
             .reloadable()
             .text("");
 
+    public static final Key<String> DECODE = KEYS.define("validations.*.decode")
+            .describe("a SQL expression such as cbor_decode(payload), whose value the schema and the condition get"
+                    + " as the payload")
+            .reloadable()
+            .text("");
+
     public static final Key<String> MODE = KEYS.define("validations.*.mode")
             .describe("enforce rejects invalid messages; report only counts, logs and traces them")
             .reloadable()
@@ -44,6 +53,26 @@ public final class ValidationKeys {
             .describe("a larger payload is invalid, and is not parsed")
             .reloadable()
             .integer(Unit.BYTES, 1 << 20, 1, 16 << 20);
+
+    public static final Key<String> SCHEMA_TYPE = KEYS.define("schemas.*.type")
+            .describe("the payload format that schema_decode reads under this name; see docs/reference/payloads.md")
+            .choice("protobuf", List.of("protobuf", "cbor", "text"));
+
+    public static final Key<String> DESCRIPTOR_FILE = KEYS.define("schemas.*.descriptor-file")
+            .describe("for protobuf: the output of protoc --include_imports --descriptor_set_out")
+            .path("");
+
+    public static final Key<String> MESSAGE_TYPE = KEYS.define("schemas.*.message-type")
+            .describe("for protobuf: the message type for the dashboard, and for rules that name none")
+            .text("");
+
+    public static final Key<String> CHARSET = KEYS.define("schemas.*.charset")
+            .describe("for text: the character set, such as GBK")
+            .text("");
+
+    public static final Key<List<String>> SCHEMA_TOPICS = KEYS.define("schemas.*.topics")
+            .describe("Topic Filters whose payloads the dashboard and the REST API decode with this schema")
+            .list("");
 
     private ValidationKeys() {}
 }

@@ -49,6 +49,7 @@ class SettingsTest {
     void withoutAnythingAKeyHasItsDefault(Setting setting) {
         boolean needsEntry = setting.key().startsWith("bridges.")
                 || setting.key().startsWith("validations.")
+                || setting.key().startsWith("schemas.")
                 || setting.key().startsWith("sinks.")
                 || setting.key().startsWith("sources.")
                 || setting.key().startsWith("groups.")
@@ -125,6 +126,9 @@ class SettingsTest {
         }
         if (setting.key().startsWith("groups.")) {
             return setting.key().endsWith(".filter") ? "groups.tcp.share=x" : "groups.tcp.filter=x";
+        }
+        if (setting.key().startsWith("schemas.")) {
+            return setting.key().endsWith(".topics") ? "schemas.tcp.charset=x" : "schemas.tcp.topics=x";
         }
         if (setting.key().startsWith("validations.")) {
             return setting.key().endsWith(".topics") ? "validations.tcp.schema=x" : "validations.tcp.topics=x";

@@ -132,7 +132,31 @@ public final class MessagesApi {
             @Doc("the publish time (RFC 3339)") @Nullable Instant publishedAt,
             @Doc("the expiry time; null if the message never expires (RFC 3339)") @Nullable Instant expiresAt,
             @Doc("the message's MQTT 5 properties") MessageProperties properties,
-            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug) {}
+            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug,
+            @PayloadData @OmitIfNull @Nullable DecodedPayload decoded) {
+        /** Returns a copy with the decoded payload. */
+        public MessageView with(@Nullable SparkplugView metrics, @Nullable DecodedPayload bySchema) {
+            return new MessageView(
+                    topic,
+                    payload,
+                    encoding,
+                    bytes,
+                    qos,
+                    retain,
+                    publishedAt,
+                    expiresAt,
+                    properties,
+                    metrics,
+                    bySchema);
+        }
+    }
+
+    /** The value of {@link MessageView#decoded}. */
+    @Doc("present if a configured schema has the topic, and the payload is not truncated")
+    public record DecodedPayload(
+            @Doc("the schema's name") String schema,
+            @Doc("the payload as text or JSON text; null if it is malformed") @Nullable String text,
+            @OmitIfNull @Nullable String error) {}
 
     /** The value of {@link MessageInput#properties}. */
     public record MessageProperties(

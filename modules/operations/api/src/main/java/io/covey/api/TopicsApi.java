@@ -1,6 +1,7 @@
 package io.covey.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.covey.api.MessagesApi.DecodedPayload;
 import io.covey.api.MessagesApi.MessageProperties;
 import io.covey.api.MessagesApi.SparkplugView;
 import io.covey.api.binding.Default;
@@ -111,7 +112,24 @@ public final class TopicsApi {
                     String clientId,
             @Doc("the publish time on the cluster clock, which is the same in every response") long clusterMillis,
             @Doc("the MQTT 5 properties; absent in a listing") @OmitIfNull @Nullable MessageProperties properties,
-            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug) {}
+            @PayloadData @OmitIfNull @Nullable SparkplugView sparkplug,
+            @PayloadData @OmitIfNull @Nullable DecodedPayload decoded) {
+        /** Returns a copy with the decoded payload. */
+        public ValueSample with(@Nullable SparkplugView metrics, @Nullable DecodedPayload bySchema) {
+            return new ValueSample(
+                    payload,
+                    encoding,
+                    bytes,
+                    truncated,
+                    qos,
+                    retain,
+                    clientId,
+                    clusterMillis,
+                    properties,
+                    metrics,
+                    bySchema);
+        }
+    }
 
     /** The request of {@link #TRAFFIC}. */
     public record TrafficQuery(

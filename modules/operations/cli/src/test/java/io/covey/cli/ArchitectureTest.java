@@ -69,7 +69,7 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage(CORE)
             .or()
-            .resideInAPackage("io.covey.rules..")
+            .resideInAnyPackage("io.covey.rules..", "io.covey.payload..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -140,6 +140,7 @@ class ArchitectureTest {
             usesOnly("tls", "config"),
             usesOnly("storage", "protocol", "routing", "bucket"),
             usesOnly("grid", "protocol"),
+            usesOnly("payload", "protocol"),
             usesOnly("access", "protocol", "routing", "bucket", "connection", "config", "tls", "outbound"),
             usesOnly("targets", "protocol", "rules", "config", "tls", "outbound")));
 

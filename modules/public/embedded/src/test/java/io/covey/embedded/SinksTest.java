@@ -43,6 +43,24 @@ class SinksTest {
     }
 
     @Test
+    void aRuleDecodesCborAndProtobuf() throws Exception {
+        CoveyOptions options = new CoveyOptions()
+                .set("sinks.copy.type", "republish")
+                .set("sinks.copy.topic", "out")
+                .set("sinks.copy.sql", "SELECT spb_decode(cbor_decode(payload)) AS p FROM \"in\"");
+        BlockingQueue<String> rows = new LinkedBlockingQueue<>();
+        try (Covey broker = Covey.start(options);
+                MqttClient client = new MqttClient(broker.uri(), "pump", null)) {
+            client.connect();
+            client.subscribe("out", 1, (topic, message) -> rows.add(new String(message.getPayload(), UTF_8)));
+            client.publish("in", new byte[] {0x42, 8, 1}, 1, false);
+            String row = rows.poll(30, SECONDS);
+            client.disconnect();
+            assertThat(row).isEqualTo("{\"p\":{\"timestamp\":1,\"metrics\":[]}}");
+        }
+    }
+
+    @Test
     void aKafkaSinkNamesTheMissingLibrary() {
         CoveyOptions options = new CoveyOptions()
                 .set("sinks.archive.type", "kafka")

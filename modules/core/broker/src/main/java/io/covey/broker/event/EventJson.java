@@ -3,11 +3,11 @@ package io.covey.broker.event;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.ClientDetails;
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.SelfTestClient;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Utf8;

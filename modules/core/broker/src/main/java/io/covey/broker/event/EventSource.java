@@ -1,7 +1,7 @@
 package io.covey.broker.event;
 
 import io.covey.broker.registry.SessionHandle;
-import io.covey.bucket.model.ClientDetails;
+import io.covey.bucket.model.event.ClientDetails;
 import org.jspecify.annotations.Nullable;
 
 /** A connection as the subject of client events. */

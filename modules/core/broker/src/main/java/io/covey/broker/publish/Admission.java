@@ -27,6 +27,7 @@ import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
+import io.covey.protocol.topic.SparkplugMetrics;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -49,6 +50,7 @@ public final class Admission {
     private final BrokerEvents events;
     private final ActiveTracer tracing;
     private final MessageStamps stamps;
+    final SparkplugBirths births;
     private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
     private volatile @Nullable MessageValidator validator;
 
@@ -58,7 +60,9 @@ public final class Admission {
             TenantAdmission tenants,
             BrokerEvents events,
             ActiveTracer tracing,
-            MessageStamps stamps) {
+            MessageStamps stamps,
+            SparkplugBirths births) {
+        this.births = births;
         this.stamps = stamps;
         this.tenants = tenants;
         this.state = state;
@@ -93,6 +97,13 @@ public final class Admission {
         Publication publication =
                 stamps.apply(source, new Publication(owner, message, connection.clientId(), token, packetId, null));
         publication.delaySeconds = delaySeconds;
+        if (births.isEnabled()
+                && !publication.isDelayed()
+                && births.isNeeded(message.topic(), validatorOf(message) != null)) {
+            publication.sparkplugMetrics = null;
+            // Retaining and numbering begin earlier. Sparkplug allows neither for data and commands.
+            publication.validatesLate = !message.retain() && packetId == 0;
+        }
         publication.violation = validate(source, publication);
         if (publication.violation != null) {
             return publication;
@@ -114,6 +125,15 @@ public final class Admission {
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
         return publication;
+    }
+
+    /** Completes the admission of a Sparkplug message, when the births before it are known. */
+    void declare(Publication publication, SparkplugMetrics metrics) {
+        publication.sparkplugMetrics = metrics;
+        MessageValidator content = publication.validatesLate ? validatorOf(publication.message) : null;
+        if (content != null) {
+            publication.violation = content.validate(publication.owner.sinkInput(publication), tracing.get());
+        }
     }
 
     /** Admits a message from a tenant's deferred queue. It was validated, stamped and counted before it went there. */
@@ -242,7 +262,7 @@ public final class Admission {
                 publication.violation != null ? publication.violation : checkProtocol(source, publication.message);
         violation = violation != null ? violation : TenantAdmission.checkResponseTopic(publication.message);
         MessageValidator content = violation == null ? validatorOf(publication.message) : null;
-        return content != null && hasNewContent(source)
+        return content != null && hasNewContent(source) && !publication.validatesLate
                 ? content.validate(publication.owner.sinkInput(publication), tracing.get())
                 : violation;
     }

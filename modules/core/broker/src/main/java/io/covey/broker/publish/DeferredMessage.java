@@ -7,6 +7,7 @@ import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.SparkplugMetrics;
 
 /** An entry of a tenant's deferred queue: an admitted message, with its publisher as No Local and sinks need it. */
 public record DeferredMessage(String publisher, SinkInput input) {
@@ -18,6 +19,7 @@ public record DeferredMessage(String publisher, SinkInput input) {
         input.message().write(out);
         out.string(input.clientId()).string(input.identity().encode()).string(input.peerAddress());
         ListCodec.write(input.republishedBy(), ByteWriter::string, out);
+        input.sparkplugMetrics().writeUsedBy(input.message().payload(), out);
         return new Message(
                 input.message().topic(),
                 out.toByteArray(),
@@ -37,6 +39,7 @@ public record DeferredMessage(String publisher, SinkInput input) {
                         in.string(),
                         Identity.decode(in.string()),
                         in.string(),
-                        ListCodec.read(in, ByteReader::string)));
+                        ListCodec.read(in, ByteReader::string),
+                        SparkplugMetrics.read(in)));
     }
 }

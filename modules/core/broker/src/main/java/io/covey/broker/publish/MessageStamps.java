@@ -3,10 +3,11 @@ package io.covey.broker.publish;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -17,10 +18,12 @@ import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /** Adds the id for delivery receipts, and the sender, to a message's User Properties. Confined to the shard's loop. */
@@ -31,7 +34,7 @@ public final class MessageStamps {
     private static final Set<String> OF_SENDER = Set.of(CLIENT_ID, USER, RECEIVED_AT);
     private static final Violation INVALID_ID = new Violation(
             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
-            "the User Property " + TrackedMessage.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
+            "the User Property " + Message.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
                     + " characters");
 
     private final ShardLimits limits;
@@ -66,9 +69,9 @@ public final class MessageStamps {
             nameSender(entries, original.publisher, sender);
         }
         tracks &= !sender.republishedBy().contains(SinkInput.RECEIPT); // a rule must not make receipts of receipts
-        String id = TrackedMessage.idOf(message.properties());
+        String id = Message.idOf(message.properties());
         if (tracks && id == null) {
-            entries.add(entry(TrackedMessage.ID_PROPERTY, nextId()));
+            entries.add(entry(Message.ID_PROPERTY, original.origin == null ? nextId() : idOf(original.origin)));
         }
         boolean supported = status.hasFormat(FormatVersion.RECEIPTS);
         Message stamped =
@@ -110,6 +113,14 @@ public final class MessageStamps {
 
     private static Properties.Entry entry(String name, String value) {
         return new Properties.Entry(Property.USER_PROPERTY, new UserProperty(name, value));
+    }
+
+    /** A retry after a failover gets the same id, because some receivers and sinks keep its first attempt. */
+    private static String idOf(DeduplicationId origin) {
+        String issuer = origin.incarnation() + "/" + origin.source();
+        return Long.toHexString(UUID.nameUUIDFromBytes(issuer.getBytes(StandardCharsets.UTF_8))
+                        .getLeastSignificantBits())
+                + "-" + origin.number();
     }
 
     private String nextId() {

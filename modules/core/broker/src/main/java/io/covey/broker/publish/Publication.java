@@ -7,6 +7,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,12 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
     boolean resent;
+
+    /** What the message's Sparkplug birth has declared, or null until its certificate has been read. */
+    @Nullable
+    SparkplugMetrics sparkplugMetrics = SparkplugMetrics.NONE;
+    /** Whether the content is validated when {@link #sparkplugMetrics} is known. */
+    boolean validatesLate;
 
     boolean numbering;
     boolean retaining;
@@ -261,7 +268,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public void accept(Result result) {
         if (result instanceof Result.Appended appended) {
             matched += appended.matched();
-            receivers += appended.matched() - Math.max(0, appended.logged() - 1);
+            receivers += appended.isDuplicate() ? 0 : appended.matched() - Math.max(0, appended.logged() - 1);
             if (tracking != null) {
                 tracking.lags(appended.receiptLagMillis());
             }

@@ -25,8 +25,10 @@ import io.covey.connection.spi.WillRejection;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +91,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
 
     private boolean channelled;
 
-    /** Whether the first queued publish waits for the client's earlier broadcasts. */
+    /** Whether the first queued publish waits for the client's earlier broadcasts, or for its Sparkplug birth. */
     private boolean throttled;
 
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
@@ -347,6 +349,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         if (behindWills && wills.blocks(session, publication.message.topic())) {
             return false;
         }
+        if (publication.sparkplugMetrics == null && publication.violation == null && !findBirth(publication)) {
+            return false;
+        }
         if (publication.uncharged != null && !charge(publication, publication.uncharged)) {
             return false;
         }
@@ -391,6 +396,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         remove(publication);
         noteNumber(publication);
         certificates.store(publication);
+        admission.births.record(session, publication.message);
         BackPressureSource congested = fanOut.startCounted(publication, clock.lastMillis());
         channelled |= publication.channelled;
         order.dispatched(publication);
@@ -398,6 +404,21 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             connection.pause(congested);
         }
         return true;
+    }
+
+    /** Resolves the aliases of the Sparkplug message at the head of the queue. Returns false if it has to wait. */
+    private boolean findBirth(Publication publication) {
+        SparkplugMetrics cached = admission.births.cached(session, publication.message);
+        if (cached != null) {
+            admission.declare(publication, cached);
+            return true;
+        }
+        throttled = true;
+        admission.births.read(session, publication.message, stored -> {
+            admission.declare(publication, stored);
+            unthrottled();
+        });
+        return false;
     }
 
     private void unthrottled() {
@@ -432,7 +453,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         Command store = new DelayedCommand.Store(
                 new DelayedMessage(
                         session.clientId(),
-                        status.encode(client.identity()),
+                        status.encodeSender(client.identity(), limits.sessionSettings()),
                         client.remoteAddress(),
                         publication.message),
                 publication.delaySeconds,
@@ -475,7 +496,12 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
     public SinkInput sinkInput(Publication publication) {
         ClientName client = session.name();
         return new SinkInput(
-                publication.message, publication.publisher, client.identity(), client.remoteAddress(), List.of());
+                publication.message,
+                publication.publisher,
+                client.identity(),
+                client.remoteAddress(),
+                List.of(),
+                Objects.requireNonNullElse(publication.sparkplugMetrics, SparkplugMetrics.NONE));
     }
 
     @Override

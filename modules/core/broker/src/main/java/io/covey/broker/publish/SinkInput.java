@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
+import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.List;
 
 /**
@@ -11,9 +12,15 @@ import java.util.List;
  * @param peerAddress the address and port; empty for a republished message
  * @param republishedBy the sinks through which the message has been republished, in order; an entry that starts
  *     with {@link #SOURCE_PREFIX} stands for a source
+ * @param sparkplugMetrics what the birth of a Sparkplug message has declared
  */
 public record SinkInput(
-        Message message, String clientId, Identity identity, String peerAddress, List<String> republishedBy) {
+        Message message,
+        String clientId,
+        Identity identity,
+        String peerAddress,
+        List<String> republishedBy,
+        SparkplugMetrics sparkplugMetrics) {
     /** The start of the client id under which a source publishes. No name of a sink starts like this. */
     public static final String SOURCE_PREFIX = "$source/";
     /** The first entry of {@link #republishedBy} for a delivery receipt, and for what rules make of one. */
@@ -21,8 +28,14 @@ public record SinkInput(
     /** Replaces the ids of the REST API's in-process clients, which contain U+0000 and differ for each request. */
     public static final String OPERATOR = "$operator";
 
+    /** Creates the input for a message without a Sparkplug birth. */
+    public SinkInput(
+            Message message, String clientId, Identity identity, String peerAddress, List<String> republishedBy) {
+        this(message, clientId, identity, peerAddress, republishedBy, SparkplugMetrics.NONE);
+    }
+
     /** Returns the input for another message of the same publisher. */
     public SinkInput with(Message other) {
-        return new SinkInput(other, clientId, identity, peerAddress, republishedBy);
+        return new SinkInput(other, clientId, identity, peerAddress, republishedBy, sparkplugMetrics);
     }
 }

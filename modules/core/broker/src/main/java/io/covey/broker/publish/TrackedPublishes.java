@@ -4,8 +4,8 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.DeliveryOutcome;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.control.EventLoop;
 
 /** Completes the fan-out of messages that get delivery receipts. Confined to the shard's event loop. */

@@ -1,6 +1,7 @@
 package io.covey.broker.runtime;
 
 import io.covey.bucket.model.FormatVersion;
+import io.covey.connection.settings.SessionSettings;
 import io.covey.control.ControlPlane;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
@@ -71,6 +72,13 @@ public final class ShardStatus {
     /** Returns as much of an identity as every node of the cluster can read. */
     public String encode(Identity identity) {
         return hasFormat(FormatVersion.STORED_IDENTITIES) ? identity.encode() : identity.user();
+    }
+
+    /** Encodes the sender of a will or a delayed message, whose sender properties name only a verified user. */
+    public String encodeSender(Identity identity, SessionSettings settings) {
+        return !settings.extensions().senderFilters().isEmpty() && hasFormat(FormatVersion.RECEIPTS)
+                ? identity.encodeWithMethod()
+                : encode(identity);
     }
 
     public boolean isStopping() {

@@ -3,6 +3,7 @@ package io.covey.broker.session;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.Redaction;
@@ -44,6 +45,7 @@ public final class SessionOpener {
     private final EventLoop loop;
     private final ShardClock clock;
     private final ShardStatus status;
+    private final ShardLimits limits;
     private final Lanes lanes;
     private final SessionOwnership<ShardConnection> ownership;
     private final ShardTenants tenants;
@@ -73,6 +75,7 @@ public final class SessionOpener {
             EventLoop loop,
             ShardClock clock,
             ShardStatus status,
+            ShardLimits limits,
             Lanes lanes,
             SessionOwnership<ShardConnection> ownership,
             ShardTenants tenants,
@@ -84,6 +87,7 @@ public final class SessionOpener {
         this.loop = loop;
         this.clock = clock;
         this.status = status;
+        this.limits = limits;
         this.lanes = lanes;
         this.ownership = ownership;
         this.tenants = tenants;
@@ -294,7 +298,10 @@ public final class SessionOpener {
     private @Nullable Will withSender(@Nullable Will will) {
         return will == null || !status.hasFormat(FormatVersion.WILL_SENDERS)
                 ? will
-                : will.withSender(new Will.Sender(storedIdentity(), output.remoteAddress(), credential.subject()));
+                : will.withSender(new Will.Sender(
+                        status.encodeSender(identity, limits.sessionSettings()),
+                        output.remoteAddress(),
+                        credential.subject()));
     }
 
     private void ask(Command.OpenSession command) {

@@ -1,9 +1,9 @@
 package io.covey.broker.shared;
 
 import io.covey.bucket.command.LoanTag;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration.Retries;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;

@@ -15,6 +15,8 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.publish.SinkQueues;
 import io.covey.control.NodeState;
 import io.covey.protocol.QoS;
+import io.covey.protocol.topic.EventKind;
+import io.covey.protocol.topic.Namespace;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +55,13 @@ public final class SinkAppends implements FanOut.Sinks {
     @Override
     public @Nullable BackPressureSource start(Publication publication) {
         SinkRouter rules = router;
+        if (rules != null
+                && publication.message.isTracked()
+                && publication.owner.isRejectable()
+                && rejectsReceipts(rules, publication.message.topic())) {
+            publication.reject(QuotaReason.TENANT);
+            return null;
+        }
         if (rules == null || !rules.matches(publication.message.topic())) {
             return null;
         }
@@ -61,8 +70,9 @@ public final class SinkAppends implements FanOut.Sinks {
         if (!rows.isEmpty()) {
             full = full == null && publication.isOverQuota() ? QuotaReason.TENANT : full;
             // One tenant's receipt must not hold up a page with those of the others.
-            boolean waits =
-                    full != null && full != QuotaReason.TENANT && publication.owner.waitsForFullSink(publication);
+            boolean waits = full != null
+                    && (full != QuotaReason.TENANT || state.storageFull())
+                    && publication.owner.waitsForFullSink(publication);
             boolean exhausted = full != null && state.storageFull();
             full = state.storageFull() ? QuotaReason.STORAGE : full;
             if (full != null && (waits || publication.owner.isRejectable())) {
@@ -78,6 +88,22 @@ public final class SinkAppends implements FanOut.Sinks {
             rows.clear();
         }
         return congested;
+    }
+
+    /** A full sink still takes a tenant's receipts, so the messages that cause them get the back-pressure. */
+    private static boolean rejectsReceipts(SinkRouter rules, String topic) {
+        if (!Namespace.isScoped(topic)) {
+            return false;
+        }
+        Namespace tenant = Namespace.containing(topic);
+        return rules.isFullForTenant(tenant.topic(EventKind.ACKED.topic()))
+                || rules.isFullForTenant(tenant.topic(EventKind.DELIVERY_DROPPED.topic()));
+    }
+
+    /** Returns whether any sink selects from this topic. */
+    public boolean selects(String topic) {
+        SinkRouter rules = router;
+        return rules != null && rules.matches(topic);
     }
 
     private int partitionOf(Command.AppendToSinks.Row row) {

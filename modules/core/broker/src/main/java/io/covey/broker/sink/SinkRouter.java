@@ -29,4 +29,9 @@ public interface SinkRouter {
 
     /** Counts a row of this sink that a quota has kept from its queue. */
     default void rejected(String sink) {}
+
+    /** Returns whether a sink that selects from this topic rejects the rows of the topic's tenant. */
+    default boolean isFullForTenant(String topic) {
+        return false;
+    }
 }

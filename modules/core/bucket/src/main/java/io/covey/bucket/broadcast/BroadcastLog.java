@@ -5,7 +5,7 @@ import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;

@@ -2,7 +2,7 @@ package io.covey.bucket.chunk;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;

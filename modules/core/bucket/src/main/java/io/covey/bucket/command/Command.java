@@ -1,9 +1,9 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.ClientDetails;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.model.event.ClientDetails;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;

@@ -1,9 +1,9 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.ClientDetails;
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;

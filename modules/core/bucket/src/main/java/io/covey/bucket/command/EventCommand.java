@@ -1,8 +1,8 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.ClientDetails;
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
+import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for client events. Shards send them only while something selects events, or for tracked messages. */

@@ -1,11 +1,11 @@
 package io.covey.bucket.command;
 
-import io.covey.bucket.model.ClientEvent;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.bucket.model.Will;
+import io.covey.bucket.model.event.ClientEvent;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;

@@ -273,8 +273,11 @@ public sealed interface Result {
             int logged,
             int receiptLagMillis)
             implements Result {
-        /** The result for a tracked message that an earlier attempt has queued, and that therefore has receivers. */
-        public static final Appended TRACKED_DUPLICATE = new Appended(List.of(), 1, 0, null);
+        /**
+         * The result for a tracked message that an earlier attempt has queued, and that therefore has receivers. No other
+         * result has more logged than matched ones.
+         */
+        public static final Appended TRACKED_DUPLICATE = new Appended(List.of(), 1, 0, null, 2);
 
         /** Creates the result of a message whose publisher need not wait for earlier receipts. */
         public Appended(
@@ -285,6 +288,11 @@ public sealed interface Result {
         /** Creates the result of a message that no broadcast log has stored. */
         public Appended(List<Recipient> recipients, int matched, int dropped, @Nullable QuotaReason refused) {
             this(recipients, matched, dropped, refused, 0);
+        }
+
+        /** Returns whether an earlier attempt has queued the message, so that the counts say nothing about its fan-out. */
+        public boolean isDuplicate() {
+            return logged > matched;
         }
 
         /** Returns a copy that states how far the bucket's delivery receipts are behind. */

@@ -2,10 +2,10 @@ package io.covey.bucket.event;
 
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.Partitions;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;

@@ -1,6 +1,6 @@
 package io.covey.bucket.event;
 
-import io.covey.bucket.model.ClientDetails;
+import io.covey.bucket.model.event.ClientDetails;
 import io.covey.routing.ShardAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -7,9 +7,9 @@ import io.covey.bucket.command.LoanTag;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.RefCountedMessage;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration.Retries;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
 import java.util.List;
 

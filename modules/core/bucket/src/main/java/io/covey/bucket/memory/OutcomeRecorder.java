@@ -1,9 +1,9 @@
 package io.covey.bucket.memory;
 
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.Comparator;

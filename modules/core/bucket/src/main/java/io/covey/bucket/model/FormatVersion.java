@@ -114,6 +114,9 @@ public final class FormatVersion {
     /** Messages can be tracked, and buckets record their outcomes for delivery receipts. */
     public static final int RECEIPTS = 13;
 
+    /** Stored rows and deferred messages can end with the Sparkplug metrics that they use. */
+    public static final int SPARKPLUG_ALIASES = 13;
+
     /** Sources record which topics they have read, and name their cluster in their commits. */
     public static final int SOURCE_HISTORY = 13;
 

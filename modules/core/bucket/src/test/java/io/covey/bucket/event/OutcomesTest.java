@@ -10,13 +10,13 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
-import io.covey.bucket.model.ClientEvent;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
@@ -165,9 +165,8 @@ class OutcomesTest {
 
     private Result.Appended publish(String topic, long expiresAtMillis, boolean tracked) {
         String id = "m" + published++;
-        Properties properties = Properties.builder()
-                .addUserProperty(TrackedMessage.ID_PROPERTY, id)
-                .build();
+        Properties properties =
+                Properties.builder().addUserProperty(Message.ID_PROPERTY, id).build();
         IntStream.range(0, DEVICES)
                 .mapToObj(i -> "d" + i)
                 .filter(device -> tracked && (topic.equals("all") || topic.equals(device)))

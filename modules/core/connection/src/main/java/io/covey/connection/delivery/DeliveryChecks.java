@@ -1,8 +1,8 @@
 package io.covey.connection.delivery;
 
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;

@@ -1,10 +1,10 @@
 package io.covey.connection.delivery;
 
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;

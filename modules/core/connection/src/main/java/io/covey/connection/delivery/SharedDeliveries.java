@@ -1,6 +1,6 @@
 package io.covey.connection.delivery;
 
-import io.covey.bucket.model.DeliveryOutcome;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.covey.connection.delivery;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
 import io.covey.connection.spi.ConnectionEvent;

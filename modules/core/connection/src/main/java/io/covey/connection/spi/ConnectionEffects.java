@@ -1,7 +1,7 @@
 package io.covey.connection.spi;
 
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Message;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.QoS;

@@ -1,6 +1,7 @@
 package io.covey.protocol.topic;
 
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** The topics of Sparkplug 3.0: {@code spBv1.0/GROUP/TYPE/NODE[/DEVICE]}, and the certificates of births. */
 public final class SparkplugTopics {
@@ -30,5 +31,22 @@ public final class SparkplugTopics {
         String topic = Namespace.local(scoped);
         int start = topic.startsWith(CERTIFICATES) ? CERTIFICATES.length() : 0;
         return topic.startsWith(NAMESPACE, start) && !topic.startsWith("STATE/", start + NAMESPACE.length());
+    }
+
+    /** Returns the topic of the certificate that declares the metrics of a birth, data or command topic, or null. */
+    public static @Nullable String certificateOf(String scoped) {
+        String topic = Namespace.local(scoped);
+        int type = topic.startsWith(NAMESPACE) ? topic.indexOf('/', NAMESPACE.length()) + 1 : 0;
+        if (type == 0
+                || !(topic.startsWith("DATA/", type + 1) || topic.startsWith("CMD/", type + 1) || isBirth(topic))) {
+            return null;
+        }
+        String birth = topic.substring(0, type + 1) + "BIRTH" + topic.substring(topic.indexOf('/', type + 1));
+        return isBirth(birth) ? Namespace.containing(scoped).topic(CERTIFICATES + birth) : null;
+    }
+
+    /** Returns whether a topic that has a certificate is that of an NCMD or DCMD. */
+    public static boolean isCommand(String topic) {
+        return topic.startsWith("CMD/", topic.indexOf('/', NAMESPACE.length()) + 2);
     }
 }

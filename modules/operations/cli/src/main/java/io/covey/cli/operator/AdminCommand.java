@@ -5,10 +5,8 @@ import io.covey.api.ConfigurationApi;
 import io.covey.api.ConfigurationApi.ResetRequest;
 import io.covey.api.ConfigurationApi.SettingsChanged;
 import io.covey.cli.rest.ApiResponse;
-import io.covey.config.ConfigurationException;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The base class of commands that read or change the cluster's administrative state. */
 abstract class AdminCommand extends OperatorCommand {
@@ -18,7 +16,7 @@ abstract class AdminCommand extends OperatorCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Override
-    Duration timeout() {
+    protected Duration timeout() {
         return TIMEOUT;
     }
 
@@ -37,13 +35,6 @@ abstract class AdminCommand extends OperatorCommand {
     int resetOverride(String key) throws InterruptedException {
         ApiResponse<SettingsChanged> response = client().send(ConfigurationApi.RESET, new ResetRequest(key));
         return report(response, response.value().status(), "reset " + key);
-    }
-
-    static String required(@Nullable String argument, String what) {
-        if (argument == null || argument.isEmpty()) {
-            throw new ConfigurationException("missing argument; expected " + what);
-        }
-        return argument;
     }
 
     static List<String> nonEmpty(List<String> values) {

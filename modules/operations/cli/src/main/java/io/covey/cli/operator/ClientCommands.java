@@ -311,7 +311,7 @@ public final class ClientCommands {
         String move;
 
         @Override
-        Duration timeout() {
+        protected Duration timeout() {
             return move == null ? super.timeout() : MOVE_TIMEOUT;
         }
 

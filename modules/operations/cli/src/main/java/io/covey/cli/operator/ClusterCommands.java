@@ -173,7 +173,7 @@ public final class ClusterCommands {
         Path imported;
 
         @Override
-        Duration timeout() {
+        protected Duration timeout() {
             return imported == null ? super.timeout() : IMPORT_TIMEOUT;
         }
 

@@ -6,16 +6,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The base class of commands that print a paginated list. */
-abstract class ListCommand extends OperatorCommand {
+public abstract class ListCommand extends OperatorCommand {
     @Option(names = "--after", description = "continue after this entry; the previous page prints the value")
-    @Nullable
-    String after;
+    protected @Nullable String after;
 
     @Option(names = "--limit", description = "maximum number of rows, up to 1000 (default: ${DEFAULT-VALUE})")
-    int limit = 100;
+    protected int limit = 100;
 
     /** Prints the option that fetches the next page, if there is one. */
-    void printCursor(@Nullable String next) {
+    protected void printCursor(@Nullable String next) {
         if (!json() && next != null) {
             System.out.println("next page: --after '" + printable(next) + "'");
         }

@@ -8,6 +8,7 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ManagementAddress;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
+import io.covey.config.ConfigurationException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,21 +32,21 @@ public abstract class OperatorCommand implements Callable<Integer> {
     private @Nullable ManagementClient client;
 
     /** Returns whether {@code --json} was given. */
-    boolean json() {
+    protected boolean json() {
         return json;
     }
 
     /** Returns whether the command line has the option, as opposed to its default. */
-    boolean hasOption(String name) {
+    protected boolean hasOption(String name) {
         return node.hasOption(name);
     }
 
     /** Returns how long this command waits for each response. */
-    Duration timeout() {
+    protected Duration timeout() {
         return ManagementClient.TIMEOUT;
     }
 
-    ManagementClient client() {
+    protected ManagementClient client() {
         if (client == null) {
             client = node.client(timeout());
         }
@@ -53,7 +54,7 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Prints a table, or with {@code --json} the whole response. */
-    void print(ApiResponse<?> response, Table<?> table) {
+    protected void print(ApiResponse<?> response, Table<?> table) {
         if (json) {
             System.out.println(response.text());
         } else {
@@ -62,12 +63,12 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Prints one line, or with {@code --json} the whole response. */
-    void print(ApiResponse<?> response, String line) {
+    protected void print(ApiResponse<?> response, String line) {
         System.out.println(json ? response.text() : printable(line));
     }
 
     /** Prints which nodes and partitions are missing from a response. Returns the exit status. */
-    static int reportMissing(Missing missing) {
+    protected static int reportMissing(Missing missing) {
         List<String> parts = new ArrayList<>();
         missing.nodes().forEach(each -> parts.add("node " + each));
         if (missing.partitions() > 0) {
@@ -103,7 +104,14 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Returns the state of a client for display. The REST API calls an offline client {@code away}. */
-    static String clientState(String state) {
+    protected static String clientState(String state) {
         return state.equals("away") ? "offline" : state;
+    }
+
+    protected static String required(@Nullable String argument, String what) {
+        if (argument == null || argument.isEmpty()) {
+            throw new ConfigurationException("missing argument; expected " + what);
+        }
+        return argument;
     }
 }

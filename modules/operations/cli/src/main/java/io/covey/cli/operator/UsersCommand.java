@@ -119,7 +119,7 @@ public final class UsersCommand extends AdminCommand {
     String encoding;
 
     @Override
-    Duration timeout() {
+    protected Duration timeout() {
         return action == Action.IMPORT ? IMPORT_TIMEOUT : super.timeout();
     }
 

@@ -12,7 +12,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.management.http.Reply;
-import io.covey.management.messages.MessageViews;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.RunningBroker;
@@ -20,6 +20,7 @@ import io.covey.observability.Health;
 import io.covey.protocol.Delivery;
 import io.covey.rpc.QueryDeadline;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,9 +37,16 @@ final class ClientDetails {
     private final RunningBroker broker;
     private final ClientEndpointLookup endpoints;
     private final ClientHistories histories;
+    private final PayloadViews payloads;
     private final Health health;
 
-    ClientDetails(RunningBroker broker, ClientEndpointLookup endpoints, ClientHistories histories, Health health) {
+    ClientDetails(
+            RunningBroker broker,
+            ClientEndpointLookup endpoints,
+            ClientHistories histories,
+            Health health,
+            PayloadViews payloads) {
+        this.payloads = payloads;
         this.broker = broker;
         this.endpoints = endpoints;
         this.histories = histories;
@@ -128,14 +136,15 @@ final class ClientDetails {
             return;
         }
         long now = ClusterTime.now(health);
-        List<QueuedMessage> messages = new ArrayList<>();
+        List<Future<QueuedMessage>> messages = new ArrayList<>();
         for (QueueEntry entry : queue.first()) {
             Delivery delivery = entry.delivery();
-            messages.add(new QueuedMessage(
-                    MessageViews.of(delivery.message(), delivery.qos(), delivery.retain(), payloadBytes, now),
-                    entry.sequence(),
-                    entry.sequence() < queue.nextSequence() ? "sent" : "waiting"));
+            String state = entry.sequence() < queue.nextSequence() ? "sent" : "waiting";
+            messages.add(payloads.of(delivery.message(), delivery.qos(), delivery.retain(), payloadBytes, now)
+                    .map(view -> new QueuedMessage(view, entry.sequence(), state)));
         }
-        reply.send(new QueuePage(messages, queue.messages()));
+        PayloadViews.all(messages.stream())
+                .onSuccess(all -> reply.send(new QueuePage(all, queue.messages())))
+                .onFailure(reply::fail);
     }
 }

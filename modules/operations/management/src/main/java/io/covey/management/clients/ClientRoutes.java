@@ -14,6 +14,7 @@ import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.ClientHistory;
@@ -60,11 +61,12 @@ public final class ClientRoutes implements Routes {
             ClusterRpc clusterRpc,
             ClientHistory own,
             ClientHistories histories,
-            Health health) {
+            Health health,
+            PayloadViews payloads) {
         ClientEndpointLookup endpoints = new ClientEndpointLookup(vertx, broker, clusterRpc, own, health);
         this.pages = new ClientPages(vertx, broker, endpoints, health);
         this.sorted = new SortedClients(new Rankings(vertx, broker), pages);
-        this.one = new ClientDetails(broker, endpoints, histories, health);
+        this.one = new ClientDetails(broker, endpoints, histories, health, payloads);
         this.counts = new MessageCountLookup(vertx, broker, clusterRpc);
         this.preparation = new PreparationRoutes(vertx, broker);
         this.actions = new ClientActions(vertx, broker, clusterRpc);

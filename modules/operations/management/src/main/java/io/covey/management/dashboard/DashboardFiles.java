@@ -45,6 +45,7 @@ public final class DashboardFiles {
             "clients/client.js",
             "clients/client-selection.js",
             "clients/clients.js",
+            "clients/command.js",
             "clients/explain.js",
             "clients/reasons.js",
             "clients/refusals.js",

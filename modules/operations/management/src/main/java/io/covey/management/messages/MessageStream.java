@@ -2,6 +2,7 @@ package io.covey.management.messages;
 
 import io.covey.api.ErrorResponse;
 import io.covey.api.MessagesApi.LostMessages;
+import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.MessagesApi.SubscribeQuery;
 import io.covey.broker.Node;
 import io.covey.control.EventLoop;
@@ -18,8 +19,10 @@ import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +37,7 @@ public final class MessageStream implements OperatorClient.Listener {
 
     private static final long HEARTBEAT_MILLIS = 15_000;
 
+    private final PayloadViews payloads;
     private final EventLoop loop;
     private final Context own;
     private final EventStream events;
@@ -42,7 +46,12 @@ public final class MessageStream implements OperatorClient.Listener {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
 
-    private MessageStream(RoutingContext context, EventLoop loop, String filter, int payloadBytes) {
+    /** Keeps the order while a message waits for its Sparkplug birth. These count as pending. */
+    private final ArrayDeque<Future<MessageView>> decoding = new ArrayDeque<>();
+
+    private MessageStream(
+            RoutingContext context, EventLoop loop, String filter, int payloadBytes, PayloadViews payloads) {
+        this.payloads = payloads;
         this.loop = loop;
         this.own = context.vertx().getOrCreateContext();
         this.events = EventStream.begin(context.response(), true);
@@ -51,13 +60,14 @@ public final class MessageStream implements OperatorClient.Listener {
     }
 
     /** Starts a stream. Call this on the management event loop. */
-    public static void begin(SubscribeQuery query, RoutingContext context, Node node, EventLoop loop) {
+    public static void begin(
+            SubscribeQuery query, RoutingContext context, Node node, EventLoop loop, PayloadViews payloads) {
         String filter = query.filter();
         if (!TopicFilters.isValid(filter)) {
             throw new ApiException(
                     "filter must be a Topic Filter such as sensors/+/state or sensors/#, not '" + filter + "'");
         }
-        MessageStream stream = new MessageStream(context, loop, filter, query.payloadBytes());
+        MessageStream stream = new MessageStream(context, loop, filter, query.payloadBytes(), payloads);
         AccessGuard.endWithCredentials(context, stream::end);
         HttpServerResponse response = context.response();
         OperatorClient client = OperatorClient.connect(node, loop, stream);
@@ -104,18 +114,31 @@ public final class MessageStream implements OperatorClient.Listener {
         }
         long now = loop.clusterMillis();
         own.runOnContext(back -> {
-            pending.decrementAndGet();
             if (events.isFull()) {
+                pending.decrementAndGet();
                 lost.incrementAndGet();
                 return;
+            }
+            decoding.add(
+                    payloads.of(delivery.message(), delivery.message().qos(), delivery.retain(), payloadBytes, now));
+            decoding.getLast().onComplete(done -> sendDecoded());
+        });
+    }
+
+    private void sendDecoded() {
+        while (!decoding.isEmpty() && decoding.element().isComplete()) {
+            Future<MessageView> view = decoding.remove();
+            pending.decrementAndGet();
+            if (view.failed() || events.isFull()) {
+                lost.incrementAndGet();
+                continue;
             }
             int left = lost.getAndSet(0);
             if (left > 0) {
                 events.send("lost", new LostMessages(left));
             }
-            events.send(MessageViews.of(
-                    delivery.message(), delivery.message().qos(), delivery.retain(), payloadBytes, now));
-        });
+            events.send(view.result());
+        }
     }
 
     @Override

@@ -49,7 +49,8 @@ public final class MessageViews {
                         ? null
                         : ClusterTime.toInstant(message.expiresAtMillis(), clusterMillis),
                 properties(message.properties()),
-                payload.length <= payloadBytes ? sparkplug(message.topic(), payload) : null);
+                payload.length <= payloadBytes ? sparkplug(message.topic(), payload) : null,
+                null);
     }
 
     /** Decodes a whole payload. Returns null unless it is a valid Sparkplug payload on a Sparkplug topic. */

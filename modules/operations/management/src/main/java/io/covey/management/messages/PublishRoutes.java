@@ -48,8 +48,8 @@ public final class PublishRoutes implements Routes {
 
     private final WaitingPublishes waiting;
 
-    public PublishRoutes(RunningBroker broker, Meters meters) {
-        this.waiting = new WaitingPublishes(broker, meters);
+    public PublishRoutes(RunningBroker broker, Meters meters, PayloadViews payloads) {
+        this.waiting = new WaitingPublishes(broker, meters, payloads);
         this.broker = broker;
     }
 

@@ -3,9 +3,8 @@ package io.covey.management.messages;
 import io.covey.api.MessagesApi;
 import io.covey.broker.Node;
 import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.DeliveryOutcome;
 import io.covey.bucket.model.DropReport;
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.control.EventLoop;
 import io.covey.management.http.ApiException;
 import io.covey.management.http.Reply;
@@ -37,6 +36,7 @@ final class WaitingPublish {
 
     private final MessagesApi.WaitRequest request;
     private final Reply<MessagesApi.WaitResult> reply;
+    private final PayloadViews payloads;
     private final Node node;
     private final EventLoop loop;
     private final Context own;
@@ -48,13 +48,15 @@ final class WaitingPublish {
     private @Nullable String receiver;
     private volatile boolean published;
     private boolean finished;
+    private long timer;
 
     WaitingPublish(
             MessagesApi.WaitRequest request,
             Publish given,
             Reply<MessagesApi.WaitResult> reply,
             Node node,
-            EventLoop loop) {
+            EventLoop loop,
+            PayloadViews payloads) {
         String responseTopic = given.properties().string(Property.RESPONSE_TOPIC);
         if (given.qos() == QoS.AT_MOST_ONCE
                 || given.retain()
@@ -70,6 +72,7 @@ final class WaitingPublish {
         this.request = request;
         this.reply = reply;
         this.node = node;
+        this.payloads = payloads;
         this.loop = loop;
         this.own = reply.context().vertx().getOrCreateContext();
         this.message = new Publish(
@@ -86,9 +89,8 @@ final class WaitingPublish {
     private static Properties completeProperties(Publish given, boolean awaitsResponse) {
         String unique = UUID.randomUUID().toString();
         List<Properties.Entry> entries = new ArrayList<>(given.properties().entries());
-        if (TrackedMessage.idOf(given.properties()) == null) {
-            entries.add(
-                    new Properties.Entry(Property.USER_PROPERTY, new UserProperty(TrackedMessage.ID_PROPERTY, unique)));
+        if (Message.idOf(given.properties()) == null) {
+            entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(Message.ID_PROPERTY, unique)));
         }
         if (awaitsResponse && !given.properties().contains(Property.RESPONSE_TOPIC)) {
             entries.add(new Properties.Entry(
@@ -105,18 +107,22 @@ final class WaitingPublish {
     }
 
     String id() {
-        return Objects.requireNonNull(TrackedMessage.idOf(message.properties()));
+        return Objects.requireNonNull(Message.idOf(message.properties()));
     }
 
     /** Starts the request. {@code done} runs once, also if the HTTP client disconnects. */
     void start(OperatorSubscription receipts, Runnable done) {
-        long timer = own.owner().setTimer(1_000L * request.timeoutSeconds(), fired -> abandon(timeoutReason));
+        startTimer();
         cleanup = () -> {
             own.owner().cancelTimer(timer);
             done.run();
         };
         reply.context().addEndHandler(ended -> finish());
         receipts.whenSubscribed(node, loop, awaitsResponse() ? this::subscribe : this::publish);
+    }
+
+    private void startTimer() {
+        timer = own.owner().setTimer(1_000L * request.timeoutSeconds(), fired -> abandon(timeoutReason));
     }
 
     private void subscribe() {
@@ -149,7 +155,10 @@ final class WaitingPublish {
         OperatorPublisher.Result result = outcome.results().get(0);
         if (result == null) {
             abandon(outcome.failure());
-        } else if (!result.reason().isError()) {
+        } else if (!result.reason().isError() && !finished) {
+            // The expiry began at admission. A device that connects after the timeout must not get the message.
+            own.owner().cancelTimer(timer);
+            startTimer();
             Responses.keepAlive(reply.context(), KEEP_ALIVE_MILLIS);
         } else if (finish()) {
             PublishRoutes.reject(reply, result);
@@ -179,11 +188,9 @@ final class WaitingPublish {
     }
 
     private void respond(Message response) {
-        send(
-                "responded",
-                null,
-                MessageViews.of(
-                        response, response.qos(), response.retain(), response.payload().length, loop.clusterMillis()));
+        payloads.of(response, response.qos(), response.retain(), response.payload().length, loop.clusterMillis())
+                .onSuccess(view -> send("responded", null, view))
+                .onFailure(reply::fail);
     }
 
     /** Ends the wait without an outcome. */

@@ -38,13 +38,15 @@ final class WaitingPublishes {
     private record Key(String topic, String id) {}
 
     private final RunningBroker broker;
+    private final PayloadViews payloads;
     private final Meters meters;
     /** Also read by the shard's event loop, which discards the other receipts. */
     private final Map<Key, WaitingPublish> requests = new ConcurrentHashMap<>();
 
     private @Nullable OperatorSubscription receipts;
 
-    WaitingPublishes(RunningBroker broker, Meters meters) {
+    WaitingPublishes(RunningBroker broker, Meters meters, PayloadViews payloads) {
+        this.payloads = payloads;
         this.broker = broker;
         this.meters = meters;
     }
@@ -62,7 +64,7 @@ final class WaitingPublishes {
                     "nothing was published; " + COUNT_MAX
                             + " requests are waiting on this node. Retry, or use delivery receipts");
         }
-        WaitingPublish waiting = new WaitingPublish(request, message, reply, node, broker.operatorLoop());
+        WaitingPublish waiting = new WaitingPublish(request, message, reply, node, broker.operatorLoop(), payloads);
         Key key = new Key(message.topic(), waiting.id());
         if (requests.putIfAbsent(key, waiting) != null) {
             throw new ApiException(

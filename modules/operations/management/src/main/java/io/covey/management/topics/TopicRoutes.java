@@ -24,8 +24,8 @@ import io.covey.management.http.Reply;
 import io.covey.management.http.Responses;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageStream;
-import io.covey.management.messages.MessageViews;
 import io.covey.management.messages.OperatorPublisher;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.Rankings;
 import io.covey.management.query.RunningBroker;
@@ -70,6 +70,7 @@ public final class TopicRoutes implements Routes {
 
     private final RunningBroker broker;
     private final ClusterRpc clusterRpc;
+    private final PayloadViews payloads;
     private final Rankings rankings;
 
     private record ReceiverSearch(String topic, int max) {}
@@ -77,7 +78,8 @@ public final class TopicRoutes implements Routes {
     private record NodeReceivers(List<Subscriber> receivers) {}
 
     /** @param vertx provides the management event loop */
-    public TopicRoutes(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
+    public TopicRoutes(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc, PayloadViews payloads) {
+        this.payloads = payloads;
         this.broker = broker;
         this.clusterRpc = clusterRpc;
         this.rankings = new Rankings(vertx, broker);
@@ -97,7 +99,7 @@ public final class TopicRoutes implements Routes {
         if (Responses.hidesPayloads(reply.context())) {
             throw new ApiException(FORBIDDEN, "subscribing shows payloads, so it requires the read role");
         }
-        MessageStream.begin(query, reply.context(), broker.requireServing(), broker.operatorLoop());
+        MessageStream.begin(query, reply.context(), broker.requireServing(), broker.operatorLoop(), payloads);
     }
 
     // The subscribers of a topic.
@@ -192,26 +194,28 @@ public final class TopicRoutes implements Routes {
                     UnaryOperator.identity(),
                     after,
                     max,
-                    page -> reply.send(new RetainedList(
-                            views(page.first(), payloadBytes), page.next(), Missing.ofPartitions(page.missing()))));
+                    page -> views(page.first(), payloadBytes)
+                            .map(views -> new RetainedList(views, page.next(), Missing.ofPartitions(page.missing())))
+                            .onSuccess(reply::send)
+                            .onFailure(reply::fail));
         } else if (after == null) {
             listOldest(
                             new RankedQuery.OldestRetained(
                                     filter, lowerCase(query.contains()), untilMillis(query.olderSeconds())),
                             max)
-                    .onSuccess(oldest -> reply.send(
-                            new RetainedList(views(oldest.messages(), payloadBytes), null, oldest.missing())))
+                    .compose(oldest -> views(oldest.messages(), payloadBytes)
+                            .map(views -> new RetainedList(views, null, oldest.missing())))
+                    .onSuccess(reply::send)
                     .onFailure(reply::fail);
         } else {
             throw new ApiException("after cannot be combined with order=oldest; raise limit instead");
         }
     }
 
-    private List<MessageView> views(List<Message> retained, int payloadBytes) {
+    private Future<List<MessageView>> views(List<Message> retained, int payloadBytes) {
         long now = broker.operatorLoop().clusterMillis();
-        return retained.stream()
-                .map(message -> MessageViews.of(message, message.qos(), true, payloadBytes, now))
-                .toList();
+        return PayloadViews.all(
+                retained.stream().map(message -> payloads.of(message, message.qos(), true, payloadBytes, now)));
     }
 
     private Future<Rankings.Retained> listOldest(RankedQuery.OldestRetained query, int max) {

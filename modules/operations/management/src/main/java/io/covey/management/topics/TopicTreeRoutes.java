@@ -25,6 +25,7 @@ import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
 import io.covey.management.messages.MessageViews;
 import io.covey.management.messages.PayloadText;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.NodeReplies;
 import io.covey.management.query.Rankings;
@@ -101,6 +102,7 @@ public final class TopicTreeRoutes implements Routes {
     private final ExpectedNodes roster;
     private final TopicTraffic traffic;
     private final LongSupplier clusterMillis;
+    private final PayloadViews payloads;
     private final Rankings rankings;
     private long idleTimer = -1;
     private long watchedSinceMillis;
@@ -186,7 +188,9 @@ public final class TopicTreeRoutes implements Routes {
             ClusterRpc clusterRpc,
             ExpectedNodes roster,
             TopicTraffic traffic,
-            LongSupplier clusterMillis) {
+            LongSupplier clusterMillis,
+            PayloadViews payloads) {
+        this.payloads = payloads;
         this.vertx = vertx;
         this.clusterRpc = clusterRpc;
         this.roster = roster;
@@ -321,7 +325,8 @@ public final class TopicTreeRoutes implements Routes {
                 payloadBytes == PREVIEW_BYTES || value.properties().isEmpty()
                         ? null
                         : MessageViews.properties(value.properties()),
-                sparkplug);
+                sparkplug,
+                null);
     }
 
     // The cluster's statistics.
@@ -425,17 +430,15 @@ public final class TopicTreeRoutes implements Routes {
         replies.all().forEach(node -> all.addAll(node.values()));
         all.sort(Comparator.comparingLong(ValueSample::clusterMillis));
         return compareWithStore(replies, all.isEmpty() ? Map.of() : Map.of(topic, all.get(all.size() - 1)))
-                .map(corrections -> {
+                .compose(corrections -> {
                     LiveTopics.Value newer = corrections.newer().get(topic);
                     if (newer != null) {
                         all.add(detailed(topic, newer));
                     }
-                    return new TopicValues(
-                            last(all, query.limit()).stream()
-                                    .map(this::withTime)
-                                    .toList(),
-                            corrections.deleted().contains(topic),
-                            missing(replies, corrections));
+                    return PayloadViews.all(last(all, query.limit()).stream()
+                                    .map(sample -> payloads.of(topic, sample).map(this::withTime)))
+                            .map(values -> new TopicValues(
+                                    values, corrections.deleted().contains(topic), missing(replies, corrections)));
                 });
     }
 

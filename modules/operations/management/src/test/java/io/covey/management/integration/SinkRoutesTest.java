@@ -65,6 +65,8 @@ class SinkRoutesTest {
                 .isEqualTo(Map.of(
                         "replayed",
                         0,
+                        "expired",
+                        0,
                         "failed",
                         0,
                         "filtered",

@@ -6,6 +6,7 @@ import io.covey.broker.Node;
 import io.covey.control.EventLoop;
 import io.covey.management.NamedOperators;
 import io.covey.management.TestPort;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Health;
 import java.util.List;
@@ -41,7 +42,13 @@ class TopicRoutesTest {
 
     @Test
     void aNodeThatHasNotServedYetSaysSo() throws Exception {
-        port.open(new NamedOperators(), new TopicRoutes(port.vertx, new StartingBroker(), port.clusterRpc));
+        port.open(
+                new NamedOperators(),
+                new TopicRoutes(
+                        port.vertx,
+                        new StartingBroker(),
+                        port.clusterRpc,
+                        new PayloadViews(port.vertx, new StartingBroker(), List.of())));
 
         for (String path : List.of("retained", "retained?olderSeconds=5", "subscribe?filter=a")) {
             assertThat(port.get("/api/v1/" + path).getString("error"))
@@ -53,7 +60,13 @@ class TopicRoutesTest {
     @Test
     void aNodeThatIsNotReadySaysWhatItWaitsFor() throws Exception {
         port.conditions.add(new Health.Condition("replicas", false, "3 of 20 are missing"));
-        port.open(new NamedOperators(), new TopicRoutes(port.vertx, new StartingBroker(), port.clusterRpc));
+        port.open(
+                new NamedOperators(),
+                new TopicRoutes(
+                        port.vertx,
+                        new StartingBroker(),
+                        port.clusterRpc,
+                        new PayloadViews(port.vertx, new StartingBroker(), List.of())));
 
         assertThat(port.get("/api/v1/retained").getString("error"))
                 .endsWith("unmet readiness conditions: replicas: 3 of 20 are missing");

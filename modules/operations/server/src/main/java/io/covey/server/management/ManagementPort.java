@@ -48,6 +48,7 @@ import io.covey.management.integration.SinkRoutes;
 import io.covey.management.integration.SinkTestRoutes;
 import io.covey.management.integration.SourceRoutes;
 import io.covey.management.integration.SourceTestRoutes;
+import io.covey.management.messages.PayloadViews;
 import io.covey.management.messages.PublishRoutes;
 import io.covey.management.rebalance.RebalanceRoutes;
 import io.covey.management.tenants.TenantRoutes;
@@ -300,6 +301,8 @@ public final class ManagementPort {
         Supplier<SpillUsage> spill = () -> NodeStorage.usage(backend.spill());
         ExpectedNodes roster = roster(rpc, node);
         ValidationReports reports = new ValidationReports(rpc, validations, node::clusterMillis);
+        PayloadViews payloads =
+                new PayloadViews(vertx, node, settings.plugins().functions().schemas());
         List<Routes> all = new ArrayList<>(List.of(
                 new DashboardRoutes(),
                 new ManualRoutes(),
@@ -329,16 +332,16 @@ public final class ManagementPort {
                 new BridgeRoutes(rpc, metrics, bridges, changeable),
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
-                new TopicRoutes(vertx, node, rpc),
-                new PublishRoutes(node, metrics.meters()),
+                new TopicRoutes(vertx, node, rpc, payloads),
+                new PublishRoutes(node, metrics.meters(), payloads),
                 new ValidationRoutes(reports),
-                new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis),
+                new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),
                 new SubscriptionRoutes(vertx, node, rpc),
                 new DelayedRoutes(vertx, node),
                 new ListenerRoutes(rpc, listeners::all),
                 new BackupRoutes(vertx, backup, administration.state(), metrics.meters()),
-                new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health),
+                new ClientRoutes(vertx, node, rpc, metrics.history(), histories, health, payloads),
                 new RuleRoutes(settings.nodeName(), settings.plugins().functions()),
                 new RefusalRoutes(histories)));
         RunningSettings changed = changeable;

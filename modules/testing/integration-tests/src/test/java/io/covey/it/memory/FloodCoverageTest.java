@@ -27,11 +27,20 @@ class FloodCoverageTest {
 
     /** The classes without a {@link Flood}, by what bounds them. */
     private static final Map<String, String> BOUNDED = Map.of(
-            "a fixed number per node", "SystemTopics PublishDeduplicator",
-            "a few packets per connection, until its handshake times out", "EarlyPackets HandshakeGate",
-            "the queue of the transient session", "QueuedGroupMessages",
-            "the window of each bridge or replay", "IncomingRelay OutgoingRelay GroupReplay",
-            "SourceBuffer, which KafkaSourceTest fills", "PartitionWorker");
+            "a fixed number per node",
+            "SystemTopics PublishDeduplicator",
+            "a few packets per connection, until its handshake times out",
+            "EarlyPackets HandshakeGate",
+            "one page of events per partition",
+            "EventPublisher",
+            "the in-flight window, without payloads",
+            "TrackedDeliveries",
+            "the queue of the transient session",
+            "QueuedGroupMessages",
+            "the window of each bridge or replay",
+            "IncomingRelay OutgoingRelay GroupReplay",
+            "SourceBuffer, which KafkaSourceTest fills",
+            "PartitionWorker");
 
     @Test
     void everyCollectionOfMessagesHasAFloodOrABound() throws IOException {

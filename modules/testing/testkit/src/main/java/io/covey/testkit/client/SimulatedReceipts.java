@@ -4,9 +4,9 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.model.TrackedMessage;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
@@ -214,7 +214,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 return;
             }
             Properties.Builder properties =
-                    Properties.builder().addUserProperty(TrackedMessage.ID_PROPERTY, Integer.toString(sent.size() - 1));
+                    Properties.builder().addUserProperty(Message.ID_PROPERTY, Integer.toString(sent.size() - 1));
             if (message.expires) {
                 properties.add(Property.MESSAGE_EXPIRY_INTERVAL, 2);
             }

@@ -1,6 +1,6 @@
 package io.covey.testkit.client;
 
-import io.covey.bucket.model.TrackedMessage;
+import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
@@ -75,7 +75,7 @@ final class TrackedDevice extends SimulatedClient {
         } else if (packet instanceof Publish publish) {
             boolean rejects = events.chance(0.15);
             ReasonCode reason = rejects ? ReasonCode.UNSPECIFIED_ERROR : ReasonCode.SUCCESS;
-            responses.add((rejects ? "rejected" : "acknowledged") + TrackedMessage.idOf(publish.properties()));
+            responses.add((rejects ? "rejected" : "acknowledged") + Message.idOf(publish.properties()));
             sendAfter(
                     10_000,
                     qos == QoS.AT_LEAST_ONCE

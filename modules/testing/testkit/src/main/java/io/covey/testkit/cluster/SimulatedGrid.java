@@ -109,7 +109,8 @@ public final class SimulatedGrid {
     /** Counts the receivers that the broadcast logs have served in a batch. */
     void countLogged(BatchResult batch) {
         for (Result result : batch.results()) {
-            loggedMessages += result instanceof Result.Appended appended ? appended.logged() : 0;
+            loggedMessages +=
+                    result instanceof Result.Appended appended && !appended.isDuplicate() ? appended.logged() : 0;
         }
     }
 

@@ -5,6 +5,7 @@ import {useAnswer} from '../common/api.js';
 import {bytes, duration, number, t, localized} from '../i18n/text.js';
 import {Answered, Card, Failure, Notice, Said, Table, Time, Title, address} from '../common/parts.js';
 import {Actions, Confirm} from './actions.js';
+import {Command} from './command.js';
 import {Explain} from './explain.js';
 import {Payload} from '../messages/payload.js';
 import {State} from './clients.js';
@@ -113,6 +114,7 @@ export function Client({parameters, mayChange}) {
       <${Sharing} events=${client.history} />
       <div class="cards"><${Connection} client=${client} /><${Card} title=${t('client.connectionHistory')}><${Timeline} events=${client.history} /><//></div>
       <${Subscriptions} client=${client} mayChange=${mayChange} done=${found.reload} />
+      ${mayChange && html`<${Command} key=${id} client=${client} />`}
       <${Queue} client=${client} />`}<//>`}
     <${Card} title=${t('client.liveTrace')} actions=${html`<button class="small" aria-pressed=${tracing} onClick=${() => setTracing(!tracing)}>${tracing ? t('common.stop') : t('client.start')}</button>`}>
       <${Trace} client=${id} running=${tracing} /><//>`;

@@ -16,6 +16,7 @@ const SECTIONS = {
   tenancy: t('tenants.tenancy'),
   tenants: t('tenants.title'),
   validations: t('validations.title'),
+  schemas: t('configuration.schemas'),
   bridges: t('common.bridges'),
   sinks: t('sinks.title'),
   sources: t('sources.title'),

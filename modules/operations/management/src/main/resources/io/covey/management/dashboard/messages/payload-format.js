@@ -115,11 +115,14 @@ function byName(metrics) {
 }
 
 /**
- * @template {{sparkplug?: {timestamp: string | null, seq: number | null, metrics: Metric[]}}} T
+ * @template {{sparkplug?: {timestamp: string | null, seq: number | null, metrics: Metric[]}, decoded?: {text: string | null}}} T
  * @param {T} message
- * @returns {T} the message, with a Sparkplug payload replaced by its JSON
+ * @returns {T} the message, with a decoded payload replaced by its text or JSON
  */
 export function readable(message) {
+  if (typeof message.decoded?.text === 'string') {
+    return {...message, encoding: 'text', payload: message.decoded.text};
+  }
   if (!message.sparkplug) {
     return message;
   }

@@ -16,9 +16,10 @@ export function Payload({message, whole = false}) {
   if (message.bytes === 0) {
     return html`<span class="faint">${t('common.empty')}</span>`;
   }
-  if (message.sparkplug) {
-    return html`<code class="payload"><${Said} text=${readable(message).payload} whole=${whole} /></code> <${Badge}>${'Sparkplug B'}<//>`;
+  if (message.sparkplug || message.decoded?.text) {
+    return html`<code class="payload"><${Said} text=${readable(message).payload} whole=${whole} /></code> <${Badge}>${message.decoded?.schema ?? 'Sparkplug B'}<//>`;
   }
   return html`<code class="payload"><${Said} text=${message.payload} whole=${whole} /></code>
+    ${message.decoded?.error && html` <span class="faint">${t('payload.notDecoded', message.decoded)}</span>`}
     ${message.encoding === 'base64' && html` <span class="faint">${t('payload.notTextShown', {size: bytes(message.bytes)})}</span>`}`;
 }

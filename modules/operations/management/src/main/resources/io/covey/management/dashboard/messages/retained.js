@@ -75,7 +75,7 @@ function Replace({topic, done}) {
 function Messages({messages, mayChange, open}) {
   const columns = [
     [t('common.topic'), (message) => html`<${TopicName} topic=${message.topic} />`],
-    [t('common.payload'), (message) => html`${message.encoding === 'base64' && !message.sparkplug && html`<${Badge}>${'Base64'}<//> `}<${Payload} message=${message} />`, 'clipped'],
+    [t('common.payload'), (message) => html`${message.encoding === 'base64' && !message.sparkplug && !message.decoded?.text && html`<${Badge}>${'Base64'}<//> `}<${Payload} message=${message} />`, 'clipped'],
     [t('common.published'), (message) => html`<span class=${age(message) > OLD_SECONDS.month * 1000 ? 'old' : ''}><${Time} at=${message.publishedAt} /></span>`, 'short'],
     [t('retained.size'), (message) => bytes(message.bytes), 'number'],
     ['', (message) => html`<div class="actions tight"><button class="small" onClick=${() => open({show: 'whole', topic: message.topic})}>${t('retained.show')}</button>

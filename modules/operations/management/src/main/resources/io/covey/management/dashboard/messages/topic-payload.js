@@ -5,7 +5,7 @@ import {Said} from '../common/parts.js';
 import {CopyButton} from '../common/controls.js';
 import {diff, formatted, hex, readable} from './payload-format.js';
 
-/** @typedef {{payload: string, encoding: string, bytes: number, truncated?: boolean, sparkplug?: any}} Message */
+/** @typedef {{payload: string, encoding: string, bytes: number, truncated?: boolean, sparkplug?: any, decoded?: any}} Message */
 
 /** @type {Record<string, string>} */
 const MARKS = {'+': 'added', '-': 'removed', ' ': ''};
@@ -30,5 +30,6 @@ export function TopicPayload({value, previous}) {
       <button class="small" aria-pressed=${binary !== null} onClick=${() => setWantsHex(!binary)}>${t('topics.hex')}</button>
       <${CopyButton} label=${value.truncated ? t('topics.copyStart') : t('topics.copyPayload')} text=${binary?.digits ?? text.payload} /></div>
     ${binary ? html`<pre class="hex" tabindex="0">${binary.dump}</pre>` : html`<${AsText} value=${text} previous=${previous && readable(previous)} />`}
+    ${value.decoded && html`<p class="faint">${value.decoded.error ? t('payload.notDecoded', value.decoded) : t('payload.decoded', value.decoded)}</p>`}
     ${value.truncated && html`<p class="faint">${t('topics.truncated')}</p>`}`;
 }

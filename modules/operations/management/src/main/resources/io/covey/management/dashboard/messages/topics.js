@@ -77,7 +77,7 @@ function Row({prefix, branch, view}) {
         onClick=${() => view.toggle(topic)}>${open ? '▾' : '▸'}</button>` : html`<span class="twisty"></span>`}
       ${topic ? html`<a class="name" href=${address('topics', {topic})}>${name}</a>`
         : html`<span class="name" onClick=${() => view.toggle(topic)}>${name}</span>`}
-      <code class="preview">${value && !isHidden(value) && html`<${Said} text=${value.payload} max=${200} />`}</code>
+      <code class="preview">${value && !isHidden(value) && html`<${Said} text=${value.encoding === 'base64' ? `Base64: ${value.payload}` : value.payload} max=${200} />`}</code>
       ${branch.stored?.message && html`<${Badge} kind="info">${t('messages.retained')}<//>`}
       <${Counts} branch=${branch} /></div>
     ${open && html`<${Level} prefix=${`${topic}/`} view=${view} />`}</li>`;

@@ -1,5 +1,6 @@
-package io.covey.bucket.model;
+package io.covey.bucket.model.event;
 
+import io.covey.bucket.model.DropReport;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;

@@ -1,4 +1,4 @@
-package io.covey.bucket.model;
+package io.covey.bucket.model.event;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;

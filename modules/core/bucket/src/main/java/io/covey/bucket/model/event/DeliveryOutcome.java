@@ -1,5 +1,6 @@
-package io.covey.bucket.model;
+package io.covey.bucket.model.event;
 
+import io.covey.bucket.model.DropReport;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.topic.EventKind;

@@ -1,4 +1,4 @@
-package io.covey.cli.operator;
+package io.covey.cli.messages;
 
 import io.covey.api.MessagesApi;
 import io.covey.cli.rest.ApiResponse;

@@ -1,4 +1,4 @@
-package io.covey.cli.operator;
+package io.covey.cli.messages;
 
 import static io.covey.cli.terminal.Terminal.printable;
 
@@ -20,6 +20,8 @@ import io.covey.api.SubscriptionsApi.ReceiverList;
 import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.SubscriptionsApi.Subscriber;
 import io.covey.api.binding.ApiJson;
+import io.covey.cli.operator.ListCommand;
+import io.covey.cli.operator.OperatorCommand;
 import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
@@ -196,13 +198,13 @@ public final class TopicCommands {
         WaitOptions waiting = new WaitOptions();
 
         @Override
-        Duration timeout() {
+        protected Duration timeout() {
             return super.timeout().plus(waiting.duration());
         }
 
         @Override
         public Integer call() throws InterruptedException {
-            String topic = AdminCommand.required(either(topicArgument, topicOption, "--topic"), "a topic");
+            String topic = required(either(topicArgument, topicOption, "--topic"), "a topic");
             String message = either(messageArgument, messageOption, "--message");
             String payload = message == null ? Base64.getEncoder().encodeToString(input()) : message;
             MessageInput input = new MessageInput(
@@ -249,7 +251,7 @@ public final class TopicCommands {
 
         @Override
         public Integer call() throws InterruptedException {
-            String filter = AdminCommand.required(either(filterArgument, filterOption, "--topic"), "a topic filter");
+            String filter = required(either(filterArgument, filterOption, "--topic"), "a topic filter");
             SubscribeQuery query = new SubscribeQuery(filter, seconds, MessagesApi.STREAMED_PAYLOAD_BYTES);
             client().streamEvents(MessagesApi.SUBSCRIBE, query, (event, data) -> {
                 if (event.equals("lost")) {

@@ -1,0 +1,85 @@
+package io.covey.broker.publish;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
+import io.covey.broker.spi.NodeSettings;
+import io.covey.broker.spi.Tracer;
+import io.covey.connection.settings.DelayedSettings;
+import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.QoS;
+import io.covey.protocol.topic.SparkplugMetrics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SparkplugBirthsTest implements MessageValidator {
+    private final TestCluster cluster = new TestCluster()
+            .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(
+                    new SessionSettings.Extensions(false, true, DelayedSettings.DEFAULT))));
+    private final List<String> names = new ArrayList<>();
+
+    @Override
+    public boolean matches(String topic) {
+        return !topic.contains("BIRTH");
+    }
+
+    @Override
+    public @Nullable Violation validate(SinkInput input, @Nullable Tracer tracer) {
+        SparkplugMetrics.Metric metric = input.sparkplugMetrics().find(null, 1L);
+        names.add(metric == null ? "unknown" : metric.name());
+        return null;
+    }
+
+    private TestCluster.TestNode start(long incarnation) {
+        TestCluster.TestNode node = cluster.start(incarnation, 1);
+        node.node.validateWith(() -> this);
+        return node;
+    }
+
+    /** Returns a payload that gives alias 1 to a name. */
+    private static String birth(String name) {
+        return "\022" + (char) (name.length() + 4) + "\012" + (char) name.length() + name + "\020\001";
+    }
+
+    @Test
+    void eachMessageGetsTheLatestBirthWhereverItsPublisherConnects() {
+        List<TestCluster.TestNode> nodes = List.of(start(1), start(2));
+        Random random = new Random(1);
+        List<String> expected = new ArrayList<>();
+        Map<Integer, String> born = new HashMap<>();
+        for (int visit = 0; visit < 60; visit++) {
+            TestClient edge = nodes.get(random.nextInt(2)).client().connect("edge", true, 0);
+            for (int i = 0; i < 8; i++) {
+                int device = random.nextInt(3);
+                String type = List.of("DBIRTH", "DDATA", "DDATA", "DCMD").get(random.nextInt(4));
+                if (type.equals("DBIRTH")) {
+                    born.put(device, visit + "-" + i);
+                } else {
+                    expected.add(born.getOrDefault(device, "unknown"));
+                }
+                edge.publish("spBv1.0/g/" + type + "/n/" + device, birth(visit + "-" + i), QoS.AT_MOST_ONCE);
+            }
+            edge.disconnect();
+            cluster.time.pass(100);
+        }
+        assertThat(names).isEqualTo(expected);
+    }
+
+    @Test
+    void anEvictedBirthIsReadAgain() {
+        TestClient edge = start(1).client().connect("edge", true, 0);
+        edge.publish("spBv1.0/g/NBIRTH/n", birth("first"), QoS.AT_LEAST_ONCE);
+        for (int device = 0; device < SparkplugBirths.BYTES_MAX / 1_000_000 + 1; device++) {
+            edge.publish("spBv1.0/g/DBIRTH/n/" + device, birth("x").repeat(10_000), QoS.AT_LEAST_ONCE);
+        }
+        edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
+        cluster.time.pass(100);
+        assertThat(names).containsExactly("first");
+    }
+}

@@ -1,0 +1,141 @@
+package io.covey.payload;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.CBORParser;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One CBOR data item (RFC 8949). Tags other than those of numbers are ignored, and integer keys become strings. */
+public final class CborFormat implements PayloadFormat {
+    /** Printing a number takes quadratic time. */
+    private static final int NUMBER_BITS_MAX = 1024;
+
+    /** Without a shared table of field names, which publishers could fill. */
+    private static final CBORFactory FACTORY = CBORFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .enable(CBORParser.Feature.DECODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
+            .enable(CBORParser.Feature.READ_SIMPLE_VALUE_AS_EMBEDDED_OBJECT)
+            .build();
+
+    private static final int BYTE_STRING = 2;
+    private static final int TEXT_STRING = 3;
+    private static final int TAG = 6;
+    private static final int FIRST_LONG_ARGUMENT = 24;
+    private static final int LAST_LONG_ARGUMENT = 27;
+
+    @Override
+    public @Nullable Object decode(byte[] payload, DecodeBudget budget) {
+        chargeItems(payload, budget);
+        try (JsonParser parser = FACTORY.createParser(payload)) {
+            Object value = value(parser, parser.nextToken(), budget, 1);
+            if (parser.nextToken() != null) {
+                throw invalid("it continues after the first item");
+            }
+            return value;
+        } catch (IOException
+                | IllegalArgumentException
+                | IllegalStateException
+                | ArithmeticException
+                | IndexOutOfBoundsException e) {
+            throw invalid(e instanceof JsonProcessingException known ? known.getOriginalMessage() : e.toString());
+        }
+    }
+
+    /** Charges for all item heads in advance, because the parser reads any number of tags or chunks for one token. */
+    private static void chargeItems(byte[] payload, DecodeBudget budget) {
+        int tags = 0;
+        for (int at = 0; at < payload.length; ) {
+            int type = (payload[at] & 0xFF) >> 5;
+            int info = payload[at++] & 0x1F;
+            long argument = info < FIRST_LONG_ARGUMENT ? info : 0;
+            int width = info < FIRST_LONG_ARGUMENT || info > LAST_LONG_ARGUMENT ? 0 : 1 << (info - FIRST_LONG_ARGUMENT);
+            for (; width > 0 && at < payload.length; width--) {
+                argument = argument << 8 | (payload[at++] & 0xFF);
+            }
+            long content = type == BYTE_STRING || type == TEXT_STRING ? argument : 0;
+            if (width > 0 || content < 0 || content > payload.length - at) {
+                throw invalid("it ends within an item");
+            }
+            at += (int) content;
+            tags = type == TAG ? tags + 1 : 0;
+            budget.enter(tags);
+            budget.charge(2);
+            budget.chargeBytes(content);
+        }
+    }
+
+    private static @Nullable Object value(JsonParser parser, @Nullable JsonToken token, DecodeBudget budget, int depth)
+            throws IOException {
+        if (token == null) {
+            throw invalid("it is empty");
+        }
+        budget.charge(2);
+        return switch (token) {
+            case START_OBJECT -> map(parser, budget, depth);
+            case START_ARRAY -> array(parser, budget, depth);
+            case VALUE_STRING -> charged(parser.getText(), budget);
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser.getNumberValue());
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            case VALUE_NULL -> null;
+            default -> {
+                if (!(parser.getEmbeddedObject() instanceof byte[] bytes)) {
+                    throw invalid("it has an unassigned simple value");
+                }
+                budget.chargeBytes(bytes.length);
+                yield bytes;
+            }
+        };
+    }
+
+    /** Charges for a string again, because references (tag 25) can repeat it. */
+    private static String charged(String text, DecodeBudget budget) {
+        budget.chargeBytes(text.length());
+        return text;
+    }
+
+    private static Object number(Number number) {
+        Number digits = number instanceof BigDecimal decimal ? decimal.unscaledValue() : number;
+        if (digits instanceof BigInteger big && big.bitLength() > NUMBER_BITS_MAX) {
+            throw invalid("a number has more than " + NUMBER_BITS_MAX + " bits");
+        }
+        return number instanceof Float single
+                ? Scalars.ofFloat(single)
+                : number instanceof Double real ? Scalars.ofDouble(real) : number;
+    }
+
+    private static Object map(JsonParser parser, DecodeBudget budget, int depth) throws IOException {
+        budget.enter(depth);
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = charged(parser.currentName(), budget);
+            if (fields.containsKey(name)) { // a subscriber might read the value that was not validated
+                throw invalid("a map has a duplicate key");
+            }
+            fields.put(name, value(parser, parser.nextToken(), budget, depth + 1));
+        }
+        return fields;
+    }
+
+    private static Object array(JsonParser parser, DecodeBudget budget, int depth) throws IOException {
+        budget.enter(depth);
+        List<@Nullable Object> items = new ArrayList<>();
+        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+            items.add(value(parser, token, budget, depth + 1));
+        }
+        return items;
+    }
+
+    private static PayloadException invalid(String problem) {
+        return new PayloadException("invalid CBOR: " + problem);
+    }
+}
