@@ -34,6 +34,7 @@ enum SoakAction {
     STORM(SoakFleetActions::storm),
     REBALANCE(SoakFleetActions::rebalance),
     PREPARE(SoakPreparedSessions::commandNewDevices),
+    RECEIPTS(SoakReceipts::trackCommands),
     BAD_NEIGHBOURS(SoakNeighbours::misbehave),
     GREEDY_TENANT(SoakNeighbours::exceedQuotas),
     FILL_DISK(SoakAdminActions::fillDisk),

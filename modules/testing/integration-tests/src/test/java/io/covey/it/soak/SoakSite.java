@@ -106,6 +106,7 @@ final class SoakSite {
             settings.add(SoakGroup.SPREAD_EARLY);
             settings.add("tenancy.attribute=tenant");
             settings.addAll(SoakJobs.SETTINGS);
+            settings.add(SoakReceipts.SETTING);
             settings.addAll(targets.plugin.install());
         }
         if (clients.source != null) {
