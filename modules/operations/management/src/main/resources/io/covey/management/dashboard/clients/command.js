@@ -10,7 +10,7 @@ import {Payload} from '../messages/payload.js';
 /** The node starts its response within 20 s, however long it waits. */
 const HEADERS_MILLIS = 35_000;
 
-/** @type {Record<string, [string, string]>} */
+/** @type {Record<string, [string, unknown]>} */
 const OUTCOMES = {
   acknowledged: ['good', t('command.acknowledged')],
   responded: ['good', t('command.responded')],
