@@ -71,6 +71,8 @@ class SinkRoutesTest {
                         0,
                         "filtered",
                         0,
+                        "expired",
+                        0,
                         "remaining",
                         0,
                         "error",
