@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Seeded runs of a bridge on a real node against a remote broker that rejects, throttles, closes, forgets its session,
@@ -50,6 +51,13 @@ class BridgeSimulationTest {
                         "seed " + seed + " " + model.version + "\n" + run.history + model.log(), failure);
             }
         }
+    }
+
+    /** A retained message from an earlier SUBSCRIBE is redelivered (twice), and a retained message is a dead letter. */
+    @ParameterizedTest
+    @ValueSource(longs = {37916217714L, 134549371579L, 356561041072L})
+    void rareSeedsViolateNoInvariant(long seed) {
+        nothingIsLostOrderIsKeptAndNoRetainedMessageDisappears(seed);
     }
 
     @Tag("search")
@@ -258,7 +266,12 @@ class BridgeSimulationTest {
             // After a crash, an unconfirmed QoS 0 message of the bridge looks like a change at the remote broker.
             if (!restricted && !forgets && !model.log().contains("takeover") && (retainedQos > 0 || !crashed)) {
                 assertThat(here).containsAllEntriesOf(keptHere).containsAllEntriesOf(newestThere);
-                assertThat(remote.retained).containsAllEntriesOf(keptHere).containsAllEntriesOf(newestThere);
+                // A message that was taken for poison waits for the operator's replay.
+                Map<String, String> sent = new HashMap<>(keptHere);
+                if (!model.version.isV5()) {
+                    sent.values().removeAll(model.deadLetters());
+                }
+                assertThat(remote.retained).containsAllEntriesOf(sent).containsAllEntriesOf(newestThere);
             }
         }
 

@@ -8,7 +8,6 @@ import io.covey.protocol.packet.Publish;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +44,6 @@ public final class RetainedTraffic {
 
     /** The messages of one topic that went in each direction, as digests. If both did, they may have crossed. */
     static final class ForwardedDigests {
-        /** What the SUBSCRIBE may resend. Behind a backlog, that arrives after newer values were acknowledged. */
-        final List<Long> initial;
 
         long last;
 
@@ -56,8 +53,7 @@ public final class RetainedTraffic {
         @Nullable
         Long received;
 
-        ForwardedDigests(long last, List<Long> initial) {
-            this.initial = initial;
+        ForwardedDigests(long last) {
             this.last = last;
         }
 
@@ -148,7 +144,7 @@ public final class RetainedTraffic {
             }
             return false;
         }
-        if (isResent(topic, digest)) {
+        if (isResent(topic, digest, packet.dup())) {
             return false;
         }
         ForwardedDigests exchange = note(topic);
@@ -161,15 +157,16 @@ public final class RetainedTraffic {
 
     /**
      * Before MQTT 5.0 each SUBSCRIBE brings all retained messages again. An unchanged one must not replace a message that
-     * this cluster has changed while the bridge was offline.
+     * this cluster has changed while the bridge was offline. Nor must a redelivered one: the current one follows it.
      */
-    private boolean isResent(String topic, long digest) {
-        ForwardedDigests exchange = exchanges.get(topic);
-        boolean isInitial = exchange != null && exchange.received == null && exchange.initial.contains(digest);
+    private boolean isResent(String topic, long digest, boolean redelivered) {
         return catchingUp
                 && !link.limits.isV5()
                 && digest != Digests.NONE
-                && (isInitial || digest == state.digest(topic) || state.isUnconfirmed(topic, digest))
+                && (redelivered
+                        || state.mayBeResent(topic, digest)
+                        || digest == state.digest(topic)
+                        || state.isUnconfirmed(topic, digest))
                 && !state.isUnverified(topic)
                 && context.names.toRemote(topic) != null;
     }
@@ -181,14 +178,18 @@ public final class RetainedTraffic {
         if (!enabled || !catchingUp) {
             return null;
         }
-        return exchanges.size() < EXCHANGES_MAX
-                ? exchanges.computeIfAbsent(
-                        topic, first -> new ForwardedDigests(state.digestOrLegacy(topic), state.expectedDigests(topic)))
-                : exchanges.get(topic);
+        if (exchanges.size() < EXCHANGES_MAX && !exchanges.containsKey(topic)) {
+            exchanges.put(topic, new ForwardedDigests(state.digestOrLegacy(topic)));
+            if (!link.limits.isV5()) {
+                state.expectResend(topic);
+            }
+        }
+        return exchanges.get(topic);
     }
 
     void beginComparison() {
         catchingUp = false;
+        state.caughtUp();
         touched = new HashSet<>();
     }
 

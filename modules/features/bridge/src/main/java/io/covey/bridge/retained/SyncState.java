@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,12 @@ public final class SyncState {
 
     /** Digests that were sent and not confirmed, oldest first, by local topic. The remote broker may have any of them. */
     private final Map<String, List<Long>> unconfirmed = new HashMap<>();
+
+    /**
+     * Digests that a SUBSCRIBE since the last comparison may have brought, by local topic. The remote session keeps those
+     * messages across connections, so they can arrive after newer values were acknowledged.
+     */
+    private final Map<String, Set<Long>> resendable = new HashMap<>();
 
     /** The format of earlier releases, which has neither topics nor evidence; null if there is none. */
     private @Nullable Digests legacy;
@@ -174,11 +182,25 @@ public final class SyncState {
         return unconfirmed.getOrDefault(topic, List.of()).contains(digest);
     }
 
-    /** Returns the digests that the remote broker may have unless another client has changed the topic. */
-    List<Long> expectedDigests(String topic) {
-        List<Long> digests = new ArrayList<>(unconfirmed.getOrDefault(topic, List.of()));
-        digests.add(digest(topic));
-        return List.copyOf(digests);
+    /** Notes which digests the remote broker may have had at this connection's SUBSCRIBE, before the topic changes. */
+    void expectResend(String topic) {
+        if (resendable.size() < UNCONFIRMED_TOPICS_MAX || resendable.containsKey(topic)) {
+            Set<Long> digests = resendable.computeIfAbsent(topic, first -> new LinkedHashSet<>(2));
+            digests.addAll(unconfirmed.getOrDefault(topic, List.of()));
+            digests.add(digest(topic));
+            while (digests.size() > 2 * UNCONFIRMED_PER_TOPIC_MAX) {
+                digests.remove(digests.iterator().next());
+            }
+        }
+    }
+
+    boolean mayBeResent(String topic, long digest) {
+        return resendable.getOrDefault(topic, Set.of()).contains(digest);
+    }
+
+    /** Notes that the remote session has delivered its backlog. */
+    void caughtUp() {
+        resendable.clear();
     }
 
     /** Notes that the remote broker has accepted a message of this cluster. */
@@ -201,6 +223,8 @@ public final class SyncState {
      * cluster failed to store it, its absence would otherwise look like a deletion.
      */
     void received(String topic, String remoteTopic, long digest) {
+        resendable.remove(topic); // the remote session delivers in order
+
         unverified.put(topic, new Unverified(new Entry(digest, evidence(remoteTopic) | READ_BIT), 0));
     }
 
