@@ -37,7 +37,11 @@ final class SoakWorkload {
     }
 
     static List<String> bridgeSettings(int remotePort) {
-        return List.of("bridges.hub.address=127.0.0.1:" + remotePort, "bridges.hub.topics=out/# out 2\nin/# in 2");
+        // The ledger's 30 s include restarts of the remote broker, which the default backoff can double.
+        return List.of(
+                "bridges.hub.address=127.0.0.1:" + remotePort,
+                "bridges.hub.retry-max=4",
+                "bridges.hub.topics=out/# out 2\nin/# in 2");
     }
 
     void draw() {
