@@ -32,6 +32,7 @@ import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicSearch;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.BroadcastThrottle;
+import io.covey.broker.publish.Deferrals;
 import io.covey.broker.publish.DispatchedWills;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.IncomingPublishes;
@@ -246,11 +247,12 @@ final class Shard implements ShardLifecycle {
                 sinkAppends,
                 new DispatchedWills(loop, channels, recent),
                 new BroadcastThrottle(loop, status, channels, events, lanes.count()),
-                new TrackedPublishes(loop, status, lanes));
+                new TrackedPublishes(loop, status, lanes),
+                new Deferrals(tenants, lanes, channels, sinkAppends, loop::uniqueLong));
         this.admission = new Admission(
                 state,
                 limits,
-                new TenantAdmission(tenants, status, limits, events, sinkAppends::append),
+                new TenantAdmission(tenants, status, limits, events),
                 events,
                 tracing,
                 new MessageStamps(limits, status, loop::uniqueLong),

@@ -223,6 +223,7 @@ public final class BucketState {
             case COMPLETE_TAKEOVER -> sessions.settle((Command.CompleteTakeover) command);
             case READ_NODES -> new Result.NodeList(nodes().boxed().toList());
             case APPEND_TO_SINKS -> appendToSinks((Command.AppendToSinks) command, nowMillis);
+            case CHOOSE_PATHS -> sinks.choosePaths((Command.ChoosePaths) command, nowMillis);
             case LIST_SINK_QUEUES -> sinks.list();
             case READ_ADMIN_CHANGES ->
                 retained.admin()

@@ -49,6 +49,13 @@ public final class ByteReader {
         return u8() != 0;
     }
 
+    /** Skips the next byte if it has this unsigned value, and returns whether it had. */
+    public boolean skipIf(int value) {
+        boolean found = u8() == value;
+        index -= found ? 0 : 1;
+        return found;
+    }
+
     /** Reads an unsigned 16-bit integer. */
     public int u16() {
         return u8() << 8 | u8();

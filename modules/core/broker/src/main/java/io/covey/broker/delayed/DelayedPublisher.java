@@ -23,8 +23,10 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -230,6 +232,13 @@ public final class DelayedPublisher {
                     Identity.decode(delayed.identity()),
                     delayed.peerAddress(),
                     List.of());
+        }
+
+        @Override
+        public Iterator<Publication> waitingFrom(Publication first) {
+            return Objects.requireNonNull(queues.get(first.publisher)).waiting.values().stream()
+                    .map(due -> due.publication)
+                    .iterator();
         }
 
         @Override

@@ -143,8 +143,10 @@ public final class Admission {
             String publisher,
             long token,
             DeduplicationId origin,
+            boolean retained,
             long nowMillis) {
         Publication publication = new Publication(owner, message, publisher, token, 0, origin);
+        publication.retained = retained;
         tenants.admitDeferred(publication, nowMillis);
         return publication;
     }

@@ -4,6 +4,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
+import java.util.List;
 
 /**
  * Notifies buckets when they may forget the deduplication numbers of a QoS 2 publisher. Each publish carries that
@@ -22,6 +23,7 @@ final class DeduplicationWatermarks {
     private final long[] highest;
 
     private long floor;
+    private List<DeduplicationId.Deferral> deferrals = List.of();
 
     DeduplicationWatermarks(Lanes lanes, TimerWheel wheel, String clientId, long incarnation) {
         this.lanes = lanes;
@@ -41,6 +43,11 @@ final class DeduplicationWatermarks {
         highest[partition] = Math.max(highest[partition], number);
     }
 
+    /** Also sends the watermarks for what buckets record about deferrable publishes. */
+    void includeDeferrals() {
+        deferrals = deferrals.isEmpty() ? List.of(DeduplicationId.Deferral.values()) : deferrals;
+    }
+
     void raise(long newFloor, long nowMillis) {
         floor = Math.max(floor, newFloor);
         wheel.atLatest(timer, nowMillis + FLUSH_MILLIS);
@@ -57,9 +64,15 @@ final class DeduplicationWatermarks {
         for (int partition = 0; partition < highest.length; partition++) {
             if (highest[partition] > 0 && highest[partition] < floor) {
                 highest[partition] = 0;
-                lanes.lane(partition)
-                        .submit(new Command.AdvanceWatermark(source, incarnation, floor), false, result -> {});
+                advance(partition, source);
+                for (int i = 0; i < deferrals.size(); i++) {
+                    advance(partition, deferrals.get(i).of(source));
+                }
             }
         }
+    }
+
+    private void advance(int partition, String of) {
+        lanes.lane(partition).submit(new Command.AdvanceWatermark(of, incarnation, floor), false, result -> {});
     }
 }

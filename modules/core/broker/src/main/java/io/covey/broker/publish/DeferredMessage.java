@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.tenant.Remainder;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Identity;
@@ -8,15 +9,26 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.SparkplugMetrics;
+import org.jspecify.annotations.Nullable;
 
-/** An entry of a tenant's deferred queue: an admitted message, with its publisher as No Local and sinks need it. */
-public record DeferredMessage(String publisher, SinkInput input) {
+/**
+ * An entry of a tenant's deferred queue: an admitted message, with its publisher as No Local and sinks need it.
+ *
+ * @param remainder null if no receiver has the message yet
+ */
+public record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder remainder) {
     private static final int HEADER_BYTES = 128;
+
+    /** Precedes a remainder, in place of the publisher. No client may send U+0000 [MQTT-1.5.4-2]. */
+    private static final String WITH_REMAINDER = "remainder\0";
 
     /** Returns the entry to append. It has the message's topic, so that it counts for the tenant. */
     Message encode() {
-        ByteWriter out = new ByteWriter(input.message().sizeBytes() + HEADER_BYTES).string(publisher);
-        input.message().write(out);
+        ByteWriter out = new ByteWriter(input.message().sizeBytes() + HEADER_BYTES);
+        if (remainder != null) {
+            remainder.write(out.string(WITH_REMAINDER));
+        }
+        input.message().write(out.string(publisher));
         out.string(input.clientId()).string(input.identity().encode()).string(input.peerAddress());
         ListCodec.write(input.republishedBy(), ByteWriter::string, out);
         input.sparkplugMetrics().writeUsedBy(input.message().payload(), out);
@@ -32,14 +44,17 @@ public record DeferredMessage(String publisher, SinkInput input) {
 
     public static DeferredMessage decode(Message entry) {
         ByteReader in = new ByteReader(entry.payload());
+        String first = in.string();
+        Remainder remainder = first.equals(WITH_REMAINDER) ? Remainder.read(in) : null;
         return new DeferredMessage(
-                in.string(),
+                remainder == null ? first : in.string(),
                 new SinkInput(
                         Message.read(in),
                         in.string(),
                         Identity.decode(in.string()),
                         in.string(),
                         ListCodec.read(in, ByteReader::string),
-                        SparkplugMetrics.read(in)));
+                        SparkplugMetrics.read(in)),
+                remainder);
     }
 }

@@ -11,6 +11,7 @@ import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
@@ -42,6 +43,7 @@ public final class FanOut {
     private final DispatchedWills wills;
     private final BroadcastThrottle broadcasts;
     private final TrackedPublishes tracked;
+    private final Deferrals deferrals;
 
     /** Appends the output of rules to the queues of sinks. */
     public interface Sinks {
@@ -67,7 +69,9 @@ public final class FanOut {
             Sinks sinks,
             DispatchedWills wills,
             BroadcastThrottle broadcasts,
-            TrackedPublishes tracked) {
+            TrackedPublishes tracked,
+            Deferrals deferrals) {
+        this.deferrals = deferrals;
         this.tracked = tracked;
         this.routes = routes;
         this.lanes = lanes;
@@ -106,8 +110,11 @@ public final class FanOut {
         return start(publication, nowMillis, true);
     }
 
-    /** Returns whether a publication has to wait for its publisher's earlier broadcasts. */
+    /** Returns whether a publication has to wait for its publisher's earlier broadcasts, or for its {@link DeferralPath}. */
     public boolean throttles(Publication publication) {
+        if (deferrals.needsPath(publication)) {
+            return true;
+        }
         BroadcastThrottle.Window window = broadcasts.find(publication.publisher);
         if (window == null) {
             return false;
@@ -119,23 +126,30 @@ public final class FanOut {
 
     /** Runs the callback once, when a publication for which {@link #throttles} has just returned true may start. */
     public void whenUnthrottled(Publication publication, Runnable resume) {
-        Objects.requireNonNull(broadcasts.find(publication.publisher)).await(resume);
+        if (deferrals.needsPath(publication)) {
+            deferrals.choosePaths(publication, resume);
+        } else {
+            Objects.requireNonNull(broadcasts.find(publication.publisher)).await(resume);
+        }
     }
 
     private @Nullable BackPressureSource start(Publication publication, long nowMillis, boolean counted) {
         Message message = publication.message;
         boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
-        TenantAdmission diversion = publication.diversion;
-        if (diversion != null && diversion.diverts(publication)) {
-            return diversion.divert(publication);
+        Deferrals.Attempt deferral = publication.deferral;
+        if (deferral != null) {
+            deferral.start();
+        }
+        if (publication.discarded || (deferral != null && !deferral.fansOut())) {
+            publication.addDestination();
+            publication.confirmed(null);
+            return null;
         }
         QuotaReason refusedBefore = publication.refused;
         BackPressureSource congested = sinks.start(publication);
-        if (diversion != null && publication.refused == QuotaReason.TENANT) {
-            return diversion.divert(publication);
-        }
+
         if (above0 && publication.refused != refusedBefore) {
-            if (publication.outstanding == 0) {
+            if (publication.outstanding == 0 && !publication.postponesCompletion()) {
                 publication.owner.finished(publication);
             }
             return null; // a full sink: the publisher retries, so no one gets it now
@@ -175,8 +189,7 @@ public final class FanOut {
             }
             congested = busy == null ? congested : busy;
         }
-        if (publication.outstanding == 0
-                && (publication.tracking == null || !publication.tracking.postponesCompletion())) {
+        if (publication.outstanding == 0 && !publication.postponesCompletion()) {
             publication.owner.finished(publication);
         }
         return congested;
@@ -189,11 +202,20 @@ public final class FanOut {
         }
         publication.outstanding += partitions.length;
         BackPressureSource congested = null;
-        Command.Append append = new Command.Append(publication.message, publication.publisher, publication.origin);
+        Command.Append append = new Command.Append(
+                publication.message, publication.publisher, publication.origin, List.of(), publication.fence());
+        Deferrals.Attempt deferral = publication.deferral;
         for (int i = 0; i < partitions.length; i++) {
             Lane lane = lanes.lane(partitions[i]);
-            Command command = appends.withShared(append, i);
-            if (command == append) {
+            Command.Append command = appends.withShared(append, i);
+            if (deferral != null) {
+                int partition = partitions[i];
+                lane.submit(
+                        command,
+                        true,
+                        result ->
+                                spread.completed(publication, deferral.appended(partition, command.shared(), result)));
+            } else if (command.shared().isEmpty()) {
                 lane.submit(command, true, publication);
             } else {
                 lane.submit(command, true, result -> spread.completed(publication, result));
@@ -202,6 +224,21 @@ public final class FanOut {
             congested = full == null ? congested : full;
         }
         return congested;
+    }
+
+    /** Sends a deferred publication to the queues that lack it. Returns false if it needs a {@link #start} instead. */
+    public boolean startRemainder(Publication publication, Remainder remainder) {
+        if (publication.discarded || remainder.partitions() != lanes.count()) {
+            return false;
+        }
+        for (Remainder.InBucket bucket : remainder.buckets()) {
+            publication.addDestination();
+            Command append =
+                    new Command.Append(publication.message, publication.publisher, publication.origin, bucket.groups());
+            lanes.lane(bucket.partition()).submit(append, true, result -> spread.completed(publication, result));
+        }
+        remainder.parts().forEach(part -> spread.sendToPart(publication, part.queue(), part.generation()));
+        return true;
     }
 
     private @Nullable BackPressureSource startShared(Publication publication, SharedRoute route) {

@@ -5,9 +5,11 @@ import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
-import io.covey.protocol.QoS;
 import io.covey.protocol.topic.SparkplugMetrics;
+import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +60,14 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The billing counters of the topic's tenant, if the message comes from outside the broker. */
     @Nullable
     TenantTraffic traffic;
-    /** Set if the message may be deferred or is discarded, instead of being rejected. */
-    @Nullable
-    TenantAdmission diversion;
-    /** Whether the message goes to its tenant's deferred queue. */
+    /** Whether the message is deferred instead of being rejected for its tenant. */
+    boolean deferrable;
+
+    /** Whether the tenant lacks capacity for this deferrable message. */
     boolean deferred;
+
+    /** Set from the choice of a deferrable message's path until the end of its fan-out. */
+    Deferrals.@Nullable Attempt deferral;
     /** Whether the message is dropped because its tenant is deleted. */
     boolean discarded;
     /** Whether this QoS 0 message must not be queued by sinks, because of its tenant's quota. */
@@ -150,6 +155,11 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
         /** The message is being sent to a partition without a route for it: for a sink, or for a part of a group. */
         default void sentTo(Publication publication, int partition) {}
+
+        /** Returns the publication that starts next, followed by the publisher's other waiting packets. */
+        default Iterator<? extends QueuedPacket> waitingFrom(Publication first) {
+            return List.of(first).iterator();
+        }
     }
 
     Publication(
@@ -176,6 +186,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
                 && !discarded
                 && violation == null
                 && !isDelayed();
+    }
+
+    public boolean isDeferrable() {
+        return deferrable;
     }
 
     public boolean isOverQuota() {
@@ -242,17 +256,10 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     public void confirmed(@Nullable QuotaReason rejection) {
         refused = refused == null ? rejection : refused;
         outstanding--;
-        if (outstanding != 0 || (tracking != null && tracking.postponesCompletion())) {
+        if (outstanding != 0 || postponesCompletion()) {
             return;
         }
-        // Other receivers may have the message, and would get it again, which only QoS 2 forbids.
-        if (diversion != null
-                && !deferred
-                && message.qos() != QoS.EXACTLY_ONCE
-                && (refused == QuotaReason.TENANT || refused == QuotaReason.QUEUE)) {
-            diversion.divert(this);
-            return;
-        }
+
         BroadcastThrottle.Window counting = window;
         window = null;
         try {
@@ -262,6 +269,17 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
                 counting.confirmed(this);
             }
         }
+    }
+
+    /** Takes the steps that follow the last response of a bucket. Returns whether the publication waits for one. */
+    boolean postponesCompletion() {
+        return (tracking != null && tracking.postponesCompletion())
+                || (deferral != null && deferral.postponesCompletion());
+    }
+
+    /** Returns the {@link DeferralFence} for its appends. */
+    int fence() {
+        return deferral == null ? DeferralFence.NONE : deferral.fence();
     }
 
     @Override
@@ -278,7 +296,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
             retaining = false;
             retained = true;
             refused = stored.refused();
-            if (diversion != null
+            if (deferrable
                     && (refused == QuotaReason.TENANT
                             || refused == QuotaReason.RETAINED_BYTES
                             || refused == QuotaReason.RETAINED_MESSAGES)) {

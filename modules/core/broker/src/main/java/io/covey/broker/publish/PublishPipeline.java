@@ -27,6 +27,7 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -486,6 +487,9 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
             return;
         }
         DeduplicationWatermarks known = watermarks();
+        if (publication.deferrable) {
+            known.includeDeferrals();
+        }
         known.sent(origin.number(), fanOut.partitions(publication.message.topic()));
         if (publication.message.retain()) {
             known.sent(origin.number(), lanes.partitionOfTopic(publication.message.topic()));
@@ -502,6 +506,11 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                 client.remoteAddress(),
                 List.of(),
                 Objects.requireNonNullElse(publication.sparkplugMetrics, SparkplugMetrics.NONE));
+    }
+
+    @Override
+    public Iterator<QueuedPacket> waitingFrom(Publication first) {
+        return waiting.iterator();
     }
 
     @Override

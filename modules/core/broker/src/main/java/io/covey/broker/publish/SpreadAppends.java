@@ -9,6 +9,7 @@ import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.control.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,25 +79,36 @@ public final class SpreadAppends {
         for (Result.Redirected.SpreadGroup group : redirected.groups()) {
             QueueName part = QueueName.ofGroup(
                     group.filter(), group.layout().part(publication.publisher, publication.message.topic()));
-            publication.addDestination();
-            publication.owner.sentTo(publication, part.partition(lanes.count()));
-            // If the part is gone, the group has ended since the home accepted the message.
-            lanes.lane(part).submit(append(part, group.layout(), publication), true, queued -> {
-                if (queued instanceof Result.Appended) {
-                    publication.accept(queued);
-                } else {
-                    publication.matched--;
-                    publication.confirmed(null);
-                }
-            });
+            sendToPart(publication, part, group.layout().generation());
             learn(group);
         }
         publication.accept(redirected.others());
     }
 
-    private static Command append(QueueName queue, GroupLayout layout, Publication publication) {
+    void sendToPart(Publication publication, QueueName part, long generation) {
+        publication.addDestination();
+        publication.owner.sentTo(publication, part.partition(lanes.count()));
+        // If the part is gone, the group has ended since the home accepted the message.
+        lanes.lane(part).submit(append(part, generation, publication), true, queued -> {
+            if (queued instanceof Result.Appended) {
+                appended(publication, part, generation, queued);
+            } else {
+                publication.matched--;
+                publication.confirmed(null);
+            }
+        });
+    }
+
+    private static void appended(Publication publication, QueueName part, long generation, Result result) {
+        publication.accept(
+                publication.deferral == null ? result : publication.deferral.appended(part, generation, result));
+    }
+
+    private static Command append(QueueName queue, long generation, Publication publication) {
+        // A home does not deduplicate this command, so the worker of a deferred queue could not retry it.
+        int fence = queue.part() == QueueName.HOME ? DeferralFence.NONE : publication.fence();
         return new GroupCommand.Append(
-                queue, layout.generation(), publication.message, publication.publisher, publication.origin);
+                queue, generation, publication.message, publication.publisher, publication.origin, fence);
     }
 
     private void learn(Result.Redirected.SpreadGroup group) {
@@ -161,12 +173,12 @@ public final class SpreadAppends {
             }
             int part = layout.part(publication.publisher, publication.message.topic());
             outstanding++;
-            queueLanes[part].submit(append(queues[part], layout, publication), true, result -> {
+            queueLanes[part].submit(append(queues[part], layout.generation(), publication), true, result -> {
                 if (result instanceof Result.Fenced) {
                     outdate();
                     sendHome(publication);
                 } else {
-                    publication.accept(result);
+                    appended(publication, queues[part], layout.generation(), result);
                 }
                 finishOne();
             });
@@ -176,7 +188,7 @@ public final class SpreadAppends {
         private void sendHome(Publication publication) {
             publication.matched--; // the group may have ended
             queueLanes[QueueName.HOME].submit(
-                    append(queues[QueueName.HOME], layout, publication),
+                    append(queues[QueueName.HOME], layout.generation(), publication),
                     true,
                     result -> completed(publication, result));
         }

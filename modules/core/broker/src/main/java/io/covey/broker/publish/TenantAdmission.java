@@ -1,7 +1,6 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.registry.SessionHandle;
-import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
@@ -9,11 +8,8 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
-import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.connection.publish.DelayedTopic;
 import io.covey.protocol.Message;
 import io.covey.protocol.Property;
@@ -22,7 +18,6 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,25 +34,12 @@ public final class TenantAdmission {
     private final ShardStatus status;
     private final ShardLimits limits;
     private final BrokerEvents events;
-    private final Queues queues;
 
-    /** Appends to the queue of a sink. */
-    public interface Queues {
-        /** Submits a row, and returns the overloaded lane for which the publisher has to pause, or null. */
-        @Nullable
-        BackPressureSource append(
-                Command.AppendToSinks.Row row,
-                @Nullable DeduplicationId origin,
-                Consumer<@Nullable QuotaReason> confirmed);
-    }
-
-    public TenantAdmission(
-            ShardTenants tenants, ShardStatus status, ShardLimits limits, BrokerEvents events, Queues queues) {
+    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, BrokerEvents events) {
         this.tenants = tenants;
         this.status = status;
         this.limits = limits;
         this.events = events;
-        this.queues = queues;
     }
 
     /** A backend that replies would otherwise publish into a tenant on behalf of a client outside it. */
@@ -152,13 +134,13 @@ public final class TenantAdmission {
     }
 
     private void deferIfFull(LocalTenant tenant, Publication publication) {
-        publication.diversion = this;
+        publication.deferrable = true;
         publication.deferred = tenant.isDeferring() || (mayBeQueued(publication) && tenant.rejectsAccepted());
         keepFromSinksIfFull(tenant, publication);
     }
 
     private void discard(Publication publication) {
-        publication.diversion = this;
+
         publication.discarded = true;
         events.dropped(DropReason.TENANT_QUOTA, 1);
     }
@@ -170,35 +152,5 @@ public final class TenantAdmission {
                 || (!(message.retain() && message.payload().length == 0)
                         && (message.qos() != QoS.AT_MOST_ONCE
                                 || limits.sessionSettings().extensions().queuesQos0()));
-    }
-
-    /** Returns whether a publication gets no fan-out. An earlier one may have been deferred since its admission. */
-    boolean diverts(Publication publication) {
-        return publication.discarded
-                || publication.deferred
-                || tenantOf(publication).isDeferring();
-    }
-
-    /** Completes a publication in place of its fan-out. Returns the lane for which the publisher has to pause, or null. */
-    @Nullable
-    BackPressureSource divert(Publication publication) {
-        publication.deferred = true;
-        publication.refused = null;
-        publication.addDestination();
-        if (publication.discarded) {
-            publication.confirmed(null);
-            return null;
-        }
-        LocalTenant tenant = tenantOf(publication);
-        Message entry = new DeferredMessage(publication.publisher, publication.owner.sinkInput(publication)).encode();
-        tenant.countDeferral(1);
-        // A sink in the same bucket may already have recorded the publication's own id.
-        return queues.append(
-                new Command.AppendToSinks.Row(SharedBacklog.deferredQueue(tenant.name()), entry),
-                publication.origin == null ? null : publication.origin.rejection(),
-                rejection -> {
-                    tenant.countDeferral(-1);
-                    publication.confirmed(rejection);
-                });
     }
 }

@@ -71,10 +71,10 @@ public final class SharedAppends {
     }
 
     /** Returns the append for the partition at this index. */
-    public Command withShared(Command.Append append, int place) {
+    public Command.Append withShared(Command.Append append, int place) {
         List<String> filters = shared.isEmpty() ? List.of() : shared.get(place);
         return filters.isEmpty()
                 ? append
-                : new Command.Append(append.message(), append.publisher(), append.origin(), filters);
+                : new Command.Append(append.message(), append.publisher(), append.origin(), filters, append.fence());
     }
 }

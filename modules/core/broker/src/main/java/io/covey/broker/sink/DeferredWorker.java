@@ -7,7 +7,10 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /**
  * Publishes one tenant's deferred messages in order, as its quotas allow. Usage is measured only once per tick, so the
@@ -16,7 +19,7 @@ import java.util.List;
 final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.RepublishCallback {
     private static final int WINDOW = 256;
     private static final long FIRST_TICK_BYTES = 32 << 10;
-    /** Publishers bypass the queue once it is closed, so it stays open for longer than their retries take. */
+    /** Publishers bypass the queue once it is closed. Until then, a new rejection finds the worker running. */
     private static final int IDLE_TICKS = 15;
     /** The time in an id keeps ids growing if the queue is created again. */
     private static final int TIME_SHIFT = 16;
@@ -81,25 +84,29 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
         closed = true;
     }
 
-    /** A retry is a single message, so that a receiver that is nearly full gets no later one ahead of it. */
+    /** A batch retains each topic once, or the retry of a rejected message would replace a later one. */
     private void publish() {
         if (closed || paused || inFlight > 0 || entries.isEmpty() || tickBytes >= tickBytesMax || !port.mayServe()) {
             return;
         }
         Entry first = entries.element();
         List<SinkPort.Numbered> batch = new ArrayList<>();
+        Set<String> retainedTopics = new HashSet<>();
         for (Entry entry : entries) {
+            Message message = entry.deferred.input().message();
             if (tickBytes >= tickBytesMax
                     || (retrying && !batch.isEmpty())
+                    || (message.retain() && !retainedTopics.add(message.topic()))
+                    || !Objects.equals(entry.deferred.remainder(), first.deferred.remainder())
                     || !entry.deferred.publisher().equals(first.deferred.publisher())) {
                 break;
             }
-            tickBytes += entry.deferred.input().message().sizeBytes();
+            tickBytes += message.sizeBytes();
             batch.add(new SinkPort.Numbered(
                     new DeduplicationId(issuer, 0, entry.position, first.position), entry.deferred.input()));
         }
         inFlight = batch.size();
-        port.publishDeferred(first.deferred.publisher(), batch, this);
+        port.publishDeferred(first.deferred.publisher(), first.deferred.remainder(), batch, this);
     }
 
     private void completed(int published) {

@@ -9,11 +9,13 @@ import io.covey.broker.publish.Violation;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -39,6 +41,9 @@ public final class RepublishBatch implements Publication.Owner {
     private int retaining;
     private int started;
     private int finished;
+
+    /** The only receivers of these deferred messages, or null for all. */
+    private @Nullable Remainder remainder;
 
     /** Why the message after the last publication was not admitted, or null. */
     private @Nullable Violation violation;
@@ -73,9 +78,16 @@ public final class RepublishBatch implements Publication.Owner {
         start(item -> admission.admit(source, this, item.input().message(), publisher, publications.size(), item.id()));
     }
 
-    void startDeferred(String publisher) {
+    void startDeferred(String publisher, @Nullable Remainder only) {
+        remainder = only;
         start(item -> admission.admitDeferred(
-                this, item.input().message(), publisher, publications.size(), item.id(), clock.nowMillis()));
+                this,
+                item.input().message(),
+                publisher,
+                publications.size(),
+                item.id(),
+                only != null,
+                clock.nowMillis()));
     }
 
     private void start(Function<SinkPort.Numbered, Publication> admit) {
@@ -128,8 +140,10 @@ public final class RepublishBatch implements Publication.Owner {
             }
             if (next.rejection() == null) {
                 started++;
-                certificates.store(next);
-                fanOut.startCounted(next, clock.nowMillis());
+                if (remainder == null || !fanOut.startRemainder(next, remainder)) {
+                    certificates.store(next);
+                    fanOut.startCounted(next, clock.nowMillis());
+                }
                 if (next.rejection() != null && started < publications.size()) { // by a full sink
                     finished += publications.size() - started - 1;
                     started = publications.size();
@@ -172,6 +186,11 @@ public final class RepublishBatch implements Publication.Owner {
         }
         // After a failover, the next write comes from another shard and must not overtake this one.
         fanOut.whenReceived(this::complete);
+    }
+
+    @Override
+    public Iterator<Publication> waitingFrom(Publication first) {
+        return publications.listIterator(started);
     }
 
     @Override

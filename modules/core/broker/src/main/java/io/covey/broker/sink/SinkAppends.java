@@ -2,6 +2,7 @@ package io.covey.broker.sink;
 
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.publish.Deferrals;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.runtime.ActiveTracer;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the output of rules to the queues of sinks, with one command per partition. Confined to the shard's loop. */
-public final class SinkAppends implements FanOut.Sinks {
+public final class SinkAppends implements FanOut.Sinks, Deferrals.Queues {
     private static final int[] NO_IDS = {};
 
     private final NodeState state;
@@ -58,6 +59,7 @@ public final class SinkAppends implements FanOut.Sinks {
         if (rules != null
                 && publication.message.isTracked()
                 && publication.owner.isRejectable()
+                && !publication.isDeferrable()
                 && rejectsReceipts(rules, publication.message.topic())) {
             publication.reject(QuotaReason.TENANT);
             return null;
@@ -69,6 +71,8 @@ public final class SinkAppends implements FanOut.Sinks {
         BackPressureSource congested = null;
         if (!rows.isEmpty()) {
             full = full == null && publication.isOverQuota() ? QuotaReason.TENANT : full;
+            // The direct path was chosen while the sink had capacity, and is final [exactly once].
+            full = full == QuotaReason.TENANT && publication.isDeferrable() ? null : full;
             // One tenant's receipt must not hold up a page with those of the others.
             boolean waits = full != null
                     && (full != QuotaReason.TENANT || state.storageFull())
@@ -154,13 +158,23 @@ public final class SinkAppends implements FanOut.Sinks {
         sinks.forEach(sink -> tracer.sinkStep(publisher, publication.message, sink, outcome, reason));
     }
 
-    /** See {@code TenantAdmission.Queues#append}. */
-    public @Nullable BackPressureSource append(
+    @Override
+    public boolean isFullFor(Publication publication) {
+        SinkRouter rules = router;
+        String topic = publication.message.topic();
+        return rules != null
+                && publication.owner.isRejectable()
+                && (rules.isFullForTenant(topic)
+                        || (publication.isOverQuota() && rules.matches(topic))
+                        || (publication.message.isTracked() && rejectsReceipts(rules, topic)));
+    }
+
+    @Override
+    public void append(
             Command.AppendToSinks.Row row,
             @Nullable DeduplicationId origin,
             Consumer<@Nullable QuotaReason> confirmed) {
         append(partitionOf(row), List.of(row), origin, confirmed);
-        return lanes.lane(partitionOf(row)).congestion();
     }
 
     /** Appends rows to the queues of one partition. The callback receives the quota that rejected them, or null. */

@@ -6,6 +6,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
@@ -173,7 +174,8 @@ public final class SinkPort {
     }
 
     /** Publishes messages of one publisher from a tenant's deferred queue, in order. */
-    void publishDeferred(String publisher, List<Numbered> messages, RepublishCallback callback) {
-        republishing.create(messages, callback).startDeferred(publisher);
+    void publishDeferred(
+            String publisher, @Nullable Remainder only, List<Numbered> messages, RepublishCallback callback) {
+        republishing.create(messages, callback).startDeferred(publisher, only);
     }
 }

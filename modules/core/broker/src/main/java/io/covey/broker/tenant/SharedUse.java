@@ -24,7 +24,7 @@ public record SharedUse(
         boolean deferredFull,
         String filledQueue) {
     static final SharedUse NONE = new SharedUse(0, 0, 0, false, false, "");
-    static final SharedUse DEFERRING = new SharedUse(0, 0, 0, true, false, "");
+    private static final SharedUse DEFERRING = new SharedUse(0, 0, 0, true, false, "");
 
     /** Returns the use of each tenant in these queues. */
     static Map<String, SharedUse> of(List<SharedBacklog> backlogs, long deferredBytesMax) {

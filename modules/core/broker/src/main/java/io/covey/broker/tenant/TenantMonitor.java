@@ -35,9 +35,6 @@ public final class TenantMonitor {
     /** A node that has not measured yet enforces nothing, so it starts as soon as it can. */
     private static final int FIRST_MICROS = 20_000;
 
-    /** How long a deferred queue stays in use after a change of the members, so that it sees a failed node's retries. */
-    private static final int FAILOVER_MILLIS = 30_000;
-
     private final EventLoop loop;
     private final ShardStatus status;
     private final NodeState state;
@@ -49,8 +46,7 @@ public final class TenantMonitor {
     private final Consumer<TenantReport> measured;
     private volatile Supplier<QueueSpace> space = () -> QueueSpace.UNLIMITED;
     private Set<String> fillingNode = Set.of();
-    private List<Long> members = List.of();
-    private long failoverEndsMillis;
+
     private volatile TenantQuotas quotas = TenantQuotas.UNLIMITED;
     private Set<String> evicting = Set.of();
     private int awaitedShards;
@@ -170,7 +166,7 @@ public final class TenantMonitor {
         List<SharedBacklog> shared = stored.shared();
         QueueSpace ofNode = space.get();
         SharedUse.of(shared, ofNode.deferredBytesMax()).forEach((name, use) -> add(name, use, all));
-        keepDeferringDuringFailover(all);
+
         fillingNode = status.hasFormat(FormatVersion.FAIR_TENANTS) ? ofNode.aboveFairShare(all) : Set.of();
         fillingNode.forEach(name -> add(TenantLoad.none(name).with(0, true), all));
         evicting = all.values().stream()
@@ -182,20 +178,6 @@ public final class TenantMonitor {
         report = now;
         shards.forEach(shard -> shard.update(quotas, tenants));
         loop.submit(() -> measured.accept(now)); // after this shard has the new usage
-    }
-
-    private void keepDeferringDuringFailover(Map<String, TenantStatus> all) {
-        if (!members.equals(state.members().nodes())) {
-            members = state.members().nodes();
-            failoverEndsMillis = loop.monotonicMillis() + FAILOVER_MILLIS;
-        }
-        TenantReport last = report;
-        if (last != null && loop.monotonicMillis() < failoverEndsMillis) {
-            last.tenants().values().stream()
-                    .filter(each ->
-                            each.shared().deferring() && !quotas.deleted().contains(each.tenant()))
-                    .forEach(each -> add(each.tenant(), SharedUse.DEFERRING, all));
-        }
     }
 
     private static void add(String tenant, SharedUse use, Map<String, TenantStatus> all) {

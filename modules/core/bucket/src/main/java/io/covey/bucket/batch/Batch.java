@@ -198,6 +198,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     TRIM_TENANT,
                     DELETE_TENANT,
                     LIST_SINK_QUEUES,
+                    CHOOSE_PATHS,
                     READ_ADMIN_CHANGES,
                     RANK,
                     RANK_SLICE,

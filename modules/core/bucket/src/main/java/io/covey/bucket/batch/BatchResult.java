@@ -105,6 +105,7 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
                     BOUND_TO_OTHER_USER,
                     QUEUES_LOADED,
                     SINKS_APPENDED,
+                    PATHS_CHOSEN,
                     DELAYED_CANCELLED,
                     REDIRECTED,
                     SETTLED,

@@ -16,6 +16,7 @@ import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -71,6 +72,7 @@ public final class CommandCodec {
             case READ_WILLS -> MaintenanceCommandCodec.writeReadWills(out, (MaintenanceCommand.ReadWills) command);
             case APPEND_TO_SINKS -> SinkCodec.writeAppend(out, (Command.AppendToSinks) command);
             case LIST_SINK_QUEUES -> out;
+            case CHOOSE_PATHS -> SinkCodec.writeChoose(out, (Command.ChoosePaths) command);
             case READ_ADMIN_CHANGES -> out.varLong(((MaintenanceCommand.ReadAdminChanges) command).afterVersion());
             case RECORD_EVENTS -> EventCodec.writeRecord(out, (EventCommand.RecordEvents) command);
             case IDENTIFY_CLIENT -> EventCodec.writeIdentify(out, (EventCommand.IdentifyClient) command);
@@ -161,6 +163,7 @@ public final class CommandCodec {
             case LIST_PENDING_SESSIONS -> new MaintenanceCommand.ListPendingSessions(ShardAddress.read(in));
             case READ_NODES -> new Command.ReadNodes();
             case APPEND_TO_SINKS -> SinkCodec.readAppend(in);
+            case CHOOSE_PATHS -> SinkCodec.readChoose(in);
             case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();
             case READ_ADMIN_CHANGES -> new MaintenanceCommand.ReadAdminChanges(in.varLong());
             case RECORD_EVENTS -> EventCodec.readRecord(in);
@@ -210,15 +213,18 @@ public final class CommandCodec {
 
     private static ByteWriter writeAppend(ByteWriter out, Command.Append append) {
         append.message().write(out);
-        out.string(append.publisher());
+        DeferralFence.write(append.fence(), out.string(append.publisher()));
         DeduplicationId.write(append.origin(), out);
         ListCodec.write(append.shared(), ByteWriter::string, out);
         return out;
     }
 
     private static Command readAppend(ByteReader in) {
+        Message message = Message.read(in);
+        String publisher = in.string();
+        int fence = DeferralFence.read(in);
         return new Command.Append(
-                Message.read(in), in.string(), DeduplicationId.read(in), ListCodec.read(in, ByteReader::string));
+                message, publisher, DeduplicationId.read(in), ListCodec.read(in, ByteReader::string), fence);
     }
 
     private static ByteWriter writeAcknowledge(ByteWriter out, Command.Acknowledge acknowledge) {

@@ -89,6 +89,7 @@ public final class ResultCodec {
             case QUEUE_ON_DISK -> out;
             case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
             case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
+            case PATHS_CHOSEN -> SinkCodec.writeChosen(out, (Result.PathsChosen) result);
             case SINK_QUEUE_LIST -> SinkCodec.writeList(out, (Result.SinkQueueList) result);
         };
     }
@@ -163,6 +164,7 @@ public final class ResultCodec {
             case ADMIN_CHANGES ->
                 new Result.AdminChanges(ListCodec.read(in, Message::read), in.varLong(), in.bool(), in.varInt());
             case SINKS_APPENDED -> SinkCodec.readAppended(in);
+            case PATHS_CHOSEN -> SinkCodec.readChosen(in);
             case SINK_QUEUE_LIST -> SinkCodec.readList(in);
         };
     }

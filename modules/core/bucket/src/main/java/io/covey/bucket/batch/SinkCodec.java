@@ -4,11 +4,13 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
+import java.util.Optional;
 
 /** Serializes the fields of the commands and results of {@code SinkQueues}. The callers handle the tags. */
 final class SinkCodec {
@@ -64,5 +66,26 @@ final class SinkCodec {
     private static Result.SinkQueueList.Queue readQueue(ByteReader in) {
         return new Result.SinkQueueList.Queue(
                 in.string(), in.string(), in.varLong(), in.bool(), in.varLong(), in.varInt(), in.varLong(), in.i64());
+    }
+
+    static ByteWriter writeChoose(ByteWriter out, Command.ChoosePaths choose) {
+        out.string(choose.queue()).bool(choose.defers());
+        ListCodec.write(choose.origins(), (to, origin) -> DeduplicationId.write(origin.orElse(null), to), out);
+        return out;
+    }
+
+    static Command readChoose(ByteReader in) {
+        return new Command.ChoosePaths(
+                in.string(), in.bool(), ListCodec.read(in, from -> Optional.ofNullable(DeduplicationId.read(from))));
+    }
+
+    static ByteWriter writeChosen(ByteWriter out, Result.PathsChosen chosen) {
+        ListCodec.write(chosen.paths(), (to, path) -> to.u8(path.ordinal()), out);
+        return out;
+    }
+
+    static Result readChosen(ByteReader in) {
+        DeferralPath[] paths = DeferralPath.values();
+        return new Result.PathsChosen(ListCodec.read(in, from -> paths[from.u8()]));
     }
 }

@@ -4,12 +4,14 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -299,11 +301,17 @@ public sealed interface Command {
      *     duplicate it
      * @param shared the matching Shared Subscriptions whose groups are in this bucket; one member of each gets the
      *     message [MQTT 5.0, 4.8.2]
+     * @param fence see {@link DeferralFence}
      */
-    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared)
+    record Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared, int fence)
             implements Command {
         public Append {
             check(message.qos() != QoS.AT_MOST_ONCE || shared.isEmpty(), "qos");
+        }
+
+        /** Creates a command for a message that is not deferred after a rejection. */
+        public Append(Message message, String publisher, @Nullable DeduplicationId origin, List<String> shared) {
+            this(message, publisher, origin, shared, DeferralFence.NONE);
         }
 
         /** Creates a command for a message that matches no Shared Subscription. */
@@ -349,6 +357,25 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.APPEND_TO_SINKS;
+        }
+    }
+
+    /**
+     * Decides which of a publisher's next messages pass their tenant's deferred queue, which is in this bucket. A retry gets
+     * the same decision [exactly once]. Returns {@link Result.PathsChosen}.
+     *
+     * @param defers whether the sender knows that the tenant has no capacity
+     * @param origins the id of each message, if it has one
+     */
+    record ChoosePaths(String queue, boolean defers, List<Optional<DeduplicationId>> origins) implements Command {
+        @Override
+        public long sizeBytes() {
+            return BYTES * (1 + origins.size());
+        }
+
+        @Override
+        public CommandType type() {
+            return CommandType.CHOOSE_PATHS;
         }
     }
 

@@ -35,6 +35,7 @@ public enum CommandType {
     READ_NODES(21),
     READ_ROUTE_PAGE(31),
     APPEND_TO_SINKS(24),
+    CHOOSE_PATHS(114),
     RECORD_EVENTS(25),
     IDENTIFY_CLIENT(26),
     REPORT_EVENT(27),

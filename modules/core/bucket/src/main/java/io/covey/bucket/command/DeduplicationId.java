@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,30 @@ public record DeduplicationId(String source, long incarnation, long number, long
     public static final String REJECTION_SUFFIX = "!";
 
     private static final String RECEIPT_PREFIX = EVENT_PREFIX + "r";
+
+    private static final String DEFERRED_PREFIX = REPUBLISH_PREFIX + SharedBacklog.DEFERRED_PREFIX;
+
+    /** What a bucket records about a publish that may be deferred, each under its own source. */
+    public enum Deferral {
+        CHOSEN_DIRECT("d="),
+        CHOSEN_DEFERRED("d>"),
+        REJECTED("d-"),
+        QUEUED("d+");
+
+        private final String prefix;
+
+        Deferral(String prefix) {
+            this.prefix = prefix;
+        }
+
+        public String of(String source) {
+            return prefix + source;
+        }
+
+        public DeduplicationId of(DeduplicationId id) {
+            return new DeduplicationId(of(id.source), id.incarnation, id.number, id.floor);
+        }
+    }
 
     /** Returns the origin of a QoS 2 publish of a persistent session. */
     public static DeduplicationId ofClient(String clientId, long incarnation, long number, long floor) {
@@ -86,6 +111,11 @@ public record DeduplicationId(String source, long incarnation, long number, long
         int at = source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0;
         return source.startsWith(
                 SOURCE_PREFIX, source.startsWith(REPUBLISH_PREFIX, at) ? at + REPUBLISH_PREFIX.length() : at);
+    }
+
+    /** Returns whether the publish comes from a tenant's deferred queue. */
+    public boolean isDeferred() {
+        return source.startsWith(DEFERRED_PREFIX, source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0);
     }
 
     /** Serializes an origin, which may be null. */

@@ -2,6 +2,7 @@ package io.covey.bucket.command;
 
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -19,8 +20,20 @@ public sealed interface GroupCommand extends Command.SharedBase {
      * Queues a message in one queue only. Returns {@link Result.Appended}; {@link Result.Redirected} from the home of a
      * spread group; or {@link Result.Fenced} if there is no part of this generation.
      */
-    record Append(QueueName queue, long generation, Message message, String publisher, @Nullable DeduplicationId origin)
+    record Append(
+            QueueName queue,
+            long generation,
+            Message message,
+            String publisher,
+            @Nullable DeduplicationId origin,
+            int fence)
             implements GroupCommand {
+        /** Creates a command without a {@link DeferralFence}. */
+        public Append(
+                QueueName queue, long generation, Message message, String publisher, @Nullable DeduplicationId origin) {
+            this(queue, generation, message, publisher, origin, DeferralFence.NONE);
+        }
+
         @Override
         public long sizeBytes() {
             return BYTES + message.sizeBytes();
@@ -35,13 +48,17 @@ public sealed interface GroupCommand extends Command.SharedBase {
         public ByteWriter write(ByteWriter out) {
             queue.write(out);
             message.write(out.varLong(generation));
-            DeduplicationId.write(origin, out.string(publisher));
+            DeduplicationId.write(origin, DeferralFence.write(fence, out.string(publisher)));
             return out;
         }
 
         public static Append read(ByteReader in) {
-            return new Append(
-                    QueueName.read(in), in.varLong(), Message.read(in), in.string(), DeduplicationId.read(in));
+            QueueName queue = QueueName.read(in);
+            long generation = in.varLong();
+            Message message = Message.read(in);
+            String publisher = in.string();
+            int fence = DeferralFence.read(in);
+            return new Append(queue, generation, message, publisher, DeduplicationId.read(in), fence);
         }
     }
 

@@ -4,6 +4,7 @@ import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.DeferralPath;
 import io.covey.bucket.tenant.SharedBacklog;
 import io.covey.bucket.tenant.TenantUsage;
 import io.covey.protocol.ByteReader;
@@ -648,6 +649,14 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.SINKS_APPENDED;
+        }
+    }
+
+    /** The path of each message of a {@link Command.ChoosePaths}. */
+    record PathsChosen(List<DeferralPath> paths) implements Result {
+        @Override
+        public ResultType type() {
+            return ResultType.PATHS_CHOSEN;
         }
     }
 

@@ -32,6 +32,7 @@ public enum ResultType {
     NODE_LIST(18),
     BOUND_TO_OTHER_USER(19),
     SINKS_APPENDED(20),
+    PATHS_CHOSEN(114),
     ROUTE_PAGE(31),
     WILL_PAGE(21),
     TENANT_USAGES(116),

@@ -5,6 +5,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -33,6 +34,8 @@ public final class DeduplicationTable {
     private static final int UNFINISHED_SHARE = 16;
 
     private static final int RECORD_BYTES = 192;
+
+    private static final String FENCE_PREFIX = "d#";
 
     private final MemoryAccount memoryAccount;
 
@@ -128,6 +131,14 @@ public final class DeduplicationTable {
                 || seen.contains(origin.number());
     }
 
+    /** Returns whether the publish is below its source's low watermark, so that an attempt has completed. */
+    public boolean isFinished(DeduplicationId origin) {
+        SourceRecord seen = find(origin.source());
+        return seen != null
+                && (origin.incarnation() < seen.incarnation
+                        || (origin.incarnation() == seen.incarnation && origin.number() < seen.floor));
+    }
+
     public void record(DeduplicationId origin, long nowMillis) {
         SourceRecord seen = remove(origin.source());
         if (seen == null || seen.incarnation < origin.incarnation()) {
@@ -138,9 +149,10 @@ public final class DeduplicationTable {
         put(origin.source(), seen, nowMillis);
     }
 
-    /** Returns whether a publish is from a Kafka source, which retries whole batches. Its duplicates count as matched. */
+    /** Returns whether a publish is from a Kafka source or a deferred queue, which retry whole batches. Its duplicates count as matched. */
     public boolean isRetriedInOrder(DeduplicationId origin) {
-        return origin.isOfSource() && memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
+        return (origin.isOfSource() || origin.isDeferred())
+                && memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
     }
 
     /**
@@ -161,6 +173,29 @@ public final class DeduplicationTable {
         mayHaveRejections = true;
         record(rejection, nowMillis);
         return own == null ? QuotaReason.QUEUE : own;
+    }
+
+    /**
+     * Returns why to reject a publish with a {@link DeferralFence}, or null. {@link QuotaReason#TENANT} makes the shard defer
+     * it for this bucket, so that rejection also applies to every retry [exactly once].
+     *
+     * @param own the quota that the publish itself exceeds, or null
+     */
+    public @Nullable QuotaReason rejectForDeferral(
+            int fence, @Nullable DeduplicationId origin, @Nullable QuotaReason own, long nowMillis) {
+        // The number is below the floor, so the record is idle and expires.
+        DeduplicationId closed = new DeduplicationId(FENCE_PREFIX + fence, 0, 0, 1);
+        DeduplicationId rejected = origin == null ? null : DeduplicationId.Deferral.REJECTED.of(origin);
+        boolean follows =
+                fence == DeferralFence.CLOSED || isDuplicate(closed) || (rejected != null && isDuplicate(rejected));
+        if (!follows && own != QuotaReason.TENANT && own != QuotaReason.QUEUE) {
+            return own;
+        }
+        record(closed, nowMillis);
+        if (rejected != null && !isDuplicate(rejected)) {
+            record(rejected, nowMillis);
+        }
+        return QuotaReason.TENANT;
     }
 
     private boolean followsRejected(DeduplicationId origin, String key) {

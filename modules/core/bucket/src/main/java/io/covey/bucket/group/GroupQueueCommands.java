@@ -14,6 +14,7 @@ import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,9 @@ public final class GroupQueueCommands {
         if (quotaReason == null && queue.rejects(message, nowMillis)) {
             quotaReason = QuotaReason.QUEUE;
         }
-        quotaReason = table.rejectInOrder(append.origin(), quotaReason, nowMillis);
+        quotaReason = append.fence() == DeferralFence.NONE
+                ? table.rejectInOrder(append.origin(), quotaReason, nowMillis)
+                : origins.rejectForDeferral(append.fence(), append.origin(), quotaReason, nowMillis);
         if (quotaReason != null) {
             memory.countRejected();
             return new Result.Appended(List.of(), 1, 0, quotaReason);

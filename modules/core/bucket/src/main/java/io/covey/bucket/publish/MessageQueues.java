@@ -24,6 +24,7 @@ import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
 import io.covey.bucket.session.Subscriber;
 import io.covey.bucket.session.SubscriptionIndex;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
@@ -101,7 +102,9 @@ public final class MessageQueues {
         QuotaReason quotaReason = sharedQueues.rejects(append, matched, shared)
                 ? QuotaReason.TENANT
                 : quotaReason(message, matched, shared, broadcast == null ? 0 : broadcast.bytes(), nowMillis);
-        quotaReason = origins.rejectInOrder(origin, quotaReason, nowMillis);
+        quotaReason = append.fence() == DeferralFence.NONE
+                ? origins.rejectInOrder(origin, quotaReason, nowMillis)
+                : origins.rejectForDeferral(append.fence(), origin, quotaReason, nowMillis);
         if (quotaReason != null) {
             memoryAccount.countRejected();
             return new Result.Appended(List.of(), count, 0, quotaReason);

@@ -8,13 +8,12 @@ import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DurableState;
+import io.covey.bucket.tenant.DeferralFence;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.Message;
-import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +56,9 @@ final class SharedQueueGuard {
         return queue.asShared(consumer, sizes, limits).aboveFairShare().contains(Namespace.tenantOf(message.topic()));
     }
 
-    /** An outbox would lose the message. A bridge or a republish sink would defer it, which may duplicate it. */
+    /** An outbox would lose a message that is not deferred. */
     private static boolean isRejectable(Command.Append append) {
         DeduplicationId origin = append.origin();
-        boolean wouldBeDeferred = SessionKind.of(append.publisher()) != SessionKind.CLIENT;
-        return (origin == null || !origin.isOfOutbox())
-                && !(wouldBeDeferred && append.message().qos() == QoS.EXACTLY_ONCE);
+        return origin == null || !origin.isOfOutbox() || append.fence() != DeferralFence.NONE;
     }
 }

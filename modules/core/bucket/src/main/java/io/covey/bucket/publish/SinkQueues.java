@@ -17,12 +17,14 @@ import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
+import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +105,42 @@ public final class SinkQueues {
             }
         }
         return dispatched;
+    }
+
+    public Result choosePaths(Command.ChoosePaths choose, long nowMillis) {
+        boolean defers = choose.defers() || isInUse(choose.queue());
+        List<DeferralPath> paths = new ArrayList<>(choose.origins().size());
+        for (Optional<DeduplicationId> origin : choose.origins()) {
+            DeferralPath path = defers ? DeferralPath.DEFERRED : DeferralPath.DIRECT;
+            path = origin.isPresent() ? recordedPath(origin.get(), path, nowMillis) : path;
+            defers |= path == DeferralPath.DEFERRED; // [message ordering]
+            paths.add(path);
+        }
+        return new Result.PathsChosen(paths);
+    }
+
+    private boolean isInUse(String queue) {
+        SessionState session = sessions.store().peek(queue);
+        DurableState durable = session == null ? null : session.durable();
+        return durable != null
+                && (durable.session().owner() != null || durable.queue().messages() > 0);
+    }
+
+    /** Returns the path that follows from an earlier attempt, or else records the proposed one. */
+    private DeferralPath recordedPath(DeduplicationId origin, DeferralPath proposed, long nowMillis) {
+        DeduplicationId direct = DeduplicationId.Deferral.CHOSEN_DIRECT.of(origin);
+        DeduplicationId deferred = DeduplicationId.Deferral.CHOSEN_DEFERRED.of(origin);
+        if (origins.isFinished(direct) || origins.isFinished(deferred)) {
+            return DeferralPath.FINISHED;
+        }
+        if (origins.isDuplicate(direct)) {
+            return proposed == DeferralPath.DIRECT ? proposed : DeferralPath.RESUMED;
+        }
+        if (origins.isDuplicate(deferred)) {
+            return DeferralPath.DEFERRED;
+        }
+        origins.record(proposed == DeferralPath.DIRECT ? direct : deferred, nowMillis);
+        return proposed;
     }
 
     /** Stores a dead letter of a declared group. The memory quota does not apply, because the message only moves. */

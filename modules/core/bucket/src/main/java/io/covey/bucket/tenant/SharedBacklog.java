@@ -13,7 +13,7 @@ import java.util.Set;
  * @param messages the length of the queue, including messages without a tenant and a group's other parts
  */
 public record SharedBacklog(String consumer, TenantSizes tenants, Level messages, Level bytes, boolean dropsOldest) {
-    private static final String DEFERRED_PREFIX = SessionKind.SINK_QUEUE.clientId("$tenant:");
+    public static final String DEFERRED_PREFIX = SessionKind.SINK_QUEUE.clientId("$tenant:");
     private static final String DEFERRED_SUFFIX = "/deferred";
 
     /** How much of a limit is used. */

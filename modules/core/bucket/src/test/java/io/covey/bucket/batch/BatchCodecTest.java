@@ -35,6 +35,7 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
@@ -48,6 +49,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +150,12 @@ class BatchCodecTest {
             command = i % 7 == 0 ? random.shared(i) : command;
             command = i % 23 == 0 ? random.maintenance() : command;
             command = i % 31 == 0 ? random.prepare() : command;
+            if (i % 7 == 0 && command instanceof Command.Append plain) {
+                command = i % 2 == 0
+                        ? new Command.Append(plain.message(), plain.publisher(), plain.origin(), plain.shared(), i)
+                        : new Command.ChoosePaths(
+                                "$sink/a/0", true, List.of(Optional.empty(), Optional.ofNullable(plain.origin())));
+            }
             command = i % 90 == 0
                     ? new Command.AppendToSinks(
                             List.of(new Command.AppendToSinks.Row("$sink/a/0", random.message(i, 1))),
@@ -155,6 +163,7 @@ class BatchCodecTest {
                     : command;
             if (!(command instanceof Command.ReadRoutes)
                     && !(command instanceof Command.AppendToSinks)
+                    && !(command instanceof Command.ChoosePaths)
                     && !(command instanceof Command.PrepareSession)
                     && !(command instanceof Command.Reconcile)
                     && !(command instanceof SharedCommand)
@@ -257,6 +266,7 @@ class BatchCodecTest {
                 new Result.RoutesRead(
                         new RoutePage(RoutePage.Kind.CHANGES, 7, 8, -9, 0, List.of(new ShardRoute("g", 1)))),
                 new Result.WillPage(List.of(), 7),
+                new Result.PathsChosen(List.of(DeferralPath.values())),
                 new Result.SinksAppended(
                         7, List.of(new Result.SinksAppended.Dispatch(1, TestBucket.SHARD_B, 2, 3)), QuotaReason.NODE),
                 new Result.SinkQueueList(List.of(new Result.SinkQueueList.Queue("q", "t", 1, true, 2, 3, 4, -1))),

@@ -98,11 +98,15 @@ public abstract class SimulatedClient implements SimulatedSocket.ClientEnd {
     private long pingSentMicros = History.NEVER;
 
     SimulatedClient(Environment world, String id, boolean needsV5) {
+        this(world, id, needsV5 || world.events().chance(0.5) ? ProtocolVersion.V5 : ProtocolVersion.V3_1_1);
+    }
+
+    SimulatedClient(Environment world, String id, ProtocolVersion version) {
         this.events = world.events();
         this.history = world.history();
         this.nodes = world.nodes();
         this.id = id;
-        this.version = needsV5 || events.chance(0.5) ? ProtocolVersion.V5 : ProtocolVersion.V3_1_1;
+        this.version = version;
         this.receiveMaximum = (int) events.between(1, 12);
     }
 

@@ -30,8 +30,12 @@ public final class SimulatedTenants implements SimulatedFeature {
     private static final String GROUP = "$share/sessions/a/+";
     private static final List<String> TOPICS = List.of("a/1", "a/2", "r/1", "$delayed/1/b/1");
     private static final TenantQuotas QUOTAS = new TenantQuotas(
-            TenantQuota.UNLIMITED,
+            SimulatedDeferral.QUOTA,
             Map.of(
+                    "acme",
+                    TenantQuota.UNLIMITED,
+                    "acme-2",
+                    TenantQuota.UNLIMITED,
                     GREEDY,
                     new TenantQuota(
                             Map.of(
@@ -49,6 +53,7 @@ public final class SimulatedTenants implements SimulatedFeature {
     private final List<Tenant> tenants = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
     private final TenantClient backend;
+    private final SimulatedDeferral deferral;
     private boolean calm;
 
     private record Tenant(
@@ -62,6 +67,7 @@ public final class SimulatedTenants implements SimulatedFeature {
         this.world = world;
         this.events = world.events();
         this.tampering = tampering;
+        this.deferral = new SimulatedDeferral(world);
         this.backend = new TenantClient(
                 world, BACKEND, "tenant-backend", List.of("$tenants/+/a/+", "$share/all/$tenants/+/b/+"));
     }
@@ -77,6 +83,7 @@ public final class SimulatedTenants implements SimulatedFeature {
     public void start() {
         events.after(events.between(0, 500_000), backend::connect);
         disturb(backend);
+        deferral.start(this::disturb);
         for (String name : List.of("acme", "acme-2", GREEDY)) {
             Tenant tenant = new Tenant(
                     name,
@@ -107,7 +114,7 @@ public final class SimulatedTenants implements SimulatedFeature {
         }
     }
 
-    private void disturb(TenantClient client) {
+    private void disturb(SimulatedClient client) {
         events.after(events.between(3_000_000, 15_000_000), () -> {
             if (!calm && client.isConnected()) {
                 client.disconnectFor(events.between(0, 5_000_000));
@@ -121,6 +128,7 @@ public final class SimulatedTenants implements SimulatedFeature {
     @Override
     public void stopActivity() {
         calm = true;
+        deferral.stopActivity();
     }
 
     @Override
@@ -138,7 +146,7 @@ public final class SimulatedTenants implements SimulatedFeature {
             Message leaked = Namespace.of("acme").message(Namespace.local(store.message()));
             return new Command.StoreRetained(leaked, store.origin(), false);
         }
-        return command;
+        return SimulatedDeferral.rejectSome(command);
     }
 
     @Override
@@ -173,6 +181,6 @@ public final class SimulatedTenants implements SimulatedFeature {
                 return "wrong usage: " + status;
             }
         }
-        return "";
+        return deferral.unsettled();
     }
 }
