@@ -62,6 +62,11 @@ fleet_mosquitto() {
   mosquitto_pid=
 }
 
+if [ "$scenario" = rates ]; then
+  # shellcheck source=scripts/lib/bench-rates.sh
+  . "$root/scripts/lib/bench-rates.sh"
+  return
+fi
 if [ "$scenario" = replicated ]; then
   # shellcheck source=scripts/lib/bench-replicated.sh
   . "$root/scripts/lib/bench-replicated.sh"
