@@ -79,4 +79,9 @@ final class BufferedMessages {
     private static Object key(Message message) {
         return Message.isLarge(message.payload()) ? message.payload() : message;
     }
+
+    /** Returns the size of a small message that only one client buffers. */
+    static long unsharedBytes(Message message) {
+        return (long) message.sizeBytes() + MESSAGE_BYTES + REFERENCE_BYTES;
+    }
 }

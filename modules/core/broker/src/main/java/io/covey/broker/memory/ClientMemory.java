@@ -16,6 +16,8 @@ public final class ClientMemory {
 
     /** The bookkeeping of a pending publish. */
     private static final int PUBLICATION_BYTES = 192;
+    /** A bucket decodes a retained message up to about this size for each reader, so no other client shares it. */
+    private static final int UNSHARED_BYTES_MAX = 512;
 
     /** After this time without progress, a client is disconnected before much larger ones that consume. */
     private static final int HESITANT_MILLIS = 500;
@@ -123,17 +125,44 @@ public final class ClientMemory {
 
     /** Charges a message that waits for the client, until {@link #release}. */
     public void hold(Message message) {
+        shard.hold(message);
+        buffer(message);
+    }
+
+    private void buffer(Message message) {
         if (bufferBytes == 0 && unacknowledgedBytes == 0) {
             progressMillis = shard.nowMillis();
         }
         bufferBytes += message.sizeBytes();
-        shard.hold(message);
         watchIf(true);
     }
 
     public void release(Message message) {
         bufferBytes -= message.sizeBytes();
         shard.release(message);
+    }
+
+    /** Like {@link #hold}, for a retained message from a read. A small one needs no reference count. */
+    public void holdRetained(Message message) {
+        if (needsOwnRecord(message)) {
+            hold(message);
+        } else {
+            shard.addBuffered(BufferedMessages.unsharedBytes(message));
+            buffer(message);
+        }
+    }
+
+    private static boolean needsOwnRecord(Message message) {
+        return message.sizeBytes() > UNSHARED_BYTES_MAX || Namespace.isScoped(message.topic());
+    }
+
+    public void releaseRetained(Message message) {
+        if (needsOwnRecord(message)) {
+            release(message);
+        } else {
+            shard.addBuffered(-BufferedMessages.unsharedBytes(message));
+            bufferBytes -= message.sizeBytes();
+        }
     }
 
     /** Charges or releases a pending publish. While the shard has too many, a client with several must finish them first. */

@@ -138,7 +138,7 @@ public final class ClientReceiver implements SubscribingClient, GroupMember {
     @Override
     public void deliverRetained(Delivery delivery) {
         if (session.isOpen()) {
-            subscriptions.sent(delivery.message());
+            subscriptions.sentFromRead(delivery.message());
             session.protocol().deliver(delivery, clock.nowMillis());
         }
     }

@@ -223,8 +223,15 @@ public final class ConnectionSubscriptions {
         }
     }
 
+    /** Like {@link #sent}, for a message from a read. Only another subscription can have read an older value. */
+    public void sentFromRead(Message message) {
+        if (flows.size() != 1 || !flows.get(0).hasOneFilter()) {
+            sent(message);
+        }
+    }
+
     /** Records that a retained message is sent, so that older values of its topic are not sent after it. */
-    public void sent(Message message) {
+    private void sent(Message message) {
         newer = newer == null ? new StaleRetainedFilter() : newer;
         newer.add(message, flows);
     }

@@ -238,7 +238,7 @@ final class RetainedSearch {
         FoundMessage first = found.remove();
         foundBytes -= first.message.sizeBytes();
         if (charged) {
-            connection.memory().release(first.message);
+            connection.memory().releaseRetained(first.message);
         }
         return first;
     }
@@ -248,7 +248,7 @@ final class RetainedSearch {
         foundBytes += message.message.sizeBytes();
         charged &= found.size() > 1 || connection.session().isOpen();
         if (charged) {
-            connection.memory().hold(message.message);
+            connection.memory().holdRetained(message.message);
         }
     }
 
@@ -256,7 +256,7 @@ final class RetainedSearch {
     void releaseMemory() {
         if (charged) {
             charged = false;
-            found.forEach(each -> connection.memory().release(each.message));
+            found.forEach(each -> connection.memory().releaseRetained(each.message));
         }
     }
 

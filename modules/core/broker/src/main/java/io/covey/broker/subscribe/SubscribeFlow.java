@@ -243,6 +243,10 @@ final class SubscribeFlow {
         return requested.stream().anyMatch(each -> filters.contains(each.filter()));
     }
 
+    boolean hasOneFilter() {
+        return requested.size() == 1;
+    }
+
     void letOvertake() {
         overtaken = true;
     }
