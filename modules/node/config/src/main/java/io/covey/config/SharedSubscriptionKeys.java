@@ -31,7 +31,7 @@ public final class SharedSubscriptionKeys {
             .describe("the backlog, or the messages in 0.5 s, at which a group's queue is spread over the partitions;"
                     + " 0: never")
             .tuning()
-            .integer(500, 0, 1_000_000_000);
+            .integer(10_000, 0, 1_000_000_000);
 
     public static final Key<Integer> MAX_INFLIGHT = KEYS.define("mqtt.shared.max-inflight")
             .describe("the most messages of one group that a member has unacknowledged; raise it for consumers that"

@@ -247,4 +247,15 @@ class GroupSpreadTest {
 
         assertThat(groups.totals().queues().messages()).isBetween(100_000L - GroupLayout.PARTS, 100_600L);
     }
+
+    @Test
+    void aBacklogOfLargeMessagesIsSpreadByItsSize() {
+        GroupFixture groups = limited(100_000, BYTES_MAX, QueueOverflow.DROP_NEWEST, 10_000);
+        groups.member("a", "any").disconnect();
+        List<TestClient> devices = groups.devices(5);
+        publish(groups, devices, 300, PADDING);
+        assertThat(groups.spreadGroups()).isZero();
+        publish(groups, devices, 30, PADDING);
+        assertThat(groups.spreadGroups()).isEqualTo(1);
+    }
 }

@@ -2,6 +2,7 @@ package io.covey.bucket.group;
 
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupLayout;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueName;
@@ -146,12 +147,20 @@ final class Group implements GroupHome {
         return appendedSinceTick >= spreadAfter;
     }
 
+    /** Returns whether the backlog has reached the threshold for spreading, which large messages do by their size. */
+    boolean hasBacklog() {
+        return queue.waiting().messages() >= spreadAfter
+                || (spreadAfter > GroupLayout.SPREAD_AFTER
+                        && context.memory().hasFormat(FormatVersion.SPREAD_BY_SIZE)
+                        && queue.waiting().bytes() >= (long) spreadAfter << 10);
+    }
+
     boolean wantsToSpread() {
         BucketLimits limits = queue.limits();
         return spread == null
                 && spreadAfter > 0
                 && hasReceiver()
-                && (isBusy() || queue.waiting().messages() >= spreadAfter)
+                && (isBusy() || hasBacklog())
                 && queue.policy().strategy() != SharedStrategy.STICKY
                 && !queue.awaitsAccess()
                 && limits.queueMessagesMax() >= SPREAD_LIMIT_MESSAGES_MIN

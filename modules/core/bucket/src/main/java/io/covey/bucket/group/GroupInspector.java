@@ -128,7 +128,7 @@ public final class GroupInspector {
     }
 
     private static boolean hasBacklog(Group group) {
-        return group.queue.waiting().messages() >= group.spreadAfter;
+        return group.hasBacklog();
     }
 
     private static boolean hasReachedThreshold(Group group) {

@@ -14,7 +14,7 @@ public record GroupLayout(SharedStrategy strategy, long generation) {
     /** The number of parts. Stored data depends on it. */
     public static final int PARTS = 32;
 
-    /** The default of the backlog, or of the messages per second, at which a group is spread. */
+    /** The threshold for spreading until a node sends its own. Replicas must agree on it, so it must not change. */
     public static final int SPREAD_AFTER = 500;
 
     /** Returns the part that queues a message, 1 to {@link #PARTS}. */
