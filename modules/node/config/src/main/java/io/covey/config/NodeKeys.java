@@ -13,7 +13,8 @@ public final class NodeKeys {
             .text("");
 
     public static final Key<Integer> EVENT_LOOPS = KEYS.define("node.event-loops")
-            .describe("number of event loops that serve clients; 0: half the CPU cores")
+            .describe("number of event loops that serve clients; 0: half the CPU cores, and in a cluster"
+                    + " at most four or a quarter of them, whichever is more")
             .tuning()
             .integer(0, 0, 64);
 

@@ -167,7 +167,8 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
             urgentDueMicros = ticker.urgentDueMicros(now);
             atEndOfTurn = urgentDueMicros == now;
         } else if (!urgent && lazyDueMicros == NEVER) {
-            lazyDueMicros = loop.monotonicMicros() + settings.batching().lazyLingerMicros();
+            lazyDueMicros = ticker.lazyDueMicros(
+                    loop.monotonicMicros(), settings.batching().lazyLingerMicros());
         } else if (commands.size() < settings.batching().commandsMax()) {
             return; // the first queued command has set the deadline
         }

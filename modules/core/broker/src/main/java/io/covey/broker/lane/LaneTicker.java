@@ -26,6 +26,13 @@ final class LaneTicker {
         return linger == 0 ? nowMicros : (nowMicros / linger + 1) * linger;
     }
 
+    /** Returns the send deadline of other commands: the last tick within their linger, whose messages they then share. */
+    long lazyDueMicros(long nowMicros, int lazyMicros) {
+        int linger = loop.lingerMicros(lingerMicros);
+        long latest = nowMicros + lazyMicros;
+        return linger == 0 || linger > lazyMicros ? latest : latest / linger * linger;
+    }
+
     /** Polls the lane at the next tick. All lanes share one timer. */
     void awaitTick(Lane lane, long delayMicros) {
         atTick.add(lane);

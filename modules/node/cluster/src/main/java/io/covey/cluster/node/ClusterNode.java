@@ -141,6 +141,7 @@ public final class ClusterNode {
 
     private ClusterNode(
             ClusterSettings settings,
+            int eventLoops,
             long incarnation,
             ClusterStorage storage,
             BucketMemoryTracker load,
@@ -150,7 +151,7 @@ public final class ClusterNode {
         host = new PartitionHost(settings, incarnation, load, haltSwitch, storage);
         warnIfUnauthenticated(settings);
         awaitNames();
-        hazelcast = join(HazelcastConfiguration.of(settings, incarnation, nodeId, host));
+        hazelcast = join(HazelcastConfiguration.of(settings, eventLoops, incarnation, nodeId, host));
         host.joined(hazelcast);
         GridMember.of(hazelcast)
                 .setPlacementPolicy(
@@ -225,7 +226,8 @@ public final class ClusterNode {
             VertxOptions options,
             UnaryOperator<VertxBuilder> extras,
             HaltSwitch haltSwitch) {
-        ClusterNode node = new ClusterNode(settings, incarnation, storage, load, haltSwitch);
+        ClusterNode node =
+                new ClusterNode(settings, options.getEventLoopPoolSize(), incarnation, storage, load, haltSwitch);
         try {
             ClusterWideSettings.of(settings).check(node.hazelcast);
             node.host.format().check(node.hazelcast.getCluster().getMembers());

@@ -66,16 +66,19 @@ public final class HazelcastConfiguration {
     private static final int REPLICA_CHECK_SECONDS = 10;
 
     private final ClusterSettings settings;
+    private final int partitionThreads;
     private final Config config = new Config();
 
-    private HazelcastConfiguration(ClusterSettings settings) {
+    private HazelcastConfiguration(ClusterSettings settings, int eventLoops) {
+        this.partitionThreads =
+                partitionThreads(eventLoops, Runtime.getRuntime().availableProcessors());
         this.settings = settings;
     }
 
     /** Builds the configuration of one member. */
-    static Config of(ClusterSettings settings, long incarnation, String nodeId, PartitionHost host) {
+    static Config of(ClusterSettings settings, int eventLoops, long incarnation, String nodeId, PartitionHost host) {
         requireParallelism(ForkJoinPool.getCommonPoolParallelism());
-        HazelcastConfiguration configuration = new HazelcastConfiguration(settings);
+        HazelcastConfiguration configuration = new HazelcastConfiguration(settings, eventLoops);
         configuration.properties();
         configuration.network();
         configuration.maps();
@@ -109,7 +112,7 @@ public final class HazelcastConfiguration {
         // The sending thread always writes to the socket itself, even under concurrency (docs/internals/adr/0010).
         property("io.write.through", true);
         property("concurrent.window.ms", 0);
-        property("operation.thread.count", ownPartitionThreads());
+        property("operation.thread.count", partitionThreads);
         property("heartbeat.interval.seconds", timing.heartbeatIntervalSeconds());
         property("max.no.heartbeat.seconds", timing.heartbeatMaxSeconds());
         property("connection.monitor.interval", RECONNECT_PAUSE_MILLIS);
@@ -133,9 +136,9 @@ public final class HazelcastConfiguration {
         config.setLiteMember(true); // until its node may serve partitions: see DataMemberPromotion
     }
 
-    /** Matches the default number of event loops, so that neither side is a bottleneck. */
-    private static int ownPartitionThreads() {
-        return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    /** Each pair of an event loop and a partition thread has its own messages, so few threads batch best (ADR 0010). */
+    static int partitionThreads(int eventLoops, int cores) {
+        return Math.max(1, Math.min(cores / 2, Math.max(2, eventLoops / 2)));
     }
 
     private void property(String name, Object value) {
@@ -218,7 +221,7 @@ public final class HazelcastConfiguration {
         RemovedNodes.publish(host.storage(), config.getMemberAttributeConfig());
         config.getMemberAttributeConfig()
                 .setAttribute(MemberAttributes.NODE_ID, nodeId)
-                .setAttribute(MemberAttributes.PARTITION_THREADS, Integer.toString(ownPartitionThreads()))
+                .setAttribute(MemberAttributes.PARTITION_THREADS, Integer.toString(partitionThreads))
                 .setAttribute(
                         MemberAttributes.SPILL,
                         Boolean.toString(host.storage().spill().enabled()))

@@ -22,6 +22,8 @@ import io.covey.local.BucketMemoryTracker;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What of Hazelcast's settings decides whether something acknowledged is lost, or a member that lives is expelled. */
 class HazelcastConfigurationTest {
@@ -34,6 +36,7 @@ class HazelcastConfigurationTest {
 
     private final Config config = HazelcastConfiguration.of(
             SETTINGS,
+            1,
             1,
             "node",
             new PartitionHost(
@@ -143,5 +146,11 @@ class HazelcastConfigurationTest {
         assertThat(buckets.isReadBackupData()).isFalse();
         assertThat(buckets.isStatisticsEnabled()).isFalse();
         assertThat(buckets.getIndexConfigs()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1", "4, 2, 1", "2, 4, 2", "4, 16, 2", "16, 64, 8"})
+    void partitionThreadsFollowTheEventLoops(int loops, int cores, int threads) {
+        assertThat(HazelcastConfiguration.partitionThreads(loops, cores)).isEqualTo(threads);
     }
 }

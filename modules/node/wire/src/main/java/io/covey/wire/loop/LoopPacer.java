@@ -1,5 +1,7 @@
 package io.covey.wire.loop;
 
+import java.util.concurrent.atomic.LongAdder;
+
 /**
  * Decides how long a busy event loop pauses between iterations, so that more events accumulate and share batches,
  * flushes and thread wake-ups. This is like interrupt moderation in network cards. Confined to the event loop.
@@ -28,11 +30,12 @@ final class LoopPacer {
 
     /**
      * @param intervalNanos the minimum time between the ends of two iterations; 0 disables pausing
+     * @param nodeArrivals counts the sporadic traffic of all loops
      * @param nowNanos the current monotonic time
      */
-    LoopPacer(long intervalNanos, long nowNanos) {
+    LoopPacer(long intervalNanos, LongAdder nodeArrivals, long nowNanos) {
         this.intervalNanos = intervalNanos;
-        sporadic = new SporadicTraffic(nowNanos);
+        sporadic = new SporadicTraffic(nodeArrivals, nowNanos);
         sliceEndsNanos = nowNanos + SLICE_NANOS;
         lastTurnEndedNanos = nowNanos;
     }

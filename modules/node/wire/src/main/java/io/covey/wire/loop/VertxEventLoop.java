@@ -11,6 +11,7 @@ import io.vertx.core.internal.ContextInternal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +71,11 @@ public final class VertxEventLoop implements EventLoop {
     private byte @Nullable [] sharedPayload;
     private @Nullable ByteBuf sharedBytes;
 
-    VertxEventLoop(int shard, Context context, int turnIntervalMicros, LongSupplier clusterMillis) {
+    VertxEventLoop(
+            int shard, Context context, int turnIntervalMicros, LongAdder nodeArrivals, LongSupplier clusterMillis) {
         this.shard = shard;
         this.clusterMillis = clusterMillis;
-        pacing = new LoopPacer(turnIntervalMicros * NANOS_PER_MICRO, System.nanoTime());
+        pacing = new LoopPacer(turnIntervalMicros * NANOS_PER_MICRO, nodeArrivals, System.nanoTime());
         this.context = context;
         eventLoop = (SingleThreadEventLoop) ((ContextInternal) context).nettyEventLoop();
     }

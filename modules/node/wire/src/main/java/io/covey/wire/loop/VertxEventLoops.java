@@ -10,6 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
@@ -48,8 +49,9 @@ public final class VertxEventLoops {
         // The first allocation in a process takes Netty about 100 ms, so do it here and not on an event loop.
         ByteBufAllocator.DEFAULT.directBuffer().release();
         Promise<VertxEventLoops> done = Promise.promise();
+        LongAdder arrivals = new LongAdder();
         BiFunction<Integer, Context, VertxEventLoop> made =
-                (shard, context) -> new VertxEventLoop(shard, context, turnIntervalMicros, clusterMillis);
+                (shard, context) -> new VertxEventLoop(shard, context, turnIntervalMicros, arrivals, clusterMillis);
         deployNext(vertx, shards, made, available, new ArrayList<>(), done);
         return done.future();
     }

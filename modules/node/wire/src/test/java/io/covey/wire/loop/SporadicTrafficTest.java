@@ -2,12 +2,15 @@ package io.covey.wire.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SporadicTrafficTest {
-    private final LoopPacer pacer = new LoopPacer(1_000_000, 0);
+    private final LoopPacer pacer = new LoopPacer(1_000_000, new LongAdder(), 0);
     private long now;
 
     /** Lets the connections publish in turn, for five seconds. */
@@ -43,5 +46,18 @@ class SporadicTrafficTest {
 
         assertThat(pacer.pauseNanos(now + 1_000_000_000)).isZero();
         assertThat(pacer.lingerMicros(4_000)).isZero();
+    }
+
+    @Test
+    void trafficCountsHoweverManyLoopsShareIt() {
+        LongAdder node = new LongAdder();
+        List<SporadicTraffic> loops =
+                Stream.generate(() -> new SporadicTraffic(node, 0)).limit(8).toList();
+        for (int millis = 0; millis < 1_000; millis += 2) {
+            SporadicTraffic loop = loops.get(millis / 2 % loops.size());
+            loop.arrived();
+            loop.advance(millis * 1_000_000L);
+        }
+        assertThat(loops).extracting(SporadicTraffic::stretch).containsOnly(3);
     }
 }

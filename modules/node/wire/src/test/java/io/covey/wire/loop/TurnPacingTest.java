@@ -2,6 +2,7 @@ package io.covey.wire.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 /** When a loop rests between its turns. */
@@ -9,7 +10,7 @@ class TurnPacingTest {
     private static final long INTERVAL = 1_000_000;
 
     private long now = 5_000_000_000L;
-    private final LoopPacer pacing = new LoopPacer(INTERVAL, now);
+    private final LoopPacer pacing = new LoopPacer(INTERVAL, new LongAdder(), now);
 
     /** One turn in which each of the first so many connections had work; returns the rest after it. */
     private long turn(int[] countedIn, int connections, long lastsNanos) {
@@ -85,7 +86,7 @@ class TurnPacingTest {
 
     @Test
     void withoutAnIntervalNothingRests() {
-        LoopPacer never = new LoopPacer(0, now);
+        LoopPacer never = new LoopPacer(0, new LongAdder(), now);
         int[] crowd = new int[100];
         for (int i = 0; i < 1_000; i++) {
             now += 20_000;

@@ -101,7 +101,7 @@ public record ServerSettings(
         int configuredLoops = configuration.get(NodeKeys.EVENT_LOOPS);
         int loops = configuredLoops > 0
                 ? configuredLoops
-                : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+                : defaultLoops(Runtime.getRuntime().availableProcessors(), configuration.get(ClusterKeys.ENABLED));
         int configured = configuration.get(ClusterKeys.PARTITIONS);
         int partitions = configured > 0 ? configured : DEFAULT_PARTITIONS;
         BucketLimits buckets = LimitReader.buckets(configuration, partitions);
@@ -222,5 +222,10 @@ public record ServerSettings(
         // pressure either.
         return configuration.get(MqttKeys.MEMORY_OVERFLOW).equals("drop-longest-absent")
                 && limits.queueOverflow() != QueueOverflow.REFUSE;
+    }
+
+    /** In a cluster, each event loop sends its own messages to the other nodes, so fewer loops batch better. */
+    static int defaultLoops(int cores, boolean clustered) {
+        return Math.max(1, clustered ? Math.min(cores / 2, Math.max(4, cores / 4)) : cores / 2);
     }
 }

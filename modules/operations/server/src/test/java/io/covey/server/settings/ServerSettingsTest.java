@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -433,5 +434,12 @@ class ServerSettingsTest {
 
     private static ServerSettings settings(List<String> assignments) {
         return ServerSettings.of(ConfigurationLoader.load(null, Map.of(), assignments));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1", "8, 4, 4", "16, 8, 4", "64, 32, 16"})
+    void aLargeClusterNodeHasFewerEventLoops(int cores, int standalone, int clustered) {
+        assertThat(ServerSettings.defaultLoops(cores, false)).isEqualTo(standalone);
+        assertThat(ServerSettings.defaultLoops(cores, true)).isEqualTo(clustered);
     }
 }

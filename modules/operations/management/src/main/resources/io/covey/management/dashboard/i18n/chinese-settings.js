@@ -1,7 +1,7 @@
 // The descriptions of the configuration keys in Simplified Chinese. The English ones come from the REST API.
 export default {
   'node.name': '此节点在日志和指标中的名称；为空：cluster.host:cluster.port',
-  'node.event-loops': '服务客户端的事件循环数；0：CPU 核数的一半',
+  'node.event-loops': '服务客户端的事件循环数；0：CPU 核数的一半，在集群中最多为 4 或核数的四分之一（取较大者）',
   'node.drill': '以恢复演练方式运行副本，不影响原集群：暂停 Sink，停用 Source、桥接和在线备份；所有节点必须一致',
   'node.config-source': '提供配置文件更新的文件；通过 `covey check` 的版本会在 30 秒内覆盖配置文件并重新加载；空：不使用',
   'log.level': '日志的最低级别',
