@@ -97,8 +97,8 @@ containers:
         options=$(covey check --help)
         case $options in
           *--upgrade*) set -- "$@" --upgrade /etc/covey/check ;;
-          {{- if .Values.backup.enabled }}
-          *) echo "covey: backup.enabled: this image is older than the chart; use the chart of its release" && exit 2 ;;
+          {{- if and .Values.backup.enabled .Values.backup.s3.path }}
+          *) echo "covey: backup.s3.path needs Covey 0.4 or newer; set a newer image.tag, or use only backup.volume" && exit 2 ;;
           {{- else }}
           *) echo "covey: the running pods were not checked, because this image is older than the chart" ;;
           {{- end }}
