@@ -6,11 +6,13 @@ import io.covey.api.ClientsApi.QueuePage;
 import io.covey.api.ClientsApi.QueueQuery;
 import io.covey.api.ClientsApi.QueuedMessage;
 import io.covey.api.SessionsApi.SessionView;
+import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.SessionKind;
 import io.covey.management.http.Reply;
 import io.covey.management.messages.PayloadViews;
 import io.covey.management.query.ClusterTime;
@@ -117,16 +119,33 @@ final class ClientDetails {
 
     /** Responds with the first messages in a client's queue. */
     void showQueue(QueueQuery query, Reply<QueuePage> reply) {
+        if (SessionKind.of(query.clientId()) != SessionKind.BRIDGE) {
+            readQueue(query, reply, true);
+            return;
+        }
+        // A bridge's local session takes messages from the queue even while the remote broker is unreachable.
+        ask(
+                reply,
+                query.clientId(),
+                report -> {
+                    LiveConnection live = report.live();
+                    readQueue(query, reply, live == null || live.view().writable());
+                },
+                reason -> reply.error(UNAVAILABLE, reason));
+    }
+
+    private void readQueue(QueueQuery query, Reply<QueuePage> reply, boolean maySend) {
         String clientId = query.clientId();
         Context own = reply.context().vertx().getOrCreateContext();
         broker.requireServing()
                 .command(
                         clientId,
                         new MaintenanceCommand.ReadQueue(clientId, false, query.limit()),
-                        result -> own.runOnContext(back -> respondWithQueue(reply, result, query.payloadBytes())));
+                        result -> own.runOnContext(
+                                back -> respondWithQueue(reply, result, query.payloadBytes(), maySend)));
     }
 
-    private void respondWithQueue(Reply<QueuePage> reply, @Nullable Result result, int payloadBytes) {
+    private void respondWithQueue(Reply<QueuePage> reply, @Nullable Result result, int payloadBytes, boolean maySend) {
         if (!(result instanceof Result.QueueContents queue)) {
             reply.error(UNAVAILABLE, "the client's partition is not responding");
             return;
@@ -139,7 +158,7 @@ final class ClientDetails {
         List<Future<QueuedMessage>> messages = new ArrayList<>();
         for (QueueEntry entry : queue.first()) {
             Delivery delivery = entry.delivery();
-            String state = entry.sequence() < queue.nextSequence() ? "sent" : "waiting";
+            String state = maySend && entry.sequence() < queue.nextSequence() ? "sent" : "waiting";
             messages.add(payloads.of(delivery.message(), delivery.qos(), delivery.retain(), payloadBytes, now)
                     .map(view -> new QueuedMessage(view, entry.sequence(), state)));
         }

@@ -123,7 +123,7 @@ function Frame() {
       <${Icon} path="M3 6h18v2H3zm0 5h18v2H3zm0 5h18v2H3z" /><span class="hidden">${t('frame.menu')}</span></button><b>Covey</b>
       <span class="faint">${shown[1]}</span></header>
     <nav id="menu" class=${open ? 'open' : ''} aria-label=${t('frame.pages')}>
-      <div class="brand">Covey<small>${me.answer?.cluster}</small></div>
+      <div class="brand">Covey<small title=${t('configuration.cluster')}>${me.answer?.cluster === 'covey' ? null : me.answer?.cluster}</small></div>
       ${PAGES.filter((page) => page[3] && (hasTenants || page[0] !== 'tenants')).map(([name, title, , icon]) => html`
         ${GROUPS[name] && html`<div class="group">${GROUPS[name]}</div>`}
         <a href=${address(name)} aria-current=${name === marked ? 'page' : undefined}><${Icon} path=${icon} />${title}</a>`)}
