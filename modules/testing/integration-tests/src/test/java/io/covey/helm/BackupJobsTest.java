@@ -40,13 +40,16 @@ class BackupJobsTest {
 
         assertThat(Manifests.at(job, "activeDeadlineSeconds")).isEqualTo(14_400);
         assertThat(manifests.variable("COVEY_STORAGE_BACKUP_MAX_AGE")).isEqualTo("30h");
-        assertThat(new PodShell(directory).run(script, CURRENT + "echo \"$@\"", Map.of()).output())
+        assertThat(new PodShell(directory)
+                        .run(script, CURRENT + "echo \"$@\"", Map.of())
+                        .output())
                 .startsWith("backup --prefix demo-covey --store /backups --keep 2 ");
     }
 
     @Test
     void anOlderImageBacksUpToAVolumeAndDeletesOnlyAfterASuccess(@TempDir Path directory) throws Exception {
-        String script = String.valueOf(Manifests.at(Chart.render(BACKUP).get("CronJob", Chart.NAME + "-backup"),
+        String script = String.valueOf(Manifests.at(
+                Chart.render(BACKUP).get("CronJob", Chart.NAME + "-backup"),
                 "spec.jobTemplate.spec.template.spec.containers.0.command.2"));
         PodShell pod = new PodShell(directory);
         Path oldest = pod.write("backups/demo-covey-20200101T020000Z.backup", "");
@@ -55,7 +58,9 @@ class BackupJobsTest {
 
         assertThat(pod.run(script, OLDER + "exit 1", Map.of()).status()).isOne();
         assertThat(oldest).exists();
-        assertThat(pod.run(script, OLDER + "[ $2 = --to ] && touch $3", Map.of()).status()).isZero();
+        assertThat(pod.run(script, OLDER + "[ $2 = --to ] && touch $3", Map.of())
+                        .status())
+                .isZero();
         assertThat(older).doesNotExist();
         assertThat(newest).exists();
     }
@@ -73,9 +78,11 @@ class BackupJobsTest {
         pod.write("backups/demo-covey-20200102T020000Z.backup", "");
         assertThat(pod.run(latest, covey, Map.of()).output())
                 .startsWith("restore --from /backups/demo-covey-20200102T020000Z.backup --data ");
-        assertThat(pod.run(restoreScript(RESTORE.replace("latest", first)), covey, Map.of()).output())
+        assertThat(pod.run(restoreScript(RESTORE.replace("latest", first)), covey, Map.of())
+                        .output())
                 .startsWith("restore --from /backups/" + first);
-        assertThat(pod.run(restoreScript(RESTORE.replace("latest", "latest, drill: true")), covey, Map.of()).output())
+        assertThat(pod.run(restoreScript(RESTORE.replace("latest", "latest, drill: true")), covey, Map.of())
+                        .output())
                 .endsWith("set a newer image.tag\n");
     }
 
@@ -116,7 +123,9 @@ class BackupJobsTest {
 
         assertThat(outcome.status()).isEqualTo(2);
         assertThat(outcome.output())
-                .startsWith("restore --prefix demo-covey --store /backups --from latest --config " + "/etc/covey/restore/covey.yaml --data /data/node" + " --node demo-covey-0 --cluster demo-covey --partitions 127");
+                .startsWith("restore --prefix demo-covey --store /backups --from latest --config "
+                        + "/etc/covey/restore/covey.yaml --data /data/node"
+                        + " --node demo-covey-0 --cluster demo-covey --partitions 127");
         assertThat(log).isNotEmptyFile();
     }
 
