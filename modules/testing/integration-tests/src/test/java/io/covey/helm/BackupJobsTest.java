@@ -87,21 +87,6 @@ class BackupJobsTest {
     }
 
     @Test
-    void theUpgradeCheckRejectsAnOlderImageOnlyForObjectStorage(@TempDir Path directory) throws Exception {
-        assertThat(checkWithOlderImage(BACKUP, directory).status()).isZero();
-
-        PodShell.Outcome rejected = checkWithOlderImage("backup: {enabled: true, s3: {path: b/p}}", directory);
-        assertThat(rejected.status()).isEqualTo(2);
-        assertThat(rejected.output()).contains("backup.s3.path", "set a newer image.tag");
-    }
-
-    private static PodShell.Outcome checkWithOlderImage(String values, Path directory) throws Exception {
-        Object job = Chart.renderWithHooks(values).get("Job", Chart.NAME + "-check");
-        String script = String.valueOf(Manifests.at(job, "spec.template.spec.containers.0.command.2"));
-        return new PodShell(directory).run(script, OLDER, Map.of());
-    }
-
-    @Test
     void generatedTokenSurvivesAnUpgradeAndLeavesLocalAccessOpen() {
         Manifests first = Chart.render(BACKUP);
         FakeCluster.install(first);

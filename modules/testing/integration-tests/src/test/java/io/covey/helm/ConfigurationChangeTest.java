@@ -116,12 +116,14 @@ class ConfigurationChangeTest {
     }
 
     @Test
-    void onlyAnImageOfThisChartComparesPodsAndTakesBackups() throws IOException, InterruptedException {
+    void onlyAnImageOfThisChartComparesPodsAndUploadsBackups() throws IOException, InterruptedException {
         PodShell pod = new PodShell(root);
-        String script = checkScript("backup: {enabled: true, volume: {emptyDir: {}}}");
+        String script = checkScript("backup: {enabled: true, s3: {path: b/p}}");
+        String toVolume = checkScript("backup: {enabled: true, volume: {emptyDir: {}}}");
 
         assertThat(pod.run(script, COVEY, Map.of()).status()).isZero();
         assertThat(pod.run(script, "echo --file-only", Map.of()).status()).isEqualTo(2);
+        assertThat(pod.run(toVolume, "echo --file-only", Map.of()).status()).isZero();
         assertThat(pod.run(checkScript("{}"), "echo --file-only", Map.of()).output())
                 .contains("pods were not checked");
     }
