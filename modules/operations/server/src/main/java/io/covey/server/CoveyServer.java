@@ -89,7 +89,7 @@ final class CoveyServer {
             }
         } catch (InterruptedException e) {
             LOG.info("shutdown requested during startup");
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             failed = node.health.hasStarted() || !node.running.isStopping();
             if (failed) {
                 throw failure;
