@@ -53,18 +53,18 @@ total() { # METRIC: its sum over the three pods of $namespace
 }
 
 send_orders() { # NUMBER...: each passes the sink, Kafka and the source, and ends in the queue of pump-1
-  in_node sh -ec 'for number; do covey publish "orders/pump/$number" start; done' sh "$@" >&2
+  in_node sh -ec 'for number; do covey publish "pumps/$number" start; done' sh "$@" >&2
 }
 
-has_commands() { [ "$(in_node covey queue pump-1 | grep -c 'commands/orders/')" = "$1" ]; }
+has_commands() { [ "$(in_node covey queue pump-1 | grep -c 'commands/pumps/')" = "$1" ]; }
 
-prepare_production() { # the load also publishes under orders/
+prepare_production() { # the readers of the load accept only its own payloads under orders/
   start_outside
   cat >outside.yaml <<YAML
 networkPolicy: {egress: {enabled: true, rules: [{to: [{ipBlock: {cidr: $OUTSIDE/32}}]}]}}
 config:
   sinks:
-    orders: {type: kafka, servers: "$OUTSIDE:9092", topics: "orders/#", topic: orders, key: "\${topic}"}
+    orders: {type: kafka, servers: "$OUTSIDE:9092", topics: ["orders/#", "pumps/#"], topic: orders, key: "\${topic}"}
   sources:
     orders: {servers: "$OUTSIDE:9092", topics: orders, topic: "commands/\${key}"}
 YAML
@@ -74,7 +74,7 @@ YAML
     -f outside.yaml "${rclone[@]}"
   await_rollout
   weed_shell 's3.bucket.create -name backups' >&2
-  in_node covey sessions pump-1 --create --subscribe 'commands/orders/pump/#' >&2
+  in_node covey sessions pump-1 --create --subscribe 'commands/pumps/#' >&2
   send_orders 1 2
   eventually 120 has_commands 2
   documented 'kubectl -n mqtt create job first-backup --from=cronjob/mqtt-covey-backup'
