@@ -57,7 +57,7 @@ final class WaitingPublish {
             Node node,
             EventLoop loop,
             PayloadViews payloads) {
-        String responseTopic = given.properties().string(Property.RESPONSE_TOPIC);
+        String responseTopic = scopedResponseTopic(given);
         if (given.qos() == QoS.AT_MOST_ONCE
                 || given.retain()
                 || Namespace.local(given.topic()).startsWith("$delayed/")) {
@@ -83,6 +83,14 @@ final class WaitingPublish {
                 0,
                 completeProperties(given, awaitsResponse()),
                 given.payload());
+    }
+
+    /** A tenant's device responds within its tenant, also if the caller has omitted the prefix. */
+    private static @Nullable String scopedResponseTopic(Publish given) {
+        String topic = given.properties().string(Property.RESPONSE_TOPIC);
+        return topic == null || !TopicFilters.isValidName(topic) || Namespace.isScoped(topic)
+                ? topic
+                : Namespace.containing(given.topic()).topic(topic);
     }
 
     /** Adds the id, and for a response its topic and Correlation Data, unless the caller has chosen them. */
@@ -127,7 +135,7 @@ final class WaitingPublish {
 
     private void subscribe() {
         if (!finished) {
-            String topic = Objects.requireNonNull(message.properties().string(Property.RESPONSE_TOPIC));
+            String topic = Objects.requireNonNull(scopedResponseTopic(message));
             responses =
                     new OperatorSubscription(own, List.of(topic), this::isFirstResponse, this::respond, this::abandon);
             responses.whenSubscribed(node, loop, this::publish);

@@ -97,6 +97,12 @@ class ReceiptsTest {
         assertThat(result.get()).contains("'payload':'mine'");
         assertThat(nextReceipt(acme)).endsWith("late acknowledged");
 
+        result = node.await(
+                "{'topic': '$tenants/acme/late', 'until': 'response', 'properties': {'responseTopic': 're'}}");
+        assertThat(device.receive("late", "").all(RESPONSE_TOPIC)).containsExactly("re");
+        device.publish("re", "local", 1);
+        assertThat(result.get()).contains("'payload':'local'");
+
         result = node.await("{'topic': '$tenants/acme/late', 'clientId': '$tenants/acme/late'}");
         device.send(device.make.acknowledge(
                 Packet.PUBACK, device.next(Packet.PUBLISH).id(), 0x83));
