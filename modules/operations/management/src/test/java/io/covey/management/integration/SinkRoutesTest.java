@@ -65,8 +65,6 @@ class SinkRoutesTest {
                 .isEqualTo(Map.of(
                         "replayed",
                         0,
-                        "expired",
-                        0,
                         "failed",
                         0,
                         "filtered",
