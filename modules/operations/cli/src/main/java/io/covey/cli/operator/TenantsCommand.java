@@ -171,7 +171,9 @@ public final class TenantsCommand extends AdminCommand {
         print(
                 response,
                 "some data of " + name + " is left; retry when "
-                        + (result.queues().isEmpty() ? "its clients are disconnected" : "its messages are consumed")
+                        + (result.queues().isEmpty()
+                                ? "its clients are disconnected"
+                                : "its messages are consumed, and its dead letters are replayed or purged")
                         + remaining("queues", result.queues()));
         reportMissing(response.value().missing());
         return INCOMPLETE;

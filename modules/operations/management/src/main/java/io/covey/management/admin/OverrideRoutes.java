@@ -107,6 +107,11 @@ public final class OverrideRoutes implements Routes {
 
     /** Overrides keys on all nodes. */
     public void change(Reply<SettingsChanged> reply, Map<String, String> changes) {
+        change(reply, changes, List.of());
+    }
+
+    /** Overrides keys on all nodes, and adds warnings to the response and the audit log. */
+    public void change(Reply<SettingsChanged> reply, Map<String, String> changes, List<String> warnings) {
         Configuration effective = settings.effective();
         changes.forEach((key, value) -> {
             if (Configuration.DRILL.equals(effective.source(key))
@@ -120,7 +125,7 @@ public final class OverrideRoutes implements Routes {
         if (diagnoses) {
             unreplicated.change(reply, changes);
         } else {
-            store(reply, () -> new Overrides.Edit(changes, Set.of()));
+            store(reply, warnings, () -> new Overrides.Edit(changes, Set.of()));
         }
     }
 
@@ -152,7 +157,7 @@ public final class OverrideRoutes implements Routes {
     private void reset(ResetRequest request, Reply<SettingsChanged> reply) {
         String name = request.key();
         AuditLog.setWhat(reply.context(), "resets " + name);
-        store(reply, () -> {
+        store(reply, List.of(), () -> {
             Set<String> keys = storedKeys(name);
             if (keys.isEmpty()) {
                 throw new ApiException(AdminRequests.NOT_FOUND, "'" + name + "' has no stored runtime override");
@@ -164,13 +169,14 @@ public final class OverrideRoutes implements Routes {
     /** A stored edit, and the one that reverts it. */
     private record Stored(Overrides.Edit edit, Overrides.Edit undo) {}
 
-    private void store(Reply<SettingsChanged> reply, Supplier<Overrides.Edit> wanted) {
+    private void store(Reply<SettingsChanged> reply, List<String> warnings, Supplier<Overrides.Edit> wanted) {
         EntityTags.IfMatch condition = EntityTags.ifMatch(reply.context());
         Supplier<Overrides.Edit> checked = () -> {
             condition.require(version(), "the configuration");
             return wanted.get();
         };
         AuditNotes notes = new AuditNotes();
+        notes.warn(warnings);
         store(
                 reply.context(),
                 checked,

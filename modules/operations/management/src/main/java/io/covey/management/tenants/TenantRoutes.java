@@ -10,6 +10,7 @@ import io.covey.api.TenantsApi.TenantPath;
 import io.covey.api.TenantsApi.TenantQuery;
 import io.covey.api.TenantsApi.TenantView;
 import io.covey.broker.Node;
+import io.covey.broker.query.QueryPage;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
@@ -28,12 +29,14 @@ import io.covey.management.http.Routes;
 import io.covey.management.query.RunningBroker;
 import io.covey.management.query.TenantParameter;
 import io.covey.protocol.topic.Namespace;
+import io.vertx.core.Context;
 import io.vertx.ext.web.Router;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +73,8 @@ public final class TenantRoutes implements Routes {
                 .on(TenantsApi.DELETE, this::delete);
         OverrideRoutes changeable = settings;
         if (changeable != null) {
-            api.on(TenantsApi.SUSPEND, (path, reply) -> suspend(changeable, path, true, reply))
-                    .on(TenantsApi.RESUME, (path, reply) -> suspend(changeable, path, false, reply));
+            api.on(TenantsApi.SUSPEND, (path, reply) -> changeable.change(reply, suspension(nameOf(path), true)))
+                    .on(TenantsApi.RESUME, (path, reply) -> resume(changeable, nameOf(path), reply));
         }
     }
 
@@ -141,8 +144,33 @@ public final class TenantRoutes implements Routes {
         return now.isSet(key) && now.get(key);
     }
 
-    private void suspend(OverrideRoutes changeable, TenantPath path, boolean suspended, Reply<SettingsChanged> reply) {
-        changeable.change(reply, Map.of(TenantKeys.SUSPENDED.named(nameOf(path)).name(), Boolean.toString(suspended)));
+    private static Map<String, String> suspension(String tenant, boolean suspended) {
+        return Map.of(TenantKeys.SUSPENDED.named(tenant).name(), Boolean.toString(suspended));
+    }
+
+    private void resume(OverrideRoutes changeable, String name, Reply<SettingsChanged> reply) {
+        if (!TenantKeys.tenantsWith(TenantKeys.DELETED, configuration.get()).contains(name)) {
+            changeable.change(reply, suspension(name, false));
+            return;
+        }
+        Context own = reply.context().vertx().getOrCreateContext();
+        broker.requireServing()
+                .tenantDeletion()
+                .findHolders(
+                        name,
+                        holders -> own.runOnContext(
+                                back -> changeable.change(reply, suspension(name, false), leftovers(name, holders))));
+    }
+
+    /** Warns of the messages that a new tenant of this name would inherit. */
+    private static List<String> leftovers(String name, QueryPage<String> holders) {
+        if (!holders.first().isEmpty()) {
+            return List.of("the deletion of " + name + " is incomplete; its messages remain in "
+                    + String.join(", ", new TreeSet<>(holders.first())));
+        }
+        return holders.missing().isEmpty()
+                ? List.of()
+                : List.of("some partitions did not respond, so messages of the deleted " + name + " may remain");
     }
 
     static boolean isUpgraded(Node node) {

@@ -295,4 +295,18 @@ class TenantsTest {
                         .sessionPresent())
                 .isFalse();
     }
+
+    @Test
+    void resumingAfterAnIncompleteDeletionNamesWhatRemains() throws Exception {
+        connect("backend", null, id("archiver").persistent())
+                .subscribe("$tenants/former/jobs", 1)
+                .disconnect();
+        assertThat(publish(device("former", "sensor-1"), "jobs", "old")).isZero();
+        node.post("/api/v1/tenants/former/suspend");
+        Waiting.untilDone("the deletion finds the queue", () -> assertThat(node.delete("/api/v1/tenants/former"))
+                .contains("archiver"));
+
+        assertThat(node.post("/api/v1/tenants/former/resume"))
+                .contains("the deletion of former is incomplete; its messages remain in archiver");
+    }
 }
