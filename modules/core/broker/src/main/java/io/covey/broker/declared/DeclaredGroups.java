@@ -11,6 +11,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.GroupLayout;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeState;
 import java.util.ArrayList;
@@ -222,10 +223,12 @@ public final class DeclaredGroups {
                         new MaintenanceCommand.Rank(new DeclaredGroupsQuery(), GROUPS_MAX),
                         false,
                         before -> warnOfReordering(filter, sent, (Result.Ranked) before));
+        int threshold =
+                GroupLayout.spreadAfter(spreadAfter, state.members().formatVersion() >= FormatVersion.SPREAD_BY_SIZE);
         Result[] result = new Result[1];
         laneOf(filter)
                 .submit(
-                        new DeclarationCommand.Declare(filter, sent, spreadAfter),
+                        new DeclarationCommand.Declare(filter, sent, threshold),
                         true,
                         new Lane.RouteWaiter(
                                 confirmed -> result[0] = confirmed, () -> stored(filter, declaration, result[0])));

@@ -258,4 +258,13 @@ class GroupSpreadTest {
         publish(groups, devices, 30, PADDING);
         assertThat(groups.spreadGroups()).isEqualTo(1);
     }
+
+    @Test
+    void byDefaultAnOrderedGroupIsSpreadBeforeItsBacklogFillsTheLookahead() {
+        GroupFixture groups = new GroupFixture(GroupLayout.DEFAULT_SPREAD_AFTER);
+        groups.member("a", "any").disconnect();
+        groups.member("b", "topic").disconnect();
+        publish(groups, groups.devices(5), 600, "");
+        assertThat(groups.spreadGroups()).isEqualTo(1);
+    }
 }

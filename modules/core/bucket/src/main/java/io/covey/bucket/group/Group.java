@@ -149,10 +149,15 @@ final class Group implements GroupHome {
 
     /** Returns whether the backlog has reached the threshold for spreading, which large messages do by their size. */
     boolean hasBacklog() {
-        return queue.waiting().messages() >= spreadAfter
-                || (spreadAfter > GroupLayout.SPREAD_AFTER
-                        && context.memory().hasFormat(FormatVersion.SPREAD_BY_SIZE)
-                        && queue.waiting().bytes() >= (long) spreadAfter << 10);
+        long messages = queue.waiting().messages();
+        if (spreadAfter <= GroupLayout.SPREAD_AFTER || !context.memory().hasFormat(FormatVersion.SPREAD_BY_SIZE)) {
+            return messages >= spreadAfter;
+        }
+        // In one queue, a stalled member's messages fill the lookahead and then block the keys of all other members.
+        boolean isolatesKeys = spreadAfter == GroupLayout.DEFAULT_SPREAD_AFTER
+                && queue.policy().strategy().isOrdered();
+        return messages >= (isolatesKeys ? GroupLayout.SPREAD_AFTER : spreadAfter)
+                || queue.waiting().bytes() >= (long) spreadAfter << 10;
     }
 
     boolean wantsToSpread() {

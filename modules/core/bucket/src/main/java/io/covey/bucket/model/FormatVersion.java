@@ -123,7 +123,7 @@ public final class FormatVersion {
     /** A bucket that has rejected a source's message rejects the later ones of its partition until the retry. */
     public static final int ORDERED_REJECTIONS = 13;
 
-    /** A group with a high threshold is also spread when its backlog has as many KiB. */
+    /** A group with a high threshold is also spread when its backlog has as many KiB, and earlier if it is ordered. */
     public static final int SPREAD_BY_SIZE = 13;
 
     /** The newest version that this release reads and writes. */
