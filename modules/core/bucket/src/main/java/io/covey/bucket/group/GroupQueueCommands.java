@@ -11,6 +11,7 @@ import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
@@ -110,6 +111,12 @@ public final class GroupQueueCommands {
             return EmptyResults.FENCED;
         }
         if (!queue.isHome()) {
+            // [MQTT-4.6.0-6] An earlier connection would take later messages, and return them in front of its
+            // successor's.
+            if (context.memory().hasFormat(FormatVersion.FENCED_ATTACHMENTS)
+                    && queue.loans.holders.hasSuccessorOf(connection)) {
+                return EmptyResults.FENCED;
+            }
             queue.loans.attach(attach);
             return EmptyResults.DONE;
         }

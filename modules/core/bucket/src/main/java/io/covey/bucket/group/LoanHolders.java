@@ -1,5 +1,6 @@
 package io.covey.bucket.group;
 
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.LoanReport;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
@@ -82,6 +83,19 @@ final class LoanHolders {
     @Nullable
     LoanHolder find(ShardAddress shard, long feed) {
         return all.get(new Key(shard, feed));
+    }
+
+    /** Returns whether a later connection of the same session is open. */
+    boolean hasSuccessorOf(GroupCommand.Attachment connection) {
+        for (LoanHolder each : all()) {
+            if (each.connection.epoch() > connection.epoch()
+                    && each.connection.incarnation() == connection.incarnation()
+                    && each.clientId().equals(connection.clientId())
+                    && !each.has(LoanReport.CLOSED)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void add(LoanHolder holder) {

@@ -126,6 +126,9 @@ public final class FormatVersion {
     /** A group with a high threshold is also spread when its backlog has as many KiB, and earlier if it is ordered. */
     public static final int SPREAD_BY_SIZE = 13;
 
+    /** A part of a spread group rejects a connection that attaches after its successor. */
+    public static final int FENCED_ATTACHMENTS = 13;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 13;
 
