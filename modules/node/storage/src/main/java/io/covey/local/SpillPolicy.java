@@ -34,11 +34,13 @@ final class SpillPolicy {
     private final long[] spillable;
     private final AtomicLong spillableSum = new AtomicLong();
     private final long readAheadBytes;
+    private final SpillPacer pacer;
 
     SpillPolicy(SpillSettings settings, BucketMemoryTracker load, int partitions) {
         this.settings = settings;
         this.load = load;
         this.spillable = new long[partitions];
+        this.pacer = new SpillPacer(partitions, System.nanoTime());
         this.readAheadBytes = Math.min(
                 READ_AHEAD_BYTES_MAX,
                 Math.min(settings.bucketBytesMax() / 4, settings.ownedBytesMax() / partitions / 2));
@@ -46,6 +48,9 @@ final class SpillPolicy {
 
     /** Records how much of an owned bucket a spill could free; 0 for a partition that this node does not own. */
     void track(int partition, long bytes) {
+        if (pacer.isRunning(partition)) {
+            pacer.finish(partition, bytes, System.nanoTime());
+        }
         if (bytes != spillable[partition]) {
             spillableSum.addAndGet(bytes - spillable[partition]);
             spillable[partition] = bytes;
@@ -72,8 +77,14 @@ final class SpillPolicy {
         boolean isLarge =
                 bytes >= (isFarOver || bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
         long keptBytes = currentReadAhead();
-        boolean isDue = bytes > settings.bucketBytesMax() || isOver && isLarge && bytes > keptBytes;
+        boolean isDue = bytes > settings.bucketBytesMax()
+                || (isOver && isLarge && bytes > keptBytes && mayStart(partition, bucket));
         return isDue ? new Spill(Math.min(keptBytes, bytes / 2), CHUNK_BYTES) : null;
+    }
+
+    private boolean mayStart(int partition, Bucket bucket) {
+        SpillPlanner spilled = bucket.spilled();
+        return !spilled.spillsInSlices() || pacer.tryStart(partition, spilled.spillableBytes(), System.nanoTime());
     }
 
     /** The full read-ahead of all buckets can be a quarter of the memory, which a large fleet does not leave. */
