@@ -119,7 +119,7 @@ public final class GroupInspector {
             return Spreading.LOW_LIMITS;
         }
         if (spreadGroups
-                >= (hasBacklog(group) && !group.isBusy() ? Groups.SPREAD_FOR_BACKLOG_MAX : Groups.SPREAD_MAX)) {
+                >= (group.hasBacklog() && !group.isBusy() ? Groups.SPREAD_FOR_BACKLOG_MAX : Groups.SPREAD_MAX)) {
             return Spreading.PARTITION_LIMIT;
         }
         return hasReachedThreshold(group) && setAside(group.queue) > 0
@@ -127,12 +127,8 @@ public final class GroupInspector {
                 : Spreading.BELOW_THRESHOLD;
     }
 
-    private static boolean hasBacklog(Group group) {
-        return group.hasBacklog();
-    }
-
     private static boolean hasReachedThreshold(Group group) {
-        return group.isBusy() || hasBacklog(group);
+        return group.isBusy() || group.hasBacklog();
     }
 
     private static List<Member> holders(GroupQueue queue) {
