@@ -2,11 +2,13 @@ package io.covey.it;
 
 import io.covey.bucket.model.FormatVersion;
 import io.covey.it.soak.SoakGroup;
+import io.covey.testkit.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scripts/upgrade-test",
         customSynopsis =
-                "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--seed SEED] [--set key=value]...",
+                "scripts/upgrade-test FROM [TO] [--at-once] [--no-rollback] [--no-fleet] [--seed SEED] [--set key=value]...",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description =
@@ -31,6 +33,7 @@ import picocli.CommandLine.Option;
                         + " Exit status 1: a promise was broken, or the cluster did not recover.")
 final class Upgrade implements Callable<Integer> {
     private static final int NODES = 3;
+    private static final String TENANT = "acme";
 
     @Option(
             names = "--at-once",
@@ -40,6 +43,11 @@ final class Upgrade implements Callable<Integer> {
 
     @Option(names = "--no-rollback", description = "only the last upgrade, for a build whose format TO does not write")
     private boolean noRollback;
+
+    @Option(
+            names = "--no-fleet",
+            description = "omit the offline fleet, whose tenant and declared groups need Covey 0.3")
+    private boolean noFleet;
 
     @Option(names = "--seed", paramLabel = "SEED", description = "of an earlier run: which clients move when")
     private long seed = System.nanoTime() % 1_000_000;
@@ -55,6 +63,8 @@ final class Upgrade implements Callable<Integer> {
 
     private final String distribution = System.getProperty("covey.dist");
     private final String work = System.getProperty("covey.work");
+
+    private final List<UpgradeFleet> fleets = new ArrayList<>();
 
     private int rounds;
     private @Nullable UpgradeGroups groups;
@@ -89,8 +99,10 @@ final class Upgrade implements Callable<Integer> {
         SharedClasses.options(Files.createDirectories(Path.of(work, Build.TO.toString())));
         use(Build.FROM);
         System.out.println("seed " + seed + ", " + NODES + " nodes, files in " + work);
+        List<Integer> tenantPorts =
+                Arrays.stream(LoopbackPorts.free(NODES)).boxed().toList();
         boolean kept = false;
-        try (ClusterProcesses cluster = ClusterProcesses.start(NODES, node -> assignments());
+        try (ClusterProcesses cluster = ClusterProcesses.start(NODES, node -> assignments(tenantPorts.get(node)));
                 NumberedTraffic traffic = new NumberedTraffic();
                 UpgradeGroups shared = new UpgradeGroups(cluster)) {
             // Told to end before it is through, it leaves no processes behind.
@@ -99,6 +111,7 @@ final class Upgrade implements Callable<Integer> {
             Belongings belongings = new Belongings(cluster);
             groups = shared;
             groups.start();
+            startFleets(cluster, tenantPorts);
             traffic.begin(cluster);
             Round.printHead();
             FormatChecks formats = new FormatChecks(cluster);
@@ -115,10 +128,15 @@ final class Upgrade implements Callable<Integer> {
             become(site, belongings, Build.TO);
             if (latter == null && before < FormatVersion.NEWEST) {
                 formats.awaitVersion(FormatVersion.NEWEST);
+                advanceFleets(); // The next restart must find messages of the new format version.
+
                 happens(site, belongings, "late rollback", List.of(0), () -> rollBackTooLate(cluster, formats, before));
             }
             NumberedTraffic.Tally tally = traffic.finish();
             System.out.println(groups.finish());
+            for (UpgradeFleet fleet : fleets) {
+                System.out.println(fleet.finish());
+            }
             System.out.println("in the end: " + tally);
             kept = tally.isKept();
         } catch (Broken broken) {
@@ -130,8 +148,31 @@ final class Upgrade implements Callable<Integer> {
         return kept ? 0 : 1;
     }
 
-    private List<String> assignments() {
+    private void startFleets(ClusterProcesses cluster, List<Integer> tenantPorts) throws IOException {
+        if (noFleet) {
+            return;
+        }
+        fleets.add(new UpgradeFleet("", cluster.portsFrom(0)));
+        fleets.add(new UpgradeFleet(TENANT, tenantPorts));
+        for (UpgradeFleet fleet : fleets) {
+            fleet.start(cluster.node(0));
+        }
+    }
+
+    private void advanceFleets() throws IOException {
+        for (UpgradeFleet fleet : fleets) {
+            fleet.afterRound();
+        }
+    }
+
+    private List<String> assignments(int tenantPort) {
         List<String> all = new ArrayList<>(SoakGroup.SETTINGS);
+        if (!noFleet) {
+            all.addAll(List.of(
+                    "listeners.fleet.host=127.0.0.1",
+                    "listeners.fleet.port=" + tenantPort,
+                    "listeners.fleet.tenant=" + TENANT));
+        }
         all.addAll(assignments);
         if (current == Build.TO) {
             all.add(0, SoakGroup.SPREAD_EARLY);
@@ -206,6 +247,7 @@ final class Upgrade implements Callable<Integer> {
             throw new Broken("a promise was broken in round " + rounds);
         }
         belongings.fetchAndLeave();
+        advanceFleets();
         Objects.requireNonNull(groups).afterRound();
     }
 

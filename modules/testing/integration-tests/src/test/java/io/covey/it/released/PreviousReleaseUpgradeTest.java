@@ -35,7 +35,7 @@ class PreviousReleaseUpgradeTest {
 
             assertThat(exited).as(output).isTrue();
             assertThat(script.exitValue()).as(output).isZero();
-            assertThat(output).contains("becomes TO", "becomes FROM", "all promises kept");
+            assertThat(output).contains("becomes TO", "becomes FROM", "tenant acme", "all promises kept");
         } finally {
             script.descendants().forEach(ProcessHandle::destroyForcibly);
             script.destroyForcibly();
