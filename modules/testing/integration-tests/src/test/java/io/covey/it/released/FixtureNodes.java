@@ -42,14 +42,13 @@ public final class FixtureNodes {
                 "sinks.hook.paused=true");
     }
 
-    /** Starts a node for the queues fixture, and returns a probe for the listener of the tenant {@code acme}. */
-    Probe startWithTenant(Path directory) throws IOException, InterruptedException {
+    /** Starts a single node, and returns a probe for the listener of the tenant {@code acme}. */
+    Probe startWithTenant(Path directory, String... settings) throws IOException, InterruptedException {
         int port = LoopbackPorts.free(1)[0];
-        start(
-                directory.resolve("data"),
-                "listeners.acme.host=127.0.0.1",
-                "listeners.acme.port=" + port,
-                "listeners.acme.tenant=acme");
+        List<String> all = new ArrayList<>(
+                List.of("listeners.acme.host=127.0.0.1", "listeners.acme.port=" + port, "listeners.acme.tenant=acme"));
+        all.addAll(List.of(settings));
+        start(directory.resolve("data"), all.toArray(String[]::new));
         return probeAt(port);
     }
 

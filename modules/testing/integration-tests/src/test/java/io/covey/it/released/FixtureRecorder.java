@@ -50,6 +50,7 @@ final class FixtureRecorder {
             recorder.recordThreeNodes(NodeProcess.newData("three-nodes"));
             recorder.recordFeatures(NodeProcess.newData("features"));
             recorder.recordQueues(NodeProcess.newData("queues"));
+            recorder.recordFleet(NodeProcess.newData("fleet"));
             recorder.recordNames();
         } finally {
             recorder.nodes.kill();
@@ -194,15 +195,20 @@ final class FixtureRecorder {
         killAndArchive(directory, "queues.tar.xz");
     }
 
+    private void recordFleet(Path directory) throws IOException, InterruptedException {
+        new FleetFixture(nodes, directory).store();
+        killAndArchive(directory, FleetFixture.ARCHIVE);
+    }
+
     private static ConnectBytes connect(String[] client) {
         return client[2].equals("5") ? durable(client[1]) : new ConnectBytes(Mqtt.V311, client[1]).resume();
     }
 
-    private static ConnectBytes durable(String clientId) {
+    static ConnectBytes durable(String clientId) {
         return new ConnectBytes(Mqtt.V5, clientId).resume().with(Prop.sessionExpiry(NEVER_EXPIRES));
     }
 
-    private static void assertAccepted(String response) {
+    static void assertAccepted(String response) {
         assertThat(new JsonObject(response).getMap()).doesNotContainKey("error");
     }
 

@@ -20,11 +20,18 @@ public record Release(String version) {
 
     /** The builds that predate a fixture. Every other one must have it. */
     private static final Map<String, Set<String>> PREDATING = Map.of(
-            "one.backup.xz", Set.of("dev-9183d44"),
-            "names.txt", Set.of("dev-9183d44"),
-            "values.yaml", Set.of("dev-9183d44", "dev-bb93239"),
-            "features.tar.xz", Set.of("dev-9183d44", "dev-bb93239"),
-            "queues.tar.xz", Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0"));
+            "one.backup.xz",
+            Set.of("dev-9183d44"),
+            "names.txt",
+            Set.of("dev-9183d44"),
+            "values.yaml",
+            Set.of("dev-9183d44", "dev-bb93239"),
+            "features.tar.xz",
+            Set.of("dev-9183d44", "dev-bb93239"),
+            "queues.tar.xz",
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0"),
+            "fleet.tar.xz",
+            Set.of("dev-9183d44", "dev-bb93239", "0.1.0", "0.2.0", "0.3.0"));
 
     public static List<Release> all() throws IOException {
         try (Stream<Path> entries = Files.list(FIXTURES)) {

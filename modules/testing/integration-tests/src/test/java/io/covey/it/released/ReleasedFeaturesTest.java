@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Opens the features and queues fixtures of every release. {@link FixtureRecorder} shows what they hold. */
+/** Opens the features, queues and fleet fixtures of every release. {@link FixtureRecorder} shows what they hold. */
 @Timeout(120)
 @BesideOthers
 class ReleasedFeaturesTest {
@@ -44,6 +44,10 @@ class ReleasedFeaturesTest {
 
     static List<Release> withQueues() throws IOException {
         return Release.with("queues.tar.xz");
+    }
+
+    static List<Release> withFleet() throws IOException {
+        return Release.with(FleetFixture.ARCHIVE);
     }
 
     @AfterEach
@@ -93,6 +97,12 @@ class ReleasedFeaturesTest {
         assertQueue(tenant.accepted(meter, true), "cmd/1", "acme");
         tenant.client("reader").subscribe("status", 1).receive("status", "acme");
         probe.client("reader").subscribe("status", 1).quiet();
+    }
+
+    @ParameterizedTest
+    @MethodSource("withFleet")
+    void broadcastsReceiptsDeferredMessagesAndSpreadUsersAreIntact(Release release) throws Exception {
+        new FleetFixture(nodes, release.unpack(FleetFixture.ARCHIVE, directory)).check();
     }
 
     /** Receives the 200 stored messages and the new one. */
