@@ -6,8 +6,8 @@ import java.util.List;
 /** A release of Covey, with the newest {@link FormatVersion} that it supports. */
 public record Release(String version, int format) {
     /** All releases, oldest first. */
-    public static final List<Release> ALL =
-            List.of(new Release("0.1.0", 8), new Release("0.2.0", 9), new Release("0.3.0", 12));
+    public static final List<Release> ALL = List.of(
+            new Release("0.1.0", 8), new Release("0.2.0", 9), new Release("0.3.0", 12), new Release("0.4.0", 13));
 
     /** Returns the released format versions that a rolling upgrade to this build raises, oldest first. */
     public static List<Integer> upgradableFormats() {
