@@ -216,7 +216,7 @@ final class SoakCluster {
     void saveState(Path directory) throws IOException {
         for (int index : runningNodes()) {
             String state = Stream.of(
-                            "/health/ready", "/api/v1/clients?queued=1", "/api/v1/subscriptions/groups", "/metrics")
+                            "/health/ready", "/api/v1/clients?queued=true", "/api/v1/subscriptions/groups", "/metrics")
                     .map(path -> tryGet(node(index), path).orElse("no response: " + path))
                     .collect(Collectors.joining("\n"));
             Files.writeString(directory.resolve(name(index) + "-state.txt"), state);
