@@ -198,7 +198,7 @@ public final class MessageLedger {
         inboxes.get(receiver).accounts.values().forEach(account -> account.setDenied(denied));
     }
 
-    /** Records that an action is about to purge this many dead letters, which nodes report as deleted. */
+    /** Records that an action is about to purge this many messages, which nodes report as deleted. */
     public synchronized void purging(int count) {
         purged += count;
     }

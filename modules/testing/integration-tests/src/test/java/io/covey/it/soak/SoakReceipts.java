@@ -45,6 +45,8 @@ final class SoakReceipts {
                     }
                     device.disconnect();
                 }
+            } else {
+                site.ledger.purging(COMMANDS);
             }
             delete(site, "" + i);
         }
