@@ -31,6 +31,7 @@ final class SoakCluster {
     private final List<SmallVolume> volumes;
     private final MessageLedger ledger;
     private final SoakTasks tasks;
+    private final Map<Integer, Boolean> storageFull = new ConcurrentHashMap<>();
     private final SoakDropReports drops;
     private final Map<Integer, NodeProcess> running = new ConcurrentHashMap<>();
 
@@ -57,11 +58,19 @@ final class SoakCluster {
         if (node == null) {
             return;
         }
-        scrape(node).ifPresent(metrics -> drops.readMetrics(node, metrics));
+        scrape(node).ifPresent(metrics -> {
+            drops.readMetrics(node, metrics);
+            storageFull.put(index, metrics.sum("covey_storage_full") > 0);
+        });
         if (!node.isAlive() && running.remove(index, node)) {
             String lastLine = node.log().lines().reduce("", (earlier, later) -> later);
             ledger.violation(name(index) + " exited with status " + node.awaitEnd() + ": " + lastLine);
         }
+    }
+
+    /** Returns whether a node has no space for messages, for example because it holds the replicas of a killed node. */
+    boolean isStorageFull() {
+        return running.keySet().stream().anyMatch(index -> storageFull.getOrDefault(index, false));
     }
 
     /** Returns the nodes in {@code cluster.members}, which are all but one. */
