@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # the variables belong to scripts/bench
-# The scenario `scale` of scripts/bench, which sources this file. See docs/reference/benchmarks.md.
+# The scenario `scale` of scripts/bench, which sources this file. See docs/internals/benchmarking.md.
 
 [[ ",$sizes" =~ ^(,[1-9])+$ ]] || fail "--sizes must be a list of node counts from 1 to 9"
 if ((cluster > 0)) || [ -n "$nodes$tls$flashmq" ] || [ "$levels" != 1 ]; then

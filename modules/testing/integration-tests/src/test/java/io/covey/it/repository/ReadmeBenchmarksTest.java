@@ -23,7 +23,7 @@ class ReadmeBenchmarksTest {
 
     /** The start of each row of the benchmarks page that a README shows, in the README's order. */
     private static final List<String> ROWS = List.of(
-            "| JDK 17 |",
+            "| CPU per message |",
             "| transient, QoS 0 | 1 |",
             "| transient, QoS 1 | 1 |",
             "| transient, QoS 2 | 1 |",
