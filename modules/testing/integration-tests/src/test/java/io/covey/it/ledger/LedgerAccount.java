@@ -21,6 +21,7 @@ public final class LedgerAccount {
         final MessageStream stream;
         final List<Long> sentMillis = new ArrayList<>();
         final BitSet acknowledged = new BitSet();
+        final BitSet resent = new BitSet();
 
         /** Messages below this number predate a restore, which may deliver them again. */
         int restoredBelow;
@@ -66,9 +67,11 @@ public final class LedgerAccount {
             return null;
         }
         IntStream.range(next, number).filter(gap -> !mayDrop(gap, nowMillis)).forEach(skipped::set);
+        // A resent QoS 1 message is a new copy. It is queued behind later messages even if the first copy was dropped.
+        boolean newCopy = source.stream.shape().qos() == 1 && source.resent.get(number) && !skipped.get(number);
         skipped.clear(number);
         boolean rolledBack = restored && !source.acknowledged.get(number);
-        return number < next && !rolledBack ? REORDERED : null;
+        return number < next && !rolledBack && !newCopy ? REORDERED : null;
     }
 
     /** Returns the acknowledged messages that a later one has overtaken while there was no reason to drop them. */

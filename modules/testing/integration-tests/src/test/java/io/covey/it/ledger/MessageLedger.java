@@ -99,6 +99,11 @@ public final class MessageLedger {
         return sent.size() - 1;
     }
 
+    /** Records that a publisher is about to send an unacknowledged message again. */
+    public synchronized void resending(MessageStream stream, int number) {
+        sources.get(stream.id()).resent.set(number);
+    }
+
     public synchronized void acknowledged(MessageStream stream, int number) {
         LedgerAccount.Source source = sources.get(stream.id());
         if (number >= source.restoredBelow) {

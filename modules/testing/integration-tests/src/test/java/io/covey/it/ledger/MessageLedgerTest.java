@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Shows that the ledger catches each kind of fault, and accepts what the guarantees allow. */
 @NullMarked
@@ -58,6 +60,23 @@ class MessageLedgerTest {
 
         receive(stream, 2);
         assertThat(ledger.idleFeatures()).containsExactly("plain");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, 5000, 0", "1, false, 5000, 1", "1, true, 0, 1", "2, true, 5000, 1"})
+    void acceptsALateMessageOnlyAsTheResentCopyOfAnExpiredOne(int qos, boolean resent, long ageMillis, int violations) {
+        MessageStream stream = threeMessages((qos == 1 ? QOS_1 : QOS_2).expiring(5));
+        int unacknowledged = ledger.nextNumber(stream);
+        pass(ageMillis);
+        receive(stream, 0, 1, 2, ledger.nextNumber(stream));
+
+        pass(5_000);
+        if (resent) {
+            ledger.resending(stream, unacknowledged);
+        }
+        receive(stream, unacknowledged);
+
+        assertThat(ledger.violations()).hasSize(violations).allMatch(text -> text.startsWith("reordered"));
     }
 
     @Test

@@ -82,6 +82,7 @@ public final class SoakPublisher extends RoamingClient {
     @Override
     public synchronized void connected(Wire connection, boolean sessionPresent) throws IOException {
         for (Map.Entry<Integer, InFlight> entry : inFlight.entrySet()) {
+            ledger.resending(entry.getValue().stream(), entry.getValue().number());
             send(connection, encode(entry.getKey(), entry.getValue(), true));
         }
         open = connection;
