@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class Bucket {
     private static final int WRITTEN_BYTES_MIN = 4 << 10;
 
-    /** A subscription or retained message takes at least this much more heap than snapshot, and a session twice that. */
-    private static final int HEAP_ONLY_BYTES = 220;
+    /** A subscription, retained or delayed message takes this much more heap than snapshot, and a session twice that. */
+    private static final int HEAP_ONLY_BYTES = 208;
 
     private final BucketLimits limits;
     private final BucketState state;
@@ -356,7 +356,7 @@ public final class Bucket {
     }
 
     /**
-     * Returns a snapshot without copying large payloads. The result stays valid when the bucket changes.
+     * Returns a snapshot without copying medium and large payloads. The result stays valid when the bucket changes.
      *
      * @throws IllegalStateException if an earlier batch failed midway
      */
@@ -366,19 +366,23 @@ public final class Bucket {
 
     /** Like {@link #snapshot()}, but the given references decide which payloads are written. */
     public SplicedBytes snapshot(PayloadReferences references) {
-        SplicedBytes bytes = new SplicedBytes(snapshotCapacity(), references);
+        SplicedBytes bytes = SplicedBytes.forSnapshot(snapshotCapacity(), references);
         write(bytes.writer());
         return bytes;
     }
 
-    /** Estimates the size of a snapshot without its large payloads. */
+    /** Estimates the size of a snapshot without the payloads that it points to. */
     public int snapshotCapacity() {
         BucketStatistics counts = statistics();
         long items = 2L * counts.sessions().all()
                 + counts.subscriptions().plain()
-                + counts.retained().messages();
-        long estimate = Math.min(
-                state.memoryAccount().bytes() - largePayloadBytes() - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
+                + counts.retained().messages()
+                + counts.delayed();
+        long medium =
+                state.memoryAccount().mediumPayloadBytes() - state.retained().encodedBytesMax();
+        long spliced = largePayloadBytes() + Math.max(0, medium);
+        long estimate =
+                Math.min(state.memoryAccount().bytes() - spliced - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
         return (int) Math.max(WRITTEN_BYTES_MIN, estimate);
     }
 

@@ -137,7 +137,7 @@ public final class ByteWriter {
      * Writes a message's payload like {@link #blob}. The writer of a {@link SplicedBytes} does not copy a large one.
      */
     ByteWriter payload(byte[] payload) {
-        if (spliced == null || !Message.isLarge(payload)) {
+        if (spliced == null || !spliced.splices(payload)) {
             return blob(payload);
         }
         spliced.addPayload(payload);

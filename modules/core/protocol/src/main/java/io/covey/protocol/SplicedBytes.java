@@ -9,10 +9,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #writer()} and then streams the result with {@link #writeTo}. Not thread-safe.
  */
 public final class SplicedBytes {
+    /** A splice takes about 30 bytes itself, so it would save little on a shorter payload. */
+    private static final int MEDIUM_PAYLOAD_BYTES = 256;
+
     private final ByteWriter writer;
+    private final int splicedLengthMin;
     private final @Nullable PayloadReferences references;
     private final List<Splice> splices = new ArrayList<>(0);
     private long splicedBytes;
+    private long mediumBytes;
 
     /** A payload that belongs before the writer's byte at this offset. */
     @SuppressWarnings("ArrayRecordComponent") // payloads are never modified
@@ -34,17 +39,36 @@ public final class SplicedBytes {
      * @param references enables back-references for repeated payloads; null if the reader may not support them
      */
     public SplicedBytes(int capacity, @Nullable PayloadReferences references) {
-        this.writer = new ByteWriter(capacity, this);
-        this.references = references;
+        this(capacity, references, Message.LARGE_PAYLOAD_BYTES);
     }
 
-    /** Returns the writer. Its size and array exclude the large payloads. */
+    private SplicedBytes(int capacity, @Nullable PayloadReferences references, int splicedLengthMin) {
+        this.writer = new ByteWriter(capacity, this);
+        this.references = references;
+        this.splicedLengthMin = splicedLengthMin;
+    }
+
+    /** Creates an empty instance that also points to medium payloads, because a copy of a full bucket may not fit. */
+    public static SplicedBytes forSnapshot(int capacity, PayloadReferences references) {
+        return new SplicedBytes(capacity, references, MEDIUM_PAYLOAD_BYTES);
+    }
+
+    /** Returns whether a snapshot points to this payload although it is not large. */
+    public static boolean isMedium(byte[] payload) {
+        return payload.length >= MEDIUM_PAYLOAD_BYTES && !Message.isLarge(payload);
+    }
+
+    boolean splices(byte[] payload) {
+        return payload.length >= splicedLengthMin;
+    }
+
+    /** Returns the writer. Its size and array exclude the spliced payloads. */
     public ByteWriter writer() {
         return writer;
     }
 
     void addPayload(byte[] payload) {
-        int index = references == null ? -1 : references.referenceTo(payload);
+        int index = references == null || !Message.isLarge(payload) ? -1 : references.referenceTo(payload);
         if (index >= 0) {
             writer.varInt(~index); // negative, so that it cannot be read as a length
         } else {
@@ -54,7 +78,11 @@ public final class SplicedBytes {
 
     private void append(int offset, byte[] payload) {
         splices.add(new Splice(offset, payload));
-        splicedBytes += payload.length;
+        if (Message.isLarge(payload)) {
+            splicedBytes += payload.length;
+        } else {
+            mediumBytes += payload.length;
+        }
     }
 
     /** Returns the total length of the large payloads, without back-references. */
@@ -68,7 +96,7 @@ public final class SplicedBytes {
      * @throws ArithmeticException if it exceeds 2 GiB
      */
     public int length() {
-        return Math.toIntExact(writer.size() + splicedBytes);
+        return Math.toIntExact(writer.size() + splicedBytes + mediumBytes);
     }
 
     /** Passes all bytes to the sink. */
@@ -104,6 +132,7 @@ public final class SplicedBytes {
         writer.clear();
         splices.clear();
         splicedBytes = 0;
+        mediumBytes = 0;
         return this;
     }
 }

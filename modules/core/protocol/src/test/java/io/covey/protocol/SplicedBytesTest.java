@@ -44,6 +44,21 @@ class SplicedBytesTest {
     }
 
     @Test
+    void aSnapshotHasTheSameBytesWithoutCopyingMediumPayloads() {
+        SplicedBytes snapshot = SplicedBytes.forSnapshot(16, new PayloadReferences());
+        messages.forEach(message -> message.write(snapshot.writer()));
+        SplicedBytes appended = new SplicedBytes(16);
+        appended.append(snapshot);
+
+        assertThat(List.of(snapshot, appended)).allSatisfy(bytes -> {
+            assertThat(bytes.toByteArray())
+                    .isEqualTo(encoded(new PayloadReferences()).toByteArray());
+            assertThat(bytes.splicedBytes()).isEqualTo(3L * LARGE);
+            assertThat(bytes.writer().size()).isLessThan(100);
+        });
+    }
+
+    @Test
     void repeatsBecomeBackReferences() {
         SplicedBytes bytes = encoded(new PayloadReferences());
 

@@ -51,7 +51,8 @@ public final class ReplicaCodec {
     }
 
     public static SplicedBytes positioned(Bucket bucket) {
-        SplicedBytes bytes = new SplicedBytes(HEAD_CAPACITY + bucket.snapshotCapacity(), new PayloadReferences());
+        SplicedBytes bytes =
+                SplicedBytes.forSnapshot(HEAD_CAPACITY + bucket.snapshotCapacity(), new PayloadReferences());
         bucket.position().write(bytes.writer().u8(WITH_POSITION).varLong(bucket.distinctBytes()));
         bucket.write(bytes.writer());
         return bytes;

@@ -11,6 +11,7 @@ import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import io.covey.protocol.SplicedBytes;
 import io.covey.protocol.topic.Namespace;
 import java.util.Objects;
 import java.util.function.LongConsumer;
@@ -53,6 +54,7 @@ public final class MemoryAccount {
     private long spillableBytes;
     private long messageBytes;
     private long queuedPayloadBytes;
+    private long mediumPayloadBytes;
     private int decodedMax = DECODED_MAX;
     private long spilledQueues;
     private long spilledRuns;
@@ -260,6 +262,7 @@ public final class MemoryAccount {
     /** Records that {@link #bytes} includes this message's payload once more. Not part of the replicated state. */
     public void holdPayload(Message message) {
         byte[] payload = message.payload();
+        mediumPayloadBytes += SplicedBytes.isMedium(payload) ? payload.length : 0;
         if (Message.isLarge(payload) && payloads.add(payload) && account != null) {
             account.add(payload);
         }
@@ -268,9 +271,15 @@ public final class MemoryAccount {
     /** Reverts one {@link #holdPayload}. */
     public void releasePayload(Message message) {
         byte[] payload = message.payload();
+        mediumPayloadBytes -= SplicedBytes.isMedium(payload) ? payload.length : 0;
         if (Message.isLarge(payload) && payloads.remove(payload) && account != null) {
             account.remove(payload);
         }
+    }
+
+    /** Returns the size of the {@linkplain SplicedBytes#isMedium medium} payloads in {@link #bytes}. */
+    public long mediumPayloadBytes() {
+        return mediumPayloadBytes;
     }
 
     public PayloadCounts payloads() {

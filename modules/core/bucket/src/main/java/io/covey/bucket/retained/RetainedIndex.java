@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetainedIndex {
     /** A larger message stays decoded, so that its readers share the payload. */
-    private static final int ENCODED_BYTES_MAX = 1 << 10;
+    static final int ENCODED_BYTES_MAX = 1 << 10;
     /** How much less an encoded message takes than {@link RetainedValue#bytes}. */
     static final int SAVED_BYTES = 160;
 

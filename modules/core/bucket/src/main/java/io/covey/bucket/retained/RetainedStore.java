@@ -365,6 +365,11 @@ public final class RetainedStore {
         }
     }
 
+    /** Returns an upper bound for the values that are kept encoded, which a snapshot copies with their payloads. */
+    public long encodedBytesMax() {
+        return Math.min(bytes, (long) size() * RetainedIndex.ENCODED_BYTES_MAX);
+    }
+
     public void readSnapshot(ByteReader in) {
         long flagged = in.varLong();
         version = flagged & ~WITH_SHAPES;

@@ -24,6 +24,7 @@ public record SnapshotFile(int partition, long position, boolean synced) {
     private static final long MAGIC = 0x434F_5645_5953_4E50L; // "COVEYSNP"
     private static final int HEADER_BYTES = 52;
     private static final int LENGTH_AT = 40;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private static final String SUFFIX = ".snap";
     private static final String UNSYNCED_SUFFIX = ".new";
@@ -72,7 +73,24 @@ public record SnapshotFile(int partition, long position, boolean synced) {
 
     /** Writes the file atomically without copying large payloads, and syncs it if {@link #synced} is true. */
     public void write(Disk disk, BucketVersion version, SplicedBytes bucket) throws IOException {
-        write(disk, version, bucket.length(), LogFormat.crc(bucket), out -> bucket.writeTo(out::write));
+        write(disk, version, bucket.length(), LogFormat.crc(bucket), out -> writeBuffered(bucket, out));
+    }
+
+    /** Joins short pieces, which would otherwise take two system calls for each message. */
+    private static void writeBuffered(SplicedBytes bucket, Disk.Output out) throws IOException {
+        ByteWriter buffer = new ByteWriter(Math.min(BUFFER_BYTES, bucket.length()));
+        bucket.writeTo((bytes, offset, length) -> {
+            if (length > BUFFER_BYTES - buffer.size()) {
+                out.write(buffer.array(), 0, buffer.size());
+                buffer.clear();
+            }
+            if (length > BUFFER_BYTES) {
+                out.write(bytes, offset, length);
+            } else {
+                buffer.raw(bytes, offset, length);
+            }
+        });
+        out.write(buffer.array(), 0, buffer.size());
     }
 
     private interface Body {
