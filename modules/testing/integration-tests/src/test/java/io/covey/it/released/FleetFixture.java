@@ -80,7 +80,8 @@ final class FleetFixture {
         for (int i = 0; i < USERS; i += 50) {
             global.accepted(user(i, "example")).disconnect();
         }
-        global.send(user(USERS - 1, "wrong")).connectRefused(4); // Bad user name or password
+        Packet refusal = global.send(user(USERS - 1, "wrong")).next(Packet.CONNACK);
+        assertThat(refusal.code()).as("Bad user name or password").isEqualTo(4);
         checkBroadcasts();
         checkTracked();
         checkDeferred();
