@@ -115,14 +115,30 @@ final class UpgradeFleet {
             for (Map.Entry<String, List<Sent>> device : devices.entrySet()) {
                 publish(backend, "commands/" + device.getKey(), 1 + round % 2, List.of(device.getValue()));
             }
+            awaitAcknowledgements(backend, 2 * BURST + devices.size());
             backend.disconnect();
         }
     }
 
     private void publish(Wire backend, String topic, int qos, Iterable<List<Sent>> queues) throws IOException {
         Sent message = new Sent(topic, tenant + " " + published++, qos);
-        backend.publish(topic, message.payload(), qos);
+        backend.send(backend.make.publish(topic, message.payload(), qos, published));
         queues.forEach(queue -> queue.add(message));
+    }
+
+    /** Completes the handshakes concurrently, because each round trip is slow on the saturated cluster. */
+    private static void awaitAcknowledgements(Wire backend, int count) throws IOException {
+        int pending = count;
+        while (pending > 0) {
+            Packet response = backend.next();
+            assertThat(response.type()).isIn(Packet.PUBACK, Packet.PUBREC, Packet.PUBCOMP);
+            assertThat(response.code()).as("reason code of %s", response).isZero();
+            if (response.type() == Packet.PUBREC) {
+                backend.send(backend.make.acknowledge(Packet.PUBREL, response.id()));
+            } else {
+                pending--;
+            }
+        }
     }
 
     private void drainDevice(String device) throws IOException {
@@ -138,10 +154,22 @@ final class UpgradeFleet {
     }
 
     private void drain(Wire client, List<Sent> queue) throws IOException {
-        for (Sent message : queue) {
-            client.receive(message.topic(), message.payload(), message.qos());
-            received++;
+        List<Sent> arrived = new ArrayList<>();
+        int unreleased = 0;
+        while (arrived.size() < queue.size() || unreleased > 0) {
+            Packet packet = client.next();
+            if (packet.type() == Packet.PUBREL) {
+                unreleased--;
+                client.send(client.make.acknowledge(Packet.PUBCOMP, packet.id()));
+            } else {
+                assertThat(packet.type()).as("type of %s", packet).isEqualTo(Packet.PUBLISH);
+                arrived.add(new Sent(packet.topic(), packet.text(), packet.qos()));
+                assertThat(queue).startsWith(arrived.toArray(Sent[]::new));
+                unreleased += packet.qos() == 2 ? 1 : 0;
+                client.send(client.make.acknowledge(packet.qos() == 2 ? Packet.PUBREC : Packet.PUBACK, packet.id()));
+            }
         }
+        received += arrived.size();
         queue.clear();
         client.quiet().disconnect();
     }
