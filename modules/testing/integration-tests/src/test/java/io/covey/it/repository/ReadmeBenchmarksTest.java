@@ -28,8 +28,8 @@ class ReadmeBenchmarksTest {
             "| transient, QoS 1 | 1 |",
             "| transient, QoS 2 | 1 |",
             "| dense | 3,",
-            "| dense, 64 KiB payloads,",
-            "| dense, 900 KB payloads,");
+            "| 10 publishers, 64 KiB payloads,",
+            "| 4 publishers, 900 KB payloads,");
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "README.zh-CN.md"})
