@@ -108,6 +108,7 @@ step_drill() {
   documented 'kubectl -n drill exec mqtt-covey-0 -- covey queue pump-1'
   send_orders 3 4 5 6
   check_copy
+  documented 'kubectl -n drill delete statefulset mqtt-covey --cascade=foreground' --timeout=300s
   documented 'kubectl delete namespace drill' --timeout=300s
   drilling=
   eventually 60 has_commands 6
