@@ -22,6 +22,7 @@ public final class LedgerAccount {
         final List<Long> sentMillis = new ArrayList<>();
         final BitSet acknowledged = new BitSet();
         final BitSet resent = new BitSet();
+        final BitSet unacceptedWills = new BitSet();
 
         /** Messages below this number predate a restore, which may deliver them again. */
         int restoredBelow;
@@ -71,7 +72,8 @@ public final class LedgerAccount {
         boolean newCopy = source.stream.shape().qos() == 1 && source.resent.get(number) && !skipped.get(number);
         skipped.clear(number);
         boolean rolledBack = restored && !source.acknowledged.get(number);
-        return number < next && !rolledBack && !newCopy ? REORDERED : null;
+        boolean mayBeLate = rolledBack || newCopy || source.unacceptedWills.get(number);
+        return number < next && !mayBeLate ? REORDERED : null;
     }
 
     /** Returns the acknowledged messages that a later one has overtaken while there was no reason to drop them. */

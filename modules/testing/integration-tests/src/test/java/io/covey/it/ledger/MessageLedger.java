@@ -104,6 +104,14 @@ public final class MessageLedger {
         sources.get(stream.id()).resent.set(number);
     }
 
+    /**
+     * Records a will whose connection closed without a successful CONNACK. A stalled node may process that CONNECT
+     * after the client's next one, so the will may follow later ones.
+     */
+    public synchronized void unacceptedWill(MessageStream stream, int number) {
+        sources.get(stream.id()).unacceptedWills.set(number);
+    }
+
     public synchronized void acknowledged(MessageStream stream, int number) {
         LedgerAccount.Source source = sources.get(stream.id());
         if (number >= source.restoredBelow) {

@@ -80,6 +80,19 @@ class MessageLedgerTest {
     }
 
     @Test
+    void acceptsALateWillOnlyIfItsConnectionWasNotAccepted() {
+        MessageStream stream = threeMessages(QOS_2);
+        ledger.unacceptedWill(stream, ledger.nextNumber(stream));
+        publish(stream);
+
+        receive(stream, 0, 1, 4, 3, 2, 3);
+
+        assertThat(ledger.violations())
+                .containsExactly(
+                        "reordered: receiver=r topic=t number=2", "duplicated at QoS 2: receiver=r topic=t number=3");
+    }
+
+    @Test
     void acceptsRedeliveryAtQos1AndTheLossOfAnUnacknowledgedMessage() {
         MessageStream stream = threeMessages(QOS_1);
         ledger.nextNumber(stream);

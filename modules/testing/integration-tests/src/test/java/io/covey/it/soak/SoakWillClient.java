@@ -17,6 +17,7 @@ final class SoakWillClient extends RoamingClient {
     private final MessageStream stream;
     private final MessageLedger ledger;
     private int number;
+    private boolean sent;
     private boolean accepted;
 
     SoakWillClient(String clientId, MessageStream stream, List<Integer> ports, MessageLedger ledger) {
@@ -28,6 +29,7 @@ final class SoakWillClient extends RoamingClient {
     @Override
     public ConnectBytes connect(ConnectBytes packet) {
         number = ledger.nextNumber(stream);
+        sent = true;
         return super.connect(packet)
                 .will(
                         Bytes.utf8(stream.topic()),
@@ -52,8 +54,11 @@ final class SoakWillClient extends RoamingClient {
     @Override
     public void disconnected() {
         if (accepted) {
-            accepted = false;
             ledger.acknowledged(stream, number);
+        } else if (sent) {
+            ledger.unacceptedWill(stream, number);
         }
+        sent = false;
+        accepted = false;
     }
 }
