@@ -87,8 +87,8 @@ final class RequestErrors {
                     + (isUnresolved(failure) ? "unknown host" : "connection refused"));
         }
         if (failure instanceof HttpTimeoutException) {
-            return new ConfigurationException(
-                    "the node at " + address + " did not respond in time; a change may still take effect");
+            return new ConfigurationException("the node at " + address
+                    + " did not respond in time; if you requested a change, it may still take effect");
         }
         String reason = failure instanceof DecodeException
                 ? "the response is not JSON"
