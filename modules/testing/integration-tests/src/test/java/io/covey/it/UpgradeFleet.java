@@ -26,6 +26,7 @@ final class UpgradeFleet {
     private static final int DEVICES_PER_PARTITION = BucketLimits.AUDIENCE_MIN + 4;
 
     private static final int BURST = 5;
+    private static final int MAX_PACKET_ID = 65_535;
     private static final long EXPIRY_SECONDS = 86_400;
 
     private final String tenant;
@@ -122,7 +123,7 @@ final class UpgradeFleet {
 
     private void publish(Wire backend, String topic, int qos, Iterable<List<Sent>> queues) throws IOException {
         Sent message = new Sent(topic, tenant + " " + published++, qos);
-        backend.send(backend.make.publish(topic, message.payload(), qos, published));
+        backend.send(backend.make.publish(topic, message.payload(), qos, 1 + published % MAX_PACKET_ID));
         queues.forEach(queue -> queue.add(message));
     }
 
@@ -154,22 +155,21 @@ final class UpgradeFleet {
     }
 
     private void drain(Wire client, List<Sent> queue) throws IOException {
-        List<Sent> arrived = new ArrayList<>();
+        int arrived = 0;
         int unreleased = 0;
-        while (arrived.size() < queue.size() || unreleased > 0) {
+        while (arrived < queue.size() || unreleased > 0) {
             Packet packet = client.next();
             if (packet.type() == Packet.PUBREL) {
                 unreleased--;
                 client.send(client.make.acknowledge(Packet.PUBCOMP, packet.id()));
             } else {
                 assertThat(packet.type()).as("type of %s", packet).isEqualTo(Packet.PUBLISH);
-                arrived.add(new Sent(packet.topic(), packet.text(), packet.qos()));
-                assertThat(queue).startsWith(arrived.toArray(Sent[]::new));
+                assertThat(queue).element(arrived++).isEqualTo(new Sent(packet.topic(), packet.text(), packet.qos()));
                 unreleased += packet.qos() == 2 ? 1 : 0;
                 client.send(client.make.acknowledge(packet.qos() == 2 ? Packet.PUBREC : Packet.PUBACK, packet.id()));
             }
         }
-        received += arrived.size();
+        received += arrived;
         queue.clear();
         client.quiet().disconnect();
     }
