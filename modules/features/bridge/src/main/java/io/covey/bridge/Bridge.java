@@ -299,6 +299,9 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         if (settings.retained().compared()) {
             relayState.syncState().afterConnect(answer.sessionPresent() && !sessionUncertain);
         }
+        if (sessionUncertain) {
+            relayState.connAckMissed(Objects.requireNonNull(local));
+        }
         boolean expected = connectedBefore || Objects.requireNonNull(local).wasPresent();
         if (expected
                 && !answer.sessionPresent()

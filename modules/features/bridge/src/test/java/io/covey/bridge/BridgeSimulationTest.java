@@ -53,9 +53,12 @@ class BridgeSimulationTest {
         }
     }
 
-    /** A retained message from an earlier SUBSCRIBE is redelivered (twice), and a retained message is a dead letter. */
+    /**
+     * A retained message from an earlier SUBSCRIBE is redelivered (twice), a retained message is a dead letter, and a
+     * resent message has a Packet Identifier of a lost session.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {37916217714L, 134549371579L, 356561041072L})
+    @ValueSource(longs = {37916217714L, 134549371579L, 356561041072L, 997002373493L})
     void rareSeedsViolateNoInvariant(long seed) {
         nothingIsLostOrderIsKeptAndNoRetainedMessageDisappears(seed);
     }

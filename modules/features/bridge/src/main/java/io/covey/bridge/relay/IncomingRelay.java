@@ -59,6 +59,9 @@ final class IncomingRelay {
     /** QoS 2 identifiers that this cluster received on earlier connections, and that still await PUBREL. */
     private final BitSet unreleased = new BitSet();
 
+    /** The identifiers that awaited PUBREL when a CONNACK was lost, and that the remote broker has not used since. */
+    private final BitSet uncertain;
+
     /** Identifiers that the bridge itself is releasing in this cluster. Their PUBCOMPs are not forwarded. */
     private final BitSet forgetting = new BitSet();
 
@@ -78,13 +81,14 @@ final class IncomingRelay {
      */
     IncomingRelay(
             BridgeContext context,
-            OverlapFilter overlaps,
+            RelayState state,
             RemoteLink link,
             LocalSession local,
             RetainedTraffic retained,
             @Nullable EchoFilter echoFilter,
             Consumer<String> failed) {
-        this.overlaps = overlaps;
+        overlaps = state.overlaps();
+        uncertain = state.uncertainPacketIds();
         this.context = context;
         this.link = link;
         this.local = local;
@@ -93,6 +97,7 @@ final class IncomingRelay {
         this.failed = failed;
         loopDetector = context.environment.loopDetector();
         local.unreleased().forEach(receipt -> unreleased.set(receipt.packetId()));
+        uncertain.and(unreleased);
     }
 
     /**
@@ -183,11 +188,28 @@ final class IncomingRelay {
             context.events.copied(false);
         } else if (inFlight.put(packetId, packet.topic()) != null && packet.qos() == QoS.AT_LEAST_ONCE) {
             return; // resent by the remote broker's timer; the pending PUBACK responds to both
-        } else if (unreleased.get(packetId) && !packet.dup()) {
-            forget(packetId); // a new message [MQTT-3.3.1-1]: the remote broker has lost the state of the earlier one
+        } else if (!unreleased.isEmpty()) {
+            forgetStaleIds(packet);
         }
         unreleased.clear(packetId);
+        uncertain.clear(packetId);
         local.packet(packet);
+    }
+
+    /** Releases the identifiers that the remote broker has lost, as far as this message shows. */
+    private void forgetStaleIds(Publish packet) {
+        boolean qos2 = packet.qos() == QoS.EXACTLY_ONCE;
+        if (qos2 && packet.dup()) {
+            return;
+        }
+        if (unreleased.get(packet.packetId())) {
+            forget(packet.packetId()); // reused for another message [MQTT-3.3.1-1]
+        }
+        if (qos2 && !uncertain.isEmpty()) {
+            // A resumed session would have resent them before a new message [MQTT-4.4.0-1]. Other identifiers are
+            // kept, so that a broker that resends late causes no duplicates after an ordinary reconnect.
+            uncertain.stream().filter(unreleased::get).forEach(this::forget);
+        }
     }
 
     private void acknowledge(int packetId, QoS qos) {

@@ -80,8 +80,7 @@ public final class Relay {
                 local,
                 traffic,
                 echoFilter);
-        incoming = new IncomingRelay(
-                context, relayState.overlaps(), link, local, traffic, echoFilter, this::rejectedLocally);
+        incoming = new IncomingRelay(context, relayState, link, local, traffic, echoFilter, this::rejectedLocally);
         subscriptions = new RemoteSubscriptions(
                 context, relayState.subscriptionHistory(), link, sessionPresent, this::subscribed);
         second = new RetainedReadConnection(context, relayState.readHistory(), link, address);

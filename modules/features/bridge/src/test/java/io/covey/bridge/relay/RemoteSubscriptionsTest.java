@@ -173,4 +173,25 @@ class RemoteSubscriptionsTest {
 
         assertThat(model.device.received).containsExactly("before", "after");
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void packetIdentifiersOfALostRemoteSessionDoNotHideResentMessages(int lostConnAcks) { // [MQTT-4.4.0-1]
+        model.start("a/# in 2").time.pass(10);
+        remote.publish("a/1", "old 1", 2, false);
+        remote.publish("a/1", "old 2", 2, false);
+        model.time.passMillis(3); // received here, and not released yet
+        remote.restartEmpty();
+        remote.connAcksToLose = lostConnAcks;
+        model.time.pass(10);
+        remote.cut();
+        model.time.pass(20);
+        remote.publish("a/1", "new 1", 2, false);
+        model.time.pass(1);
+        remote.publish("a/1", "new 2", 2, false);
+        remote.cut(); // the first copy that arrives has the DUP flag
+        model.time.pass(10);
+
+        assertThat(model.device.received).containsExactly("old 1", "old 2", "new 1", "new 2");
+    }
 }
