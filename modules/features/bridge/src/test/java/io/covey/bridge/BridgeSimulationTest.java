@@ -7,6 +7,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Publish;
 import io.covey.testkit.SeedSearch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -54,11 +55,11 @@ class BridgeSimulationTest {
     }
 
     /**
-     * A retained message from an earlier SUBSCRIBE is redelivered (twice), a retained message is a dead letter, and a
-     * resent message has a Packet Identifier of a lost session.
+     * A retained message from an earlier SUBSCRIBE is redelivered (twice), a retained message is a dead letter, a resent
+     * message has a Packet Identifier of a lost session, and the responses to an overtaking are lost.
      */
     @ParameterizedTest
-    @ValueSource(longs = {37916217714L, 134549371579L, 356561041072L, 997002373493L})
+    @ValueSource(longs = {37916217714L, 134549371579L, 356561041072L, 997002373493L, 70101978L})
     void rareSeedsViolateNoInvariant(long seed) {
         nothingIsLostOrderIsKeptAndNoRetainedMessageDisappears(seed);
     }
@@ -85,6 +86,11 @@ class BridgeSimulationTest {
         private final Map<String, String> keptHere = new HashMap<>();
 
         private final Map<String, String> newestThere = new HashMap<>();
+        private final Map<String, Long> rejectedMicros = new HashMap<>();
+
+        /** Messages that were sent before the bridge could know of a rejection on their topic. */
+        private final List<Publish> behindRejection = new ArrayList<>();
+
         private final boolean forgets;
         private final boolean restricted;
         private final int retainedQos;
@@ -105,11 +111,22 @@ class BridgeSimulationTest {
             if (random.nextInt(5) == 0) {
                 remote.clientIds = any -> "from-certificate";
             }
-            remote.onPublish = this::react;
+            remote.onPublish = this::reactAndRecord;
             model.device.subscribe("in/#");
             retainedQos = random.nextInt(2);
             model.start("out/# out 2", "in/# in 2", "r/# both " + retainedQos);
             model.time.pass(1);
+        }
+
+        private Object reactAndRecord(Publish packet) {
+            Object reaction = react(packet);
+            long now = model.time.monotonicMicros();
+            if (reaction == ReasonCode.QUOTA_EXCEEDED) {
+                rejectedMicros.put(packet.topic(), now);
+            } else if (rejectedMicros.getOrDefault(packet.topic(), Long.MIN_VALUE) > now - 2 * remote.latencyMicros) {
+                behindRejection.add(packet);
+            }
+            return reaction;
         }
 
         private Object react(Publish packet) {
@@ -249,7 +266,10 @@ class BridgeSimulationTest {
             }
             // The end of a rejection may fall into a full window. That is the one reordering, and it must be logged.
             if (!model.log().contains("overtook")) {
-                assertInOrder(arrived);
+                assertInOrder(remote.accepted.stream()
+                        .filter(each -> each.topic().startsWith("out/") && !overtookUnnoticed(each))
+                        .map(each -> ModelRemote.text(each.payload()))
+                        .toList());
             }
             assertInOrder(model.device.received);
             // A remote broker that loses its session cannot recognise the messages that were in flight.
@@ -260,6 +280,11 @@ class BridgeSimulationTest {
                     .filteredOn(each -> each.contains("/2 "))
                     .doesNotHaveDuplicates();
             verifyRetained();
+        }
+
+        /** The bridge cannot log an overtaking if the connection breaks before the acknowledgement arrives. */
+        private boolean overtookUnnoticed(Publish packet) {
+            return behindRejection.contains(packet) && remote.responsesInFlight.containsValue(packet);
         }
 
         private void verifyRetained() {

@@ -74,6 +74,7 @@ final class ModelLink implements RemoteOutput {
 
     private void read() {
         while (reads && !cut && !closedByBridge && !unread.isEmpty()) {
+            remote.responsesInFlight.remove(unread.peek());
             bridge.packet(unread.remove());
         }
     }

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,9 @@ public final class ModelRemote {
 
     /** Every packet that it has received. */
     final List<ControlPacket> packets = new ArrayList<>();
+
+    /** The PUBACKs and PUBRECs that have not reached the bridge, with their messages. */
+    final Map<ControlPacket, Publish> responsesInFlight = new IdentityHashMap<>();
 
     public final List<Long> connectMillis = new ArrayList<>();
 
@@ -264,10 +268,11 @@ public final class ModelRemote {
         }
         ReasonCode reason = reaction instanceof ReasonCode code ? code : ReasonCode.SUCCESS;
         if (reaction != IGNORE && packet.qos() != QoS.AT_MOST_ONCE) {
-            link.toBridge(
-                    packet.qos() == QoS.AT_LEAST_ONCE
-                            ? new PubAck(packet.packetId(), reason, Properties.EMPTY)
-                            : new PubRec(packet.packetId(), reason, Properties.EMPTY));
+            ControlPacket response = packet.qos() == QoS.AT_LEAST_ONCE
+                    ? new PubAck(packet.packetId(), reason, Properties.EMPTY)
+                    : new PubRec(packet.packetId(), reason, Properties.EMPTY);
+            responsesInFlight.put(response, packet);
+            link.toBridge(response);
         }
     }
 
