@@ -19,6 +19,7 @@ final class PositionTable {
     private final SqlTargetSettings settings;
     private final Connection connection;
     private final QueueIdentity queue;
+    private final boolean serial;
 
     /**
      * A locked row.
@@ -28,10 +29,12 @@ final class PositionTable {
      */
     record Locked(long epoch, long position, long packetBytesMax) {}
 
-    PositionTable(SqlTargetSettings settings, Connection connection, QueueIdentity queue) {
+    /** @param serial whether the transaction must not overlap with others of the sink */
+    PositionTable(SqlTargetSettings settings, Connection connection, QueueIdentity queue, boolean serial) {
         this.settings = settings;
         this.connection = connection;
         this.queue = queue;
+        this.serial = serial;
     }
 
     /** Locks the row until the end of the transaction. First creates it, or raises its epoch, if necessary. */
@@ -89,6 +92,9 @@ final class PositionTable {
     }
 
     private @Nullable Locked select() throws SQLException {
+        if (serial && settings.dialect == SqlDialect.MYSQL) {
+            lockAllQueues();
+        }
         String limits = settings.dialect == SqlDialect.MYSQL
                 ? "@@max_allowed_packet"
                 : "1000000000, " + idleTimeoutOfPostgres();
@@ -96,6 +102,20 @@ final class PositionTable {
         try (PreparedStatement select = prepare(sql);
                 ResultSet row = select.executeQuery()) {
             return row.next() ? new Locked(row.getLong(1), row.getLong(2), row.getLong(3)) : null;
+        }
+    }
+
+    /**
+     * Excludes the nodes that do not call {@link #lockSink}. InnoDB rolls back the smaller transaction of a deadlock, so
+     * one node can win them all and never notice. PostgreSQL would fail this query at stricter isolation levels.
+     */
+    private void lockAllQueues() throws SQLException {
+        String sql = "SELECT epoch FROM " + settings.positionTable
+                + " WHERE sink = ? AND queue_index >= 0 ORDER BY queue_index, queue_id FOR UPDATE";
+        try (PreparedStatement select = connection.prepareStatement(sql)) {
+            select.setQueryTimeout(settings.database.timeoutSeconds());
+            select.setString(1, queue.sink());
+            select.execute();
         }
     }
 
@@ -118,7 +138,7 @@ final class PositionTable {
 
     /** Locks a row that all queues of the sink share, on all nodes, until the end of the transaction. */
     void lockSink() throws SQLException {
-        new PositionTable(settings, connection, new QueueIdentity(queue.sink(), -1, "lock", 0)).register();
+        new PositionTable(settings, connection, new QueueIdentity(queue.sink(), -1, "lock", 0), false).register();
     }
 
     /** Stores a position in the locked row. */

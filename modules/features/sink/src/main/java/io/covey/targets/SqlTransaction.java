@@ -109,7 +109,7 @@ final class SqlTransaction {
     }
 
     private WriteResult lockAndWrite(List<SinkRecord> records, boolean serial) throws SQLException {
-        PositionTable positions = new PositionTable(settings, connection, queue);
+        PositionTable positions = new PositionTable(settings, connection, queue, serial);
         PositionTable.Locked stored = positions.lock();
         if (stored.epoch() > queue.epoch()) {
             return new WriteResult.Fenced("a worker with the epoch " + stored.epoch() + " has taken over the queue");

@@ -390,7 +390,7 @@ abstract class SqlTargetContract {
         try (TestSink first = sink(upsert);
                 TestSink second = sink(upsert)) {
             CompletableFuture<Integer> ascending = CompletableFuture.supplyAsync(() -> countRetries(first, 1));
-            assertThat(countRetries(second, -1) + ascending.join()).isLessThan(8);
+            assertThat(countRetries(second, -1) + ascending.join()).isLessThan(choose(8, 3));
         }
         assertThat(database.rows("SELECT DISTINCT n FROM t")).containsExactly("60");
     }
