@@ -45,6 +45,10 @@ public final class ExpectedFailures extends TurboFilter {
                             || failure.getClass()
                                     .getName()
                                     .equals("com.hazelcast.core.HazelcastInstanceNotActiveException")),
+            // This node's shutdown cancels a request, whose retry then fails it a second time.
+            new KnownFailure("com.hazelcast.spi.impl.operationservice.impl.Invocation", failure -> String.valueOf(
+                            failure.getMessage())
+                    .matches("(?s)Future.complete.*HazelcastInstanceNotActiveException.*")),
             // The configured address does not belong to this machine. Covey logs its own error.
             new KnownFailure(
                     "com.hazelcast.instance.AddressPicker", failure -> failure.getClass() == RuntimeException.class),

@@ -77,6 +77,16 @@ class ExpectedFailuresTest {
     }
 
     @Test
+    void aRequestThatShutdownFailsTwiceIsNotLogged() {
+        String logger = "com.hazelcast.spi.impl.operationservice.impl.Invocation";
+        String twice = "Future.complete(Object) on completed future. Request: Invocation{}, offered value: ";
+        log.getLogger(logger).warn("shutdown", new Exception(twice + new HazelcastInstanceNotActiveException()));
+        log.getLogger(logger).warn("another cause", new Exception(twice + "null"));
+
+        assertThat(told.list).extracting(ILoggingEvent::getMessage).containsExactly("another cause");
+    }
+
+    @Test
     void itIsToldAtDebug() {
         log.getLogger("com.hazelcast").setLevel(Level.DEBUG);
 
