@@ -35,7 +35,7 @@ class AllNodesStoppedTest {
             cluster.terminateAll();
             Duration stop = Duration.ofNanos(System.nanoTime() - begun);
             for (int node = 0; node < cluster.size(); node++) {
-                assertThat(cluster.node(node).log()).doesNotContain("completely lost", "LOST", "\tat ");
+                assertThat(cluster.node(node).log()).doesNotContain("completely lost", "LOST", "\tat ", "    at ");
             }
             cluster.restartAll(new int[] {1, 2, 0}, 0);
 

@@ -170,7 +170,7 @@ class FailedSyncTest {
         assertThat(node.log())
                 .contains("halting the node; reason=storage.directory: " + data
                         + " has failed: the device did not persist the data; ")
-                .doesNotContain("\tat ");
+                .doesNotContain("\tat ", "    at ");
         Files.delete(orders.resolve("always"));
         start("os");
         assertThat(node.log()).contains("an earlier fsync failed, rewriting all buckets");

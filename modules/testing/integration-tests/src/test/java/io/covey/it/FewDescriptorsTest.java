@@ -76,7 +76,7 @@ class FewDescriptorsTest {
         assertThat(node.log())
                 .containsOnlyOnce("out of file descriptors, refusing new connections")
                 .contains("ulimit -n")
-                .doesNotContain("\tat ")
+                .doesNotContain("\tat ", "    at ")
                 .doesNotContain("disk is full");
 
         for (int i = open.size() - 1; i >= 0; i--) {

@@ -192,7 +192,7 @@ class FullDiskTest {
         assertThat(node.log())
                 .contains("covey: storage.directory: cannot write to " + mount.resolve("data")
                         + ": Read-only file system")
-                .doesNotContain("\tat ");
+                .doesNotContain("\tat ", "    at ");
 
         String data = mount.resolve("data").toString();
         assertThat(ReleasedDataTest.covey("doctor", "--data", data)).contains("no faults");
