@@ -6,6 +6,7 @@ import io.covey.broker.memory.MemoryHolder;
 import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.operator.RankingPort;
+import io.covey.broker.query.QueryPage;
 import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -38,6 +40,7 @@ final class MemoryReport {
     private final RunningBroker broker;
     private final Map<MemoryKind, LogThrottle> estimates = new EnumMap<>(MemoryKind.class);
     private final Map<MemoryKind, List<MemoryHolder>> stored = new ConcurrentHashMap<>();
+    private final QueryRetries retries = new QueryRetries();
 
     MemoryReport(NodeAccount account, RunningBroker broker) {
         this.account = account;
@@ -82,31 +85,36 @@ final class MemoryReport {
         if (node == null) {
             return;
         }
+        retries.poll();
         if (isDue(MemoryKind.SESSIONS)) {
             estimateSessions(node.ranking());
         }
         if (isDue(MemoryKind.RETAINED)) {
-            node.ranking()
-                    .rank(
-                            new RankedQuery.RetainedLevel("", ""),
-                            SAMPLE_ITEMS,
-                            page -> divide(
-                                    MemoryKind.RETAINED,
-                                    page.first(),
-                                    branch -> branch.name() + "/#",
-                                    branch -> branch.below() + 1L));
+            rank(
+                    node.ranking(),
+                    new RankedQuery.RetainedLevel("", ""),
+                    SAMPLE_ITEMS,
+                    page -> divide(
+                            MemoryKind.RETAINED,
+                            page.first(),
+                            branch -> branch.name() + "/#",
+                            branch -> branch.below() + 1L));
         }
         if (isDue(MemoryKind.DELAYED)) {
-            node.ranking()
-                    .rank(
-                            new DelayedQuery("", ""),
-                            SAMPLE_ITEMS,
-                            page -> divide(
-                                    MemoryKind.DELAYED,
-                                    page.first(),
-                                    DelayedQuery.Item::clientId,
-                                    item -> item.payloadBytes() + 1L));
+            rank(
+                    node.ranking(),
+                    new DelayedQuery("", ""),
+                    SAMPLE_ITEMS,
+                    page -> divide(
+                            MemoryKind.DELAYED,
+                            page.first(),
+                            DelayedQuery.Item::clientId,
+                            item -> item.payloadBytes() + 1L));
         }
+    }
+
+    private <T> void rank(RankingPort port, RankedQuery<T> query, int max, Consumer<QueryPage<T>> done) {
+        retries.run(callback -> port.rank(query, max, callback), done);
     }
 
     private boolean isDue(MemoryKind kind) {
@@ -133,15 +141,17 @@ final class MemoryReport {
 
     /** Finds the commonest pattern among the sessions that went offline last, and counts its sessions. */
     private void estimateSessions(RankingPort port) {
-        port.rank(sessions("*", SessionFilter.ConnectionState.AWAY), SAMPLE_ITEMS, latest -> {
+        rank(port, sessions("*", SessionFilter.ConnectionState.AWAY), SAMPLE_ITEMS, latest -> {
             String pattern = commonestPrefix(latest.first().stream()
                             .map(Result.SessionSummary::clientId)
                             .toList()) + "*";
-            port.rank(
+            rank(
+                    port,
                     sessions("*", SessionFilter.ConnectionState.ANY),
                     1,
-                    all -> port.rank(sessions(pattern, SessionFilter.ConnectionState.ANY), 1, matching -> {
-                        long bytes = account.bytes(MemoryKind.SESSIONS) / Math.max(1, all.total()) * matching.total();
+                    all -> rank(port, sessions(pattern, SessionFilter.ConnectionState.ANY), 1, matching -> {
+                        int total = Math.max(all.total(), matching.total()); // either count may be partial
+                        long bytes = account.bytes(MemoryKind.SESSIONS) / Math.max(1, total) * matching.total();
                         stored.put(MemoryKind.SESSIONS, List.of(new MemoryHolder(MemoryKind.SESSIONS, pattern, bytes)));
                     }));
         });
