@@ -46,8 +46,8 @@ public final class GroupBacklog implements SpillableQueue {
         /** Returns whether no connection takes messages, so that they may be spilled completely, and evicted. */
         boolean isOffline();
 
-        /** Returns how many messages to load from disk. */
-        int refillCount();
+        /** Returns how many messages to load from disk, given the size of the first. */
+        int refillCount(long nextBytes);
 
         /** Returns whether all messages of the head wait for their retry, so that those on disk could pass them. */
         default boolean isHeadDelayed(long nowMillis) {

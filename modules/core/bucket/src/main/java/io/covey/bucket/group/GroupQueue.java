@@ -239,8 +239,8 @@ final class GroupQueue implements GroupBacklog.Owner {
     }
 
     @Override
-    public int refillCount() {
-        return open && loans.holders.hasCapacity() ? LOOKAHEAD : 0;
+    public int refillCount(long nextBytes) {
+        return open && loans.mayLend(nextBytes) ? LOOKAHEAD : 0;
     }
 
     @Override
@@ -446,8 +446,8 @@ final class GroupQueue implements GroupBacklog.Owner {
         }
 
         @Override
-        public int refillCount() {
-            return GroupQueue.this.refillCount();
+        public int refillCount(long nextBytes) {
+            return GroupQueue.this.refillCount(nextBytes);
         }
 
         @Override

@@ -87,7 +87,7 @@ final class QueueLoans {
     boolean isWithinBudget(LoanHolder holder, QueuedMessage entry) {
         DeliveryAccount budget = context.memory().delivery();
         if (!holder.loans.isEmpty()) {
-            return budget.admits(budgetedWith(holder, entry), holder.progressAtMillis);
+            return budget.admits(budgetedWith(holder, entry.queueBytes()), holder.progressAtMillis);
         }
         if (queue.isHome()
                 || holder.has(LoanReport.STARVED)
@@ -103,13 +103,22 @@ final class QueueLoans {
         return false;
     }
 
-    private long budgetedWith(LoanHolder holder, QueuedMessage entry) {
-        return (holder.lentBytes + entry.queueBytes()) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR);
+    /** Returns whether the window and the delivery budget of some member may allow a loan of this size. */
+    boolean mayLend(long entryBytes) {
+        DeliveryAccount budget = context.memory().delivery();
+        Predicate<LoanHolder> admits = holder ->
+                holder.loans.isEmpty() || budget.admits(budgetedWith(holder, entryBytes), holder.progressAtMillis);
+        return holders.idle.stream().anyMatch(admits) || holders.busy.stream().anyMatch(admits);
+    }
+
+    private long budgetedWith(LoanHolder holder, long entryBytes) {
+        return (holder.lentBytes + entryBytes) * (queue.isHome() ? HOME_DIVISOR : PART_DIVISOR);
     }
 
     /** Returns whether another loan is within the holder's share of the budget, without the exceptions. */
     boolean fitsBudget(LoanHolder holder, QueuedMessage entry) {
-        return budgetedWith(holder, entry) <= context.memory().delivery().sessionBytesMax(holder.progressAtMillis);
+        return budgetedWith(holder, entry.queueBytes())
+                <= context.memory().delivery().sessionBytesMax(holder.progressAtMillis);
     }
 
     /** Returns whether a loan will end soon, and thereby allow the next. */

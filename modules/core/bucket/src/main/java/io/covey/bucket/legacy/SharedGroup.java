@@ -131,7 +131,7 @@ final class SharedGroup implements GroupHome, GroupBacklog.Owner {
 
     /** Returns how many messages to load from disk for the members. */
     @Override
-    public int refillCount() {
+    public int refillCount(long nextBytes) {
         if (ready.isEmpty() || !outbox.admitsShared()) {
             return 0;
         }

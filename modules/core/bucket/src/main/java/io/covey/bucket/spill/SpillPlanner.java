@@ -419,7 +419,7 @@ public final class SpillPlanner {
 
     private long refillBytes(QueueName name, long nextBytes, long averageBytes) {
         if (name.group()) {
-            return averageBytes * group(name).owner().refillCount();
+            return averageBytes * group(name).owner().refillCount(nextBytes);
         }
         SessionState session = session(name);
         return Objects.requireNonNull(session.durable()).queue().refillBytes(session.window(), nextBytes, averageBytes);

@@ -6,11 +6,14 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.TestMember;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.GroupCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.SharedPolicy;
 import io.covey.bucket.spill.SpillPlanner;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -173,6 +176,45 @@ class DeliveryBudgetTest {
         assertThat(stalled.fetch()).hasSize(4);
         stalled.complete();
         assertThat(bucket.owner.deliveryBytes()).isZero();
+    }
+
+    @Test
+    void aGroupLoadsNoMessageThatTheBudgetKeepsFromAllMembers() {
+        bucket.delivery = new DeliveryBudget(BUDGET, BUDGET);
+        attachMember("stalled", 1);
+        publishLarge(10);
+        bucket.spillAll(1_000);
+        assertThat(bucket.loadAll()).as("loads that the next spill would undo").isZero();
+
+        attachMember("new", 2);
+        bucket.loadAll();
+        assertThat(bucket.owner.inFlightBytes() / 100_000).isEqualTo(2);
+
+        bucket.delivery = new DeliveryBudget(100 * BUDGET, 0);
+        bucket.spillAll(1_000);
+        bucket.loadAll();
+        assertThat(bucket.owner.inFlightBytes() / 100_000).isGreaterThan(2);
+    }
+
+    private void attachMember(String client, long feed) {
+        bucket.batch(
+                new SharedCommand.Join(
+                        GROUP,
+                        client,
+                        1,
+                        1,
+                        TestBucket.SHARD_A,
+                        true,
+                        QoS.AT_LEAST_ONCE,
+                        8,
+                        -1,
+                        SharedPolicy.ROUND_ROBIN,
+                        SharedCommand.Join.ANY_SIZE),
+                new GroupCommand.Attach(
+                        QueueName.ofGroup(GROUP, QueueName.HOME),
+                        new GroupCommand.Attachment(TestBucket.SHARD_A, feed, client, 1, 1, true),
+                        8,
+                        20));
     }
 
     private void publishLarge(int count) {
