@@ -81,6 +81,11 @@ class FullNodeTest {
         try (SmallNode node = new SmallNode();
                 Flooder sessions = new Flooder(node, Flood.ABANDONED_SESSIONS, 1, 16)) {
             sessions.run();
+            // The flood stops at the limit, and closing its last connections can leave space for another session.
+            try (Wire device = node.open(Mqtt.V311)) {
+                device.send(new ConnectBytes(Mqtt.V311, "device").bytes()).next(Packet.CONNACK);
+                device.retain("padding", "x".repeat(100_000), 1);
+            }
             node.checkMemory(sessions.toString());
             node.checkHealthyClients();
             try (DashboardBrowser browser = DashboardBrowser.open(node.process.managementPort(), "en-US")) {
