@@ -95,7 +95,7 @@ final class ReplicaMemory implements StoredMemory {
         return replicas.isNearlyFullForMessages()
                 && Math.min(
                                 replicas.inFlightBytes(),
-                                Math.min(replicas.bytes(), replicas.reserve().unspillableBytes()) - state.bytes())
+                                Math.min(queueBytes(), replicas.reserve().unspillableBytes() - state.bucketBytes()))
                         > queueBytes() / 2;
     }
 

@@ -66,6 +66,15 @@ final class StateSizes {
         return bytes;
     }
 
+    /** Returns the size of all kinds as the buckets count it, without what the heap adds to large payloads. */
+    long bucketBytes() {
+        long bytes = 0;
+        for (int kind = 0; kind < KINDS; kind++) {
+            bytes += nodeBytes.get(kind);
+        }
+        return bytes;
+    }
+
     /** Returns the size of a kind. Retained and delayed messages share what the heap adds to their large payloads. */
     long bytes(MemoryKind kind) {
         long bytes = nodeBytes.get(kind.ordinal());

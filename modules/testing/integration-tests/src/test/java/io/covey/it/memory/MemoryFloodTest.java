@@ -55,8 +55,11 @@ class MemoryFloodTest {
                                 SIZES.get(random.nextInt(SIZES.size()))))
                         .toList())
                 .limit(COMBINATIONS);
+        // Large retained messages take far more heap than their size, and leave only the reserve to stalled consumers.
+        Stream<List<Load>> stalledOnFull = Stream.of(Flood.STALLED_SESSIONS, Flood.STALLED_GROUPS)
+                .map(stalled -> List.of(new Load(Flood.RETAINED, 100, 600_000), new Load(stalled, 100, 600_000)));
         Pattern selected = Pattern.compile(System.getProperty("covey.floods", ""));
-        return Stream.concat(all.stream().map(List::of), combined)
+        return Stream.concat(all.stream().map(List::of), Stream.concat(stalledOnFull, combined))
                 .filter(loads -> selected.matcher(loads.toString()).find());
     }
 
