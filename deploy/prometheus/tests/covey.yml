@@ -1122,6 +1122,60 @@ tests:
           - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", job="covey", severity="page"}'
             value: 1
 
+  - name: CoveySinkMissing, not until a rolling restart that adds the sink has stalled
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_missing{job="covey",instance="a:8080",sink="db"}'
+        values: '1x40'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '9000+60x40'
+      - series: 'process_uptime_seconds{job="covey",instance="b:8080"}'
+        values: '30+60x40'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 4m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", job="covey", severity="page"}'
+            value: 1
+
+  - name: CoveySinkMissing, after one minute on a node that has restarted without the sink
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_missing{job="covey",instance="a:8080",sink="db"}'
+        values: '1x40'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '30+60x40'
+      - series: 'process_uptime_seconds{job="covey",instance="b:8080"}'
+        values: '9000+60x40'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 1m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", job="covey", severity="page"}'
+            value: 1
+
+  - name: CoveySinkMissing, also while another node is in a crash loop
+    interval: 1m
+    input_series:
+      - series: 'covey_sink_missing{job="covey",instance="a:8080",sink="db"}'
+        values: '1x40'
+      - series: 'process_uptime_seconds{job="covey",instance="a:8080"}'
+        values: '9000+60x40'
+      - series: 'process_uptime_seconds{job="covey",instance="b:8080"}'
+        values: '30x40'
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 29m
+        exp_samples: []
+      - expr: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing"}'
+        eval_time: 31m
+        exp_samples:
+          - labels: 'ALERTS{alertname="CoveySinkMissing", alertstate="firing", instance="a:8080", sink="db", job="covey", severity="page"}'
+            value: 1
+
   - name: CoveySinkFull, CoveySinkLagging, CoveySinkDeadLetters and CoveySinkRuleFails, not for a paused or healthy sink
     interval: 1m
     input_series:

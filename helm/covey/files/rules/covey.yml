@@ -392,8 +392,10 @@ groups:
           summary: "Sink {{ $labels.sink }} is full"
           description: "Its QoS 1 and 2 publishes are rejected, and it misses QoS 0 messages. Repair the target, purge the dead letters or raise the sink's queue-bytes."
 
+      # A rolling restart that adds a sink reaches the older nodes last, so they do not page while a newer node is less
+      # than 5 minutes old. This ends after 30 minutes, or a node in a crash loop would suppress the alert forever.
       - alert: CoveySinkMissing
-        expr: max by (namespace, job, instance, pod, sink) (covey_sink_missing{job="covey"}) == 1
+        expr: max by (namespace, job, instance, pod, sink) (covey_sink_missing{job="covey"}) == 1 unless on (namespace, job, instance) (process_uptime_seconds{job="covey"} > on (namespace, job) group_left () (min by (namespace, job) (process_uptime_seconds{job="covey"}) < 300) unless on (namespace, job, instance) covey_sink_missing{job="covey"} offset 30m)
         for: 1m
         labels:
           severity: page
