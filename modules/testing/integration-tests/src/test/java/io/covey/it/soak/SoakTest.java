@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** About three minutes of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
+/** A short run of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
 @NullMarked
 @Tag("search")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
