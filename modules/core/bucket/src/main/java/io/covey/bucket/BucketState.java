@@ -393,6 +393,11 @@ public final class BucketState {
         return new QueueEncoder(out, ++snapshotPasses, timeMillis, format);
     }
 
+    /** Returns how often this replica has decoded a dormant session. Tests bound the cost of a command by it. */
+    public long sessionDecodes() {
+        return sessions.store().decodes();
+    }
+
     SpillIndex spillIndex() {
         return spillIndex;
     }

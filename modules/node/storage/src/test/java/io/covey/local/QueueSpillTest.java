@@ -12,23 +12,15 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.storage.ChunkJournal;
-import io.covey.storage.Durability;
-import io.covey.storage.RecoveredReplica;
-import io.covey.storage.StorageEvents;
-import io.covey.storage.StorageSettings;
 import io.covey.storage.chunk.PartitionChunks;
-import io.covey.storage.log.DiskJournal;
-import io.covey.storage.recovery.StorageDirectory;
 import io.covey.testkit.GatewayResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -67,21 +59,7 @@ class QueueSpillTest {
     }
 
     private SpillingNode start(SpillSettings settings, long memoryBytes, boolean evicts) {
-        StorageDirectory opened = StorageDirectory.open(directory, "n", "", PARTITIONS);
-        List<RecoveredReplica> replicas = opened.recover(BucketLimits.DEFAULT);
-        DiskJournal journal =
-                opened.begin(new StorageSettings(Durability.OS, 0, 1 << 20, 256 << 10), StorageEvents.NONE);
-        closing.push(journal::close);
-        List<Bucket> buckets = new ArrayList<>();
-        for (RecoveredReplica replica : replicas) {
-            buckets.add(Objects.requireNonNullElseGet(replica.bucket(), () -> new Bucket(BucketLimits.DEFAULT)));
-            if (replica.isIntact()) {
-                journal.adopt(replica.partition(), buckets.get(replica.partition()));
-            }
-        }
-        SpillingNode node = new SpillingNode(buckets, journal, settings, memoryBytes, evicts);
-        closing.push(node::close);
-        return node;
+        return SpillingNode.start(directory, PARTITIONS, settings, memoryBytes, evicts, closing);
     }
 
     private SpillingNode start() {

@@ -7,6 +7,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Message;
@@ -14,21 +15,30 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
+import io.covey.storage.Durability;
+import io.covey.storage.RecoveredReplica;
+import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageSettings;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.log.BucketJournal;
 import io.covey.storage.log.DiskJournal;
+import io.covey.storage.recovery.StorageDirectory;
 import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.TestLoop;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -44,6 +54,7 @@ final class SpillingNode implements AutoCloseable {
     final QueueSpill spill;
     final ChunkStore store;
     final Queue<DropReport> drops = new ConcurrentLinkedQueue<>();
+    final LongAdder evicted = new LongAdder();
 
     private final long incarnation = INCARNATIONS.incrementAndGet();
     private final TestLoop loop = new TestLoop("shard-0");
@@ -63,7 +74,8 @@ final class SpillingNode implements AutoCloseable {
         this.journal = journal;
         sequences = new long[recovered.size()];
         loadSequences = new long[recovered.size()];
-        var eviction = new BucketMemoryTracker.EvictionPolicy(evicts, counts -> {}, 64 << 20, Long.MAX_VALUE);
+        var eviction = new BucketMemoryTracker.EvictionPolicy(
+                evicts, counts -> evicted.add(counts.messages()), 64 << 20, Long.MAX_VALUE);
         load = new BucketMemoryTracker(recovered.size(), memoryBytes, (reason, count) -> {}, count -> {}, eviction);
         load.logDropsTo(drops::add);
         buckets = new LocalBuckets(recovered, journal, settings, load, millis::incrementAndGet, (reason, cause) -> {
@@ -76,6 +88,39 @@ final class SpillingNode implements AutoCloseable {
         spill.attach(this::submitLoad);
         store.prepare();
         polling().until(() -> store.state() == ChunkStore.State.READY);
+    }
+
+    /** Recovers a node from a directory, and pushes the tasks that stop it onto {@code closing}. */
+    static SpillingNode start(
+            Path directory,
+            int partitions,
+            SpillSettings settings,
+            long memoryBytes,
+            boolean evicts,
+            Deque<Runnable> closing) {
+        StorageDirectory opened = StorageDirectory.open(directory, "n", "", partitions);
+        List<RecoveredReplica> replicas = opened.recover(BucketLimits.DEFAULT);
+        DiskJournal journal =
+                opened.begin(new StorageSettings(Durability.OS, 0, 1 << 20, 256 << 10), StorageEvents.NONE);
+        closing.push(journal::close);
+        List<Bucket> buckets = new ArrayList<>();
+        for (RecoveredReplica replica : replicas) {
+            buckets.add(Objects.requireNonNullElseGet(replica.bucket(), () -> new Bucket(BucketLimits.DEFAULT)));
+            if (replica.isIntact()) {
+                journal.adopt(replica.partition(), buckets.get(replica.partition()));
+            }
+        }
+        SpillingNode node = new SpillingNode(buckets, journal, settings, memoryBytes, evicts);
+        closing.push(node::close);
+        return node;
+    }
+
+    long nowMillis() {
+        return millis.get();
+    }
+
+    void advanceTo(long laterMillis) {
+        millis.accumulateAndGet(laterMillis, Math::max);
     }
 
     private void submitLoad(int partition, Command command, Runnable confirmed) {
@@ -120,6 +165,7 @@ final class SpillingNode implements AutoCloseable {
         }
         List<Result> results = ((GatewayResponse.Confirmed) response).result().results();
         assertThat(results)
+                .as("[spill before rejecting]")
                 .noneMatch(result -> result instanceof Result.Appended appended && appended.refused() != null);
         return results;
     }
@@ -156,10 +202,12 @@ final class SpillingNode implements AutoCloseable {
     }
 
     Result.SessionOpened open(int partition, String client) {
+        return (Result.SessionOpened) confirm(partition, opening(client));
+    }
+
+    Command opening(String client) {
         ShardAddress shard = new ShardAddress(incarnation, 0);
-        return (Result.SessionOpened) confirm(
-                partition,
-                new Command.OpenSession(client, shard, false, 1_000_000, 100, null, Command.OpenSession.IMMEDIATE));
+        return new Command.OpenSession(client, shard, false, 1_000_000, 100, null, Command.OpenSession.IMMEDIATE);
     }
 
     /** Creates an offline session. It also subscribes to the topic {@code all}. */

@@ -39,6 +39,7 @@ public final class SessionStore {
     private final ArrayDeque<SessionState> idle = new ArrayDeque<>();
 
     private long idleItems;
+    private long decodes;
 
     SessionStore(MemoryAccount memoryAccount, SpillIndex spillIndex, SubscriptionIndex index) {
         this.memoryAccount = memoryAccount;
@@ -52,6 +53,11 @@ public final class SessionStore {
 
     public int size() {
         return slots.size();
+    }
+
+    /** Returns how often this replica has decoded a dormant session. */
+    public long decodes() {
+        return decodes;
     }
 
     public DormantIndex dormant() {
@@ -144,6 +150,7 @@ public final class SessionStore {
         if (stored instanceof SessionState session) {
             return session;
         }
+        decodes++;
         SessionState copy = snapshots.readSession(EncodedSession.decoder(stored));
         copy.slot = slot;
         return copy;
