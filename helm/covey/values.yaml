@@ -82,7 +82,7 @@ clusterSecret:
 # installation, the current setting for an upgrade, and permissive when rendering without cluster access.
 clusterEncryption: ""
 
-# The newest format version that the cluster may write. Set 12 in the upgrade from Covey 0.3, or 9 from 0.2, to keep a
+# The newest format version that the cluster may write. Set 13 in the upgrade from Covey 0.4, or 12 from 0.3, to keep a
 # rollback possible, and auto afterwards. A version that was raised cannot be lowered (docs/guides/operate/upgrading.md).
 formatVersion: auto
 

@@ -1,5 +1,6 @@
 package io.covey.local;
 
+import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.bucket.tenant.FairShare;
@@ -31,9 +32,6 @@ final class DiskBudget {
 
     /** The most queues that are evicted from before the disk use is measured again. */
     private static final int VICTIMS_MAX = 2_000;
-
-    /** About how much more a message counts towards {@link Summary#queueBytes} than it takes on disk. */
-    private static final int MEMORY_OVERHEAD_BYTES = 128;
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -79,7 +77,8 @@ final class DiskBudget {
 
         /** Estimates the size of the queue's messages on disk, including those that it shares with other queues. */
         long storedBytes() {
-            return Math.max(summary.diskBytes(), summary.queueBytes() - summary.messages() * MEMORY_OVERHEAD_BYTES);
+            return Math.max(
+                    summary.diskBytes(), summary.queueBytes() - summary.messages() * RunSize.MEMORY_OVERHEAD_BYTES);
         }
     }
 

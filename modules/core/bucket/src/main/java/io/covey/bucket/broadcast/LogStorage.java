@@ -85,7 +85,7 @@ public final class LogStorage {
     /** Decides whether a spill writes the newest messages, which it does unless their runs would take more memory. */
     public boolean isWorthWriting(ChunkWriter writer) {
         long freed = slots.tailMap(writtenBelow).values().stream()
-                .mapToLong(slot -> SLOT_BYTES + slot.entry.exclusiveBytes())
+                .mapToLong(slot -> SLOT_BYTES + slot.entry.memoryShare(memoryAccount))
                 .sum();
         long newRuns = unwrittenSegments().stream()
                 .filter(segment -> extensible(segment, writer) == null)

@@ -14,6 +14,9 @@ import io.covey.protocol.Message;
 public record RunSize(long queueBytes, long expiringBytes, long diskBytes) {
     public static final RunSize ZERO = new RunSize(0, 0, 0);
 
+    /** About how much more a message counts towards {@link #queueBytes} than it takes on disk. */
+    public static final int MEMORY_OVERHEAD_BYTES = 128;
+
     public RunSize plus(Message message, long entryQueueBytes, long entryDiskBytes) {
         long expiring = message.expiresAtMillis() == Message.NEVER ? 0 : entryQueueBytes;
         return new RunSize(queueBytes + entryQueueBytes, expiringBytes + expiring, diskBytes + entryDiskBytes);

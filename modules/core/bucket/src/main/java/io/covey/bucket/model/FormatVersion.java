@@ -129,8 +129,11 @@ public final class FormatVersion {
     /** A part of a spread group rejects a connection that attaches after its successor. */
     public static final int FENCED_ATTACHMENTS = 13;
 
+    /** A spill charges each queue its share of a message that several queues hold. */
+    public static final int PAYLOAD_SHARES = 14;
+
     /** The newest version that this release reads and writes. */
-    public static final int NEWEST = 13;
+    public static final int NEWEST = 14;
 
     private FormatVersion() {}
 }

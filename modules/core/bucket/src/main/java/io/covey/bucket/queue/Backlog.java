@@ -280,7 +280,7 @@ public final class Backlog {
         long bytes = 0;
         for (int i = from; i < ring.size() && bytes < MemoryAccount.RUN_BYTES; i++) {
             QueuedMessage entry = Objects.requireNonNull(ring.at(i));
-            bytes += entry.share() == null ? entry.exclusiveBytes() : 0;
+            bytes += entry.share() == null ? entry.memoryShare(memoryAccount) : 0;
         }
         return bytes >= MemoryAccount.RUN_BYTES || !memoryAccount.hasFormat(FormatVersion.SLICED_SPILLS);
     }

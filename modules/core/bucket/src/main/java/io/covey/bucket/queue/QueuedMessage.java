@@ -3,6 +3,7 @@ package io.covey.bucket.queue;
 import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
@@ -113,9 +114,13 @@ public final class QueuedMessage {
         order = number;
     }
 
-    /** Returns the least memory that releasing this entry frees. */
-    public long exclusiveBytes() {
-        return held.references() == 1 ? queueBytes() : ownBytes();
+    /**
+     * Returns the memory by which a spill values this entry. The shares of a message add up to its size, so the entries
+     * that are too small to spill cannot hold a large message together [spillable backlogs].
+     */
+    public long memoryShare(MemoryAccount memoryAccount) {
+        boolean counts = held.references() == 1 || memoryAccount.hasFormat(FormatVersion.PAYLOAD_SHARES);
+        return (long) ownBytes() + (counts ? held.sizeBytes() / held.references() : 0);
     }
 
     private void mark(int bit, boolean on) {

@@ -85,6 +85,11 @@ public final class SpilledRun {
         return new RunSize(queueBytes, expiringBytes, diskBytes);
     }
 
+    /** Estimates the size of the messages that this run shares with others. */
+    public long sharedBytes() {
+        return Math.max(0, queueBytes - diskBytes - messages() * RunSize.MEMORY_OVERHEAD_BYTES);
+    }
+
     /** Returns the messages by tenant, if the run's queue belongs to none. The result must not be modified. */
     public TenantSizes tenants() {
         return tenants;

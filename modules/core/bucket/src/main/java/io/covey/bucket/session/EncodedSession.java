@@ -1,6 +1,7 @@
 package io.covey.bucket.session;
 
 import io.covey.bucket.memory.RefCountedMessage;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
@@ -39,6 +40,14 @@ final class EncodedSession {
                 && backlog.sizeInMemory() <= ENTRIES_MAX
                 && !backlog.isPinned(nowMillis)
                 && (spilled == null || !spilled.watchesRetained());
+    }
+
+    /**
+     * Returns whether snapshots of this format can copy the bytes of a dormant session. A format that changes the layout
+     * of a session must change this method, and {@code forDormant} of the encoder and the decoder.
+     */
+    static boolean hasLayoutOf(int format) {
+        return format >= FormatVersion.DORMANT_SESSIONS;
     }
 
     /** Returns an array or an instance of this class. */

@@ -68,7 +68,7 @@ public final class SessionSnapshot {
         DurableState durable = session.durable();
         if (durable == null || !sessions.store().startsDormant(durable, timeMillis)) {
             sessions.add(session);
-        } else if (snapshot.indexedEntries() == indexed && snapshot.format() == FormatVersion.DORMANT_SESSIONS) {
+        } else if (snapshot.indexedEntries() == indexed && EncodedSession.hasLayoutOf(snapshot.format())) {
             sessions.addDormant(durable, in.previous(remaining - in.remaining()));
         } else {
             sessions.addDormant(durable, EncodedSession.encode(session, timeMillis));

@@ -249,7 +249,7 @@ public final class SessionStore {
     /** Writes all sessions, oldest first. */
     void write(QueueEncoder snapshot) {
         byAge.after(0).forEach(slot -> {
-            if (slots.get(slot) instanceof byte[] bytes && snapshot.format() == FormatVersion.DORMANT_SESSIONS) {
+            if (slots.get(slot) instanceof byte[] bytes && EncodedSession.hasLayoutOf(snapshot.format())) {
                 snapshot.out().raw(bytes);
             } else {
                 SessionSnapshot.writeSession(peek(slot), snapshot);

@@ -64,6 +64,11 @@ public final class SpillPlanner {
     /** The size up to which adjacent runs are merged to free the memory of a descriptor. */
     private static final long MERGED_BYTES_MAX = 256 << 10;
 
+    /** A merge gives the queue its own copy of shared messages, so it copies more only for a queue with many runs. */
+    private static final long UNSHARED_BYTES_MAX = 4 << 10;
+
+    private static final int SHARING_RUNS_MAX = 4;
+
     private final MemoryAccount memoryAccount;
     private final SessionTable sessions;
     private final GroupTable groups;
@@ -448,7 +453,9 @@ public final class SpillPlanner {
         List<SpilledRun> runs = spilled.runs();
         for (int i = 1; i < runs.size(); i++) {
             SpilledRun previous = runs.get(i - 1);
-            if (previous.size().queueBytes() + runs.get(i).size().queueBytes() <= MERGED_BYTES_MAX) {
+            if (previous.size().queueBytes() + runs.get(i).size().queueBytes() <= MERGED_BYTES_MAX
+                    && (runs.size() > SHARING_RUNS_MAX
+                            || previous.sharedBytes() + runs.get(i).sharedBytes() <= UNSHARED_BYTES_MAX)) {
                 SpilledRun run = previous.id().writer() == writer.getAsLong() ? runs.get(i) : previous;
                 return read(spilled, run, QueueRead.Excess.NONE, MERGED_BYTES_MAX, true);
             }

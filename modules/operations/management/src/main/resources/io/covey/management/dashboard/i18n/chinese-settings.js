@@ -95,7 +95,7 @@ export default {
   'cluster.rebalance': 'auto：集群稳定且各节点客户端数量不均时，关闭部分连接使客户端均匀分布；manual：仅通过 `covey rebalance` 执行',
   'cluster.rebalance-rate': '重新均衡时整个集群每秒最多关闭的连接数',
   'cluster.drain-on-stop': '收到 SIGTERM 时排空节点的时限，排空会缩小集群规模；0：节点不排空即停止，并预期会回归',
-  'cluster.format-version': '集群或单机节点可写入的最新格式版本；设为 9 可保留回滚到 Covey 0.2 的能力，设为 8 则可回滚到 0.1；auto：所有节点都支持的最新版本',
+  'cluster.format-version': '集群或单机节点可写入的最新格式版本；设为 13 可保留回滚到 Covey 0.4 的能力，12 对应 0.3，9 对应 0.2，8 对应 0.1；auto：所有节点都支持的最新版本',
   'cluster.partitions': '数据划分的分区数；更改需要备份和恢复；0：默认值 31',
   'cluster.lease': '被隔离的节点继续服务客户端的时长；所有节点必须相同',
   'batch.linger': '连接很多时，一项变更等待与其他变更合并成批的最长时间；集群中大量设备产生中等流量时最多延长至三倍',
