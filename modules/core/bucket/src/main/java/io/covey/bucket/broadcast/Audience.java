@@ -16,6 +16,8 @@ import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -108,11 +110,15 @@ public final class Audience {
         return members.size() + dormantMembers.size();
     }
 
-    /** Returns the members' queues for reading only, in an order that differs between replicas. */
-    public Stream<DeliveryQueue> members() {
+    /**
+     * Returns the members' client ids, in an order that differs between replicas.
+     *
+     * @param ofSlot returns the client id of a dormant session
+     */
+    public Stream<String> clientIds(IntFunction<String> ofSlot) {
         return Stream.concat(
-                members.stream().map(span -> span.reader().queue()),
-                dormantMembers.stream().mapToObj(audiences.dormantQueues()));
+                members.stream().map(span -> span.reader().queue().clientId()),
+                dormantMembers.stream().mapToObj(ofSlot));
     }
 
     SlotSet dormantMembers() {
@@ -134,23 +140,43 @@ public final class Audience {
 
     /** Records the size of a queue that has joined, or has grown other than by a broadcast. */
     void measure(DeliveryQueue member) {
-        messagesBound = Math.max(messagesBound, member.messages() - audiences.lastOrder());
-        bytesBound = Math.max(bytesBound, member.bytes() - audiences.appendedBytes());
+        raiseBounds(member.messages(), member.bytes());
     }
 
-    /** Returns the sorted client ids of the members whose limits do not allow these entries. Scans only if needed. */
+    private void raiseBounds(long messages, long bytes) {
+        messagesBound = Math.max(messagesBound, messages - audiences.lastOrder());
+        bytesBound = Math.max(bytesBound, bytes - audiences.appendedBytes());
+    }
+
+    /**
+     * Returns the sorted client ids of the members whose limits do not allow these entries. Decodes only the sessions
+     * that may be among them [broadcast cost].
+     */
     public List<String> fullMembers(int entries, long bytes, BucketLimits limits) {
-        if (messagesBound + audiences.lastOrder() + entries <= limits.queueMessagesMax()
-                && bytesBound + audiences.appendedBytes() + bytes <= limits.queueBytesMax()) {
+        if (limits.queueHolds(
+                messagesBound + audiences.lastOrder() + entries, bytesBound + audiences.appendedBytes() + bytes)) {
             return List.of();
         }
         messagesBound = Long.MIN_VALUE;
         bytesBound = Long.MIN_VALUE;
         List<String> full = new ArrayList<>();
-        members().forEach(queue -> {
+        Consumer<DeliveryQueue> check = queue -> {
             measure(queue);
             if (!queue.admitsAll(entries, bytes, limits)) {
                 full.add(queue.clientId());
+            }
+        };
+        members.forEach(span -> check.accept(span.reader().queue()));
+        DormantQueueSizes sizes = audiences.dormantSizes();
+        dormantMembers.stream().forEach(slot -> {
+            long messagesMax = sizes.messagesMax(slot);
+            long bytesMax = sizes.bytesMax(slot);
+            if (limits.queueHolds(messagesMax + entries, bytesMax + bytes)) {
+                raiseBounds(messagesMax, bytesMax);
+            } else {
+                DeliveryQueue queue = audiences.dormantQueues().apply(slot);
+                sizes.measure(slot, queue);
+                check.accept(queue);
             }
         });
         full.sort(null);

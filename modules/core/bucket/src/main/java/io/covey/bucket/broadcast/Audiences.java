@@ -33,6 +33,7 @@ public final class Audiences {
 
     private final Map<RunId, LogStorage.Run> runs = new HashMap<>();
     private final ReadRequests requests = new ReadRequests();
+    private final DormantQueueSizes dormantSizes = new DormantQueueSizes();
     private long lastId;
     private long lastOrder;
     private boolean sweepRequested;
@@ -54,6 +55,10 @@ public final class Audiences {
 
     IntFunction<DeliveryQueue> dormantQueues() {
         return dormantQueues;
+    }
+
+    public DormantQueueSizes dormantSizes() {
+        return dormantSizes;
     }
 
     SpillIndex spillIndex() {
@@ -113,7 +118,7 @@ public final class Audiences {
     }
 
     /** Returns the size of the broadcasts since this replica was created. */
-    public long appendedBytes() {
+    long appendedBytes() {
         return appendedBytes;
     }
 

@@ -95,6 +95,18 @@ public final class BroadcastReader implements PendingBroadcasts {
         return audiencesOf(Span::isOpen);
     }
 
+    /** Returns the logs of the session's audiences whose oldest message it does not wait for. */
+    List<BroadcastLog> passedLogs() {
+        List<BroadcastLog> passed = new ArrayList<>(0);
+        forEachRange(range -> {
+            Bookmark front = range.log().front();
+            if (range.span.isOpen() && (range.from().position != front.position || range.from().bytes != front.bytes)) {
+                passed.add(range.log());
+            }
+        });
+        return passed;
+    }
+
     /** Returns the audience of each span that has messages. */
     public List<Audience> sources() {
         return audiencesOf(span -> span.size() > 0);

@@ -93,25 +93,25 @@ public final class SessionMaintenance {
         return exceeding(limits, expirySecondsMax).length > 0;
     }
 
-    /** Returns the slots of the sessions that exceed the limits, oldest first. Decodes dormant ones only if some may. */
+    /** Returns the slots of the sessions that exceed the limits, oldest first. Decodes only dormant ones that may. */
     private int[] exceeding(BucketLimits limits, long expirySecondsMax) {
         SessionStore store = sessions.store();
-        boolean all = store.dormant().mayExceed(limits, expirySecondsMax);
-        if (all) {
-            store.dormant().resetBounds();
-        }
+        boolean all = store.dormant().resetExpiryBoundAbove(expirySecondsMax);
         IntStream.Builder found = IntStream.builder();
-        store.byAge().after(0).filter(slot -> all || !store.isDormant(slot)).forEach(slot -> {
-            SessionState session = store.peek(slot);
-            DurableState durable = session.durable();
-            if (durable != null && store.isDormant(slot)) {
-                store.dormant().measure(durable);
-            }
-            if (exceedsExpiry(session, expirySecondsMax)
-                    || (durable != null && durable.queue().exceedsLimits(limits))) {
-                found.add(slot);
-            }
-        });
+        store.byAge()
+                .after(0)
+                .filter(slot -> all || !store.isDormant(slot) || store.dormant().mayExceed(slot, limits))
+                .forEach(slot -> {
+                    SessionState session = store.peek(slot);
+                    DurableState durable = session.durable();
+                    if (durable != null && store.isDormant(slot)) {
+                        store.dormant().measure(durable);
+                    }
+                    if (exceedsExpiry(session, expirySecondsMax)
+                            || (durable != null && durable.queue().exceedsLimits(limits))) {
+                        found.add(slot);
+                    }
+                });
         return found.build().toArray();
     }
 

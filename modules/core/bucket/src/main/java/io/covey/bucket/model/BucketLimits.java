@@ -198,7 +198,12 @@ public record BucketLimits(
 
     /** Returns whether a queue of the given size can take one more entry of {@code entryBytes}. */
     public boolean queueAdmits(int messages, long bytes, long entryBytes) {
-        return messages < queueMessagesMax && bytes + entryBytes <= queueBytesMax;
+        return queueHolds(messages + 1L, bytes + entryBytes);
+    }
+
+    /** Returns whether a queue of the given size is within the limits. */
+    public boolean queueHolds(long messages, long bytes) {
+        return messages <= queueMessagesMax && bytes <= queueBytesMax;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.covey.bucket.broadcast.Audience;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.deduplication.FormerPartitions;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Queues one message for the audiences that it matches. A member that must get it differently from the others, or not
@@ -86,8 +88,7 @@ final class Broadcast {
         }
         if (former.mayHave(append.origin())) { // [exactly once]
             targets.keySet().stream()
-                    .flatMap(Audience::members)
-                    .map(DeliveryQueue::clientId)
+                    .flatMap(this::clientIdsOf)
                     .filter(clientId -> former.sessionHas(append.origin(), clientId))
                     .sorted()
                     .toList()
@@ -133,6 +134,10 @@ final class Broadcast {
 
     private boolean isMember(DurableState session) {
         return AudienceMembership.of(session).stream().anyMatch(targets::containsKey);
+    }
+
+    private Stream<String> clientIdsOf(Audience audience) {
+        return audience.clientIds(sessions.store()::clientIdAt);
     }
 
     private DurableState member(String clientId) {
@@ -210,8 +215,9 @@ final class Broadcast {
         }
         targets.forEach((audience, entries) -> entries.forEach(entry -> {
             audience.append(entry, nowMillis);
-            if (memoryAccount.observer() != null && !entry.isExpired(nowMillis)) {
-                audience.members().forEach(member -> member.traceQueued(held.message(), false));
+            QueueObserver observer = memoryAccount.observer();
+            if (observer != null && !entry.isExpired(nowMillis)) {
+                clientIdsOf(audience).forEach(clientId -> observer.queued(clientId, held.message(), false));
             }
         }));
         return dropped;

@@ -2,6 +2,7 @@ package io.covey.bucket.session;
 
 import io.covey.bucket.broadcast.Audiences;
 import io.covey.bucket.broadcast.BroadcastReader;
+import io.covey.bucket.broadcast.DormantQueueSizes;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.queue.SpillIndex;
 import io.covey.bucket.queue.SpilledQueue;
@@ -19,7 +20,7 @@ import java.util.Objects;
 public final class DormantIndex {
     // How much less a dormant session and each of its subscriptions take than the memory account has for them.
     // What remains includes the first run on disk.
-    private static final int SAVED_SESSION_BYTES = 352;
+    private static final int SAVED_SESSION_BYTES = 336;
     private static final int SAVED_SUBSCRIPTION_BYTES = 168;
 
     /** What is known about a dormant session. */
@@ -39,21 +40,19 @@ public final class DormantIndex {
 
     private final SpillIndex spillIndex;
     private final SubscriptionIndex index;
-    private final Audiences audiences;
+    private final DormantQueueSizes sizes;
     private final KeyHash keyHash = KeyHash.current();
     private final HashedSlots byClientId = new HashedSlots();
     private final Map<Trait, BitSet> traits = new EnumMap<>(Trait.class);
     private long savedBytes;
 
-    // Upper bounds for all dormant sessions. Those of the queues are relative to the totals of all broadcasts.
-    private long messagesBound = Long.MIN_VALUE;
-    private long bytesBound = Long.MIN_VALUE;
+    /** An upper bound for all dormant sessions. */
     private long expirySecondsBound;
 
     DormantIndex(SpillIndex spillIndex, SubscriptionIndex index, Audiences audiences) {
         this.spillIndex = spillIndex;
         this.index = index;
-        this.audiences = audiences;
+        this.sizes = audiences.dormantSizes();
         for (Trait trait : Trait.values()) {
             traits.put(trait, new BitSet());
         }
@@ -65,7 +64,7 @@ public final class DormantIndex {
 
     /** Returns how much less memory the sessions take than if all were decoded. */
     public long savedBytes() {
-        return savedBytes - index.dormant().trieBytes();
+        return savedBytes - index.dormant().trieBytes() - sizes.cohortBytes();
     }
 
     /** Returns the slots that may have this client id. */
@@ -144,6 +143,7 @@ public final class DormantIndex {
         for (BitSet slots : traits.values()) {
             slots.clear(slot);
         }
+        sizes.remove(slot);
         savedBytes -= savedBy(durable);
     }
 
@@ -151,23 +151,24 @@ public final class DormantIndex {
         return SAVED_SESSION_BYTES + (long) SAVED_SUBSCRIPTION_BYTES * durable.subscriptionCount();
     }
 
-    /** Returns false if no dormant session exceeds the queue limits or the Session Expiry Interval. */
-    public boolean mayExceed(BucketLimits limits, long expirySecondsMax) {
-        return messagesBound + audiences.lastOrder() > limits.queueMessagesMax()
-                || bytesBound + audiences.appendedBytes() > limits.queueBytesMax()
-                || expirySecondsBound > expirySecondsMax;
+    /** Returns false if the queue of this dormant session is certainly within the limits. */
+    public boolean mayExceed(int slot, BucketLimits limits) {
+        return sizes.mayExceed(slot, limits);
     }
 
-    /** Discards the bounds of {@link #mayExceed}. The caller must {@link #measure} every dormant session. */
-    public void resetBounds() {
-        messagesBound = Long.MIN_VALUE;
-        bytesBound = Long.MIN_VALUE;
-        expirySecondsBound = 0;
+    /**
+     * Returns whether any dormant session may have a longer Session Expiry Interval. If so, the caller must
+     * {@link #measure} all of them.
+     */
+    public boolean resetExpiryBoundAbove(long expirySecondsMax) {
+        boolean above = expirySecondsBound > expirySecondsMax;
+        expirySecondsBound = above ? 0 : expirySecondsBound;
+        return above;
     }
 
+    /** Updates the bounds from a dormant session or its copy. */
     public void measure(DurableState durable) {
-        messagesBound = Math.max(messagesBound, durable.queue().messages() - audiences.lastOrder());
-        bytesBound = Math.max(bytesBound, durable.queue().bytes() - audiences.appendedBytes());
+        sizes.measure(durable.session().slot, durable.queue());
         expirySecondsBound = Math.max(expirySecondsBound, durable.session().expirySeconds());
     }
 }

@@ -159,9 +159,9 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         MatchSample<FilterEntry> sample = new MatchSample<>(max, entry -> {
             if (entry instanceof Audience.Route route) {
                 route.audience()
-                        .members()
+                        .clientIds(dormant.store()::clientIdAt)
                         .limit(max)
-                        .forEach(queue -> each.accept(queue.clientId(), route.subscription()));
+                        .forEach(clientId -> each.accept(clientId, route.subscription()));
                 skipped[0] -= Math.min(max, route.audience().size()) - 1;
             } else if (entry instanceof Subscriber subscriber) {
                 each.accept(subscriber.session().clientId(), subscriber.subscription());

@@ -269,20 +269,21 @@ public final class SpillPlanner {
     private void reviewDormant(Budget budget) {
         DormantIndex dormant = sessions.store().dormant();
         BucketLimits limits = memoryAccount.limits();
-        DormantIndex.Trait wanted =
-                limits.queueOverflow() == QueueOverflow.DROP_OLDEST && dormant.mayExceed(limits, Long.MAX_VALUE)
-                        ? DormantIndex.Trait.ANY
-                        : DormantIndex.Trait.REVIEWED;
+        DormantIndex.Trait wanted = limits.queueOverflow() == QueueOverflow.DROP_OLDEST
+                ? DormantIndex.Trait.ANY
+                : DormantIndex.Trait.REVIEWED;
         int slot = dormant.next(wanted, nextReviewedSlot);
-        for (int i = 0; i < REVIEWED_MAX && slot != SlotTable.NONE; i++) {
-            DeliveryQueue queue = Objects.requireNonNull(
-                            sessions.store().peek(slot).durable())
-                    .queue();
-            SpilledQueue spilled = queue.backlog().spilled();
-            if (!queue.excess(limits).isEmpty() || (spilled != null && expiryRead(spilled, budget) != null)) {
-                dormant.requestRead(slot);
+        for (int decoded = 0; decoded < REVIEWED_MAX && slot != SlotTable.NONE; slot = dormant.next(wanted, slot + 1)) {
+            if (dormant.has(DormantIndex.Trait.REVIEWED, slot) || dormant.mayExceed(slot, limits)) {
+                decoded++;
+                DeliveryQueue queue = Objects.requireNonNull(
+                                sessions.store().peek(slot).durable())
+                        .queue();
+                SpilledQueue spilled = queue.backlog().spilled();
+                if (!queue.excess(limits).isEmpty() || (spilled != null && expiryRead(spilled, budget) != null)) {
+                    dormant.requestRead(slot);
+                }
             }
-            slot = dormant.next(wanted, slot + 1);
         }
         nextReviewedSlot = Math.max(0, slot);
     }
