@@ -71,6 +71,10 @@ final class DiskBudget {
             return new QueueName(summary.queue().name(), summary.queue().group());
         }
 
+        boolean isPieceOfLog() {
+            return summary.queue().isBroadcastLog();
+        }
+
         boolean isEvictable() {
             return summary.evictable();
         }
@@ -82,8 +86,20 @@ final class DiskBudget {
         }
     }
 
-    /** How much to evict from a queue, measured like {@link Summary#queueBytes}. */
-    record Victim(int partition, QueueName queue, long queueBytes) {}
+    /**
+     * How much to evict from a queue, measured like {@link Summary#queueBytes}.
+     *
+     * @param rankMax spares the newer messages of a broadcast log if another replica has evicted the selected ones first
+     */
+    record Victim(int partition, QueueName queue, long queueBytes, long rankMax) {
+        Victim(int partition, QueueName queue, long queueBytes) {
+            this(partition, queue, queueBytes, Summary.CONNECTED);
+        }
+
+        private Victim plus(Victim nextPiece) {
+            return new Victim(partition, queue, queueBytes + nextPiece.queueBytes, nextPiece.rankMax);
+        }
+    }
 
     DiskBudget(DiskLimit limit, Supplier<ClusterLayout> layout) {
         this.limit = limit;
@@ -145,7 +161,7 @@ final class DiskBudget {
         List<Queue> kept = new ArrayList<>();
         Map<String, List<Queue>> tenants = new TreeMap<>();
         for (Queue queue : queues) {
-            if (queue.isEvictable() && !queue.summary.queue().group()) {
+            if (queue.isEvictable() && !queue.summary.queue().group() && !queue.isPieceOfLog()) {
                 tenants.computeIfAbsent(queue.tenant(), first -> new ArrayList<>())
                         .add(queue);
             } else {
@@ -237,10 +253,16 @@ final class DiskBudget {
                 all.stream().mapToLong(Summary::diskBytes).sum());
     }
 
-    /** Evicts what the queues together have above a size, from each in proportion. Set-aside messages go first. */
+    /**
+     * Evicts what the queues together have above a size: from broadcast logs by rank, and from the parts of a group in
+     * proportion. Set-aside messages go first.
+     */
     private static Stream<Victim> victimsAbove(long keptBytes, long excess, List<Queue> parts) {
         long stored = parts.stream().mapToLong(Queue::storedBytes).sum();
         long evicted = Math.min(excess, stored - keptBytes);
+        if (parts.stream().anyMatch(Queue::isPieceOfLog)) {
+            return longestOffline(evicted, parts).stream();
+        }
         List<Queue> setAside =
                 parts.stream().filter(part -> part.summary.queue().setAside()).toList();
         List<Queue> from = setAside.isEmpty() ? parts : setAside;
@@ -255,20 +277,27 @@ final class DiskBudget {
         long excess = excessBytes;
         List<Queue> ordered = new ArrayList<>(queues);
         ordered.sort(LONGEST_OFFLINE);
-        List<Victim> victims = new ArrayList<>();
-        for (int i = 0; i < Math.min(ordered.size(), VICTIMS_MAX) && excess > 0; i++) {
+        Map<Map.Entry<Integer, QueueName>, Victim> victims = new LinkedHashMap<>();
+        for (int i = 0; i < ordered.size() && victims.size() < VICTIMS_MAX && excess > 0; i++) { // [eviction order]
             Queue queue = ordered.get(i);
-            victims.add(victim(queue, excess));
+            victims.merge(Map.entry(queue.partition, queue.summary.queue()), victim(queue, excess), Victim::plus);
             // Counts shared messages as freed, although others may still need them. The next round corrects that.
             excess -= queue.storedBytes();
         }
-        return victims;
+        return List.copyOf(victims.values());
     }
 
     private static Victim victim(Queue queue, long diskBytes) {
         Summary summary = queue.summary;
         double ratio = Math.min(2, (double) summary.queueBytes() / Math.max(1, queue.storedBytes()));
-        return new Victim(queue.partition, summary.queue(), Math.max(1, (long) (diskBytes * ratio)));
+        long bytes = Math.max(1, (long) (diskBytes * ratio));
+        return queue.isPieceOfLog()
+                ? new Victim(
+                        queue.partition,
+                        summary.queue(),
+                        Math.min(bytes, summary.queueBytes()),
+                        summary.offlineSinceMillis())
+                : new Victim(queue.partition, summary.queue(), bytes);
     }
 
     long secondsUntilFull() {

@@ -1,5 +1,6 @@
 package io.covey.local;
 
+import io.covey.bucket.Bucket;
 import io.covey.bucket.chunk.QueueRead;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -267,26 +268,32 @@ final class SpillMaintenance {
         }
         Map<Integer, List<DiskBudget.Victim>> victims = selected.stream()
                 .collect(Collectors.groupingBy(DiskBudget.Victim::partition, TreeMap::new, Collectors.toList()));
-        boolean evicted = false;
+        // All partitions evict concurrently, because each command may wait behind publishes in its lane.
+        Map<Integer, CompletableFuture<Boolean>> pending = new TreeMap<>();
         for (Map.Entry<Integer, List<DiskBudget.Victim>> entry : victims.entrySet()) {
-            int partition = entry.getKey();
             List<QueueRead> reads = on(
-                    partition,
-                    replica -> replica == null
-                            ? List.of()
-                            : entry.getValue().stream()
-                                    .flatMap(victim -> replica
-                                            .bucket()
-                                            .spilled()
-                                            .planEviction(victim.queue(), victim.queueBytes(), budget.bytesMax())
-                                            .stream())
-                                    .toList());
-            if (reads != null && Boolean.TRUE.equals(await(loader.execute(partition, reads)))) {
+                    entry.getKey(), replica -> replica == null ? List.of() : plan(replica.bucket(), entry.getValue()));
+            if (reads != null) {
+                pending.put(entry.getKey(), loader.execute(entry.getKey(), reads));
+            }
+        }
+        boolean evicted = false;
+        for (Map.Entry<Integer, CompletableFuture<Boolean>> entry : pending.entrySet()) {
+            if (Boolean.TRUE.equals(await(entry.getValue()))) {
                 evicted = true;
-                review(partition);
+                review(entry.getKey());
             }
         }
         return evicted;
+    }
+
+    private List<QueueRead> plan(Bucket bucket, List<DiskBudget.Victim> victims) {
+        return victims.stream()
+                .flatMap(victim -> bucket
+                        .spilled()
+                        .planEviction(victim.queue(), victim.queueBytes(), victim.rankMax(), budget.bytesMax())
+                        .stream())
+                .toList();
     }
 
     private <T> @Nullable T on(int partition, SpillHost.ReplicaTask<T> task) throws InterruptedException {

@@ -44,6 +44,9 @@ public final class Audience {
     /** The number of spans, including the closed ones. The audience ends with the last. */
     int spans;
 
+    /** The latest disconnect of a member, for {@link Bookmark#offlineSinceMillis}. */
+    private long lastDisconnectMillis;
+
     // Adding the bucket's appended totals to these gives upper bounds on each member's queue. They only save scans, so
     // replicas need not agree on them.
     private long messagesBound = Long.MIN_VALUE;
@@ -121,6 +124,11 @@ public final class Audience {
                 dormantMembers.stream().mapToObj(ofSlot));
     }
 
+    /** Returns the number of spans of members and of former members that still have messages. */
+    public int spans() {
+        return spans;
+    }
+
     SlotSet dormantMembers() {
         return dormantMembers;
     }
@@ -128,6 +136,7 @@ public final class Audience {
     void add(Span span) {
         span.memberIndex = members.size();
         members.add(span);
+        lastDisconnectMillis = Math.max(lastDisconnectMillis, span.reader().offlineSinceMillis());
     }
 
     void remove(Span span) {
@@ -201,7 +210,7 @@ public final class Audience {
             }
         }
         BroadcastLog log = new BroadcastLog(this, audiences, lifetimeClass);
-        log.use(log.end(), size(), 0);
+        log.use(log.end(), size(), 0).awaitedSince(lastDisconnectMillis);
         logs.add(log);
         return log;
     }

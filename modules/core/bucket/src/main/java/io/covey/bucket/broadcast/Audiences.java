@@ -86,14 +86,14 @@ public final class Audiences {
     }
 
     /** Adds a session to an audience of which it is not a member, and returns that audience. */
-    public Audience join(Audience.Key key, DeliveryQueue queue) {
+    public Audience join(Audience.Key key, DeliveryQueue queue, long offlineSinceMillis) {
         Audience audience = current.get(key);
         if (audience == null) {
             audience = new Audience(this, ++lastId, key);
             all.put(lastId, audience);
             current.put(key, audience);
         }
-        BroadcastReader.getOrCreate(this, queue).join(audience);
+        BroadcastReader.getOrCreate(this, queue, offlineSinceMillis).join(audience);
         return audience;
     }
 

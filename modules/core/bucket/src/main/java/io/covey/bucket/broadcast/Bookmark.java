@@ -19,6 +19,9 @@ final class Bookmark {
     int starts;
     int ends;
 
+    /** The latest disconnect of a session that has started here. It only ranks evictions, so it is not replicated. */
+    long offlineSinceMillis;
+
     Bookmark(long position, long bytes) {
         this.position = position;
         this.bytes = bytes;
@@ -27,6 +30,12 @@ final class Bookmark {
     /** Returns how many more sessions wait for the message at this position than for the previous one. */
     int addedReaders() {
         return starts - ends;
+    }
+
+    /** Records the disconnect time of a session that starts here, and returns this bookmark. */
+    Bookmark awaitedSince(long millis) {
+        offlineSinceMillis = Math.max(offlineSinceMillis, millis);
+        return this;
     }
 
     boolean isUsed() {

@@ -13,6 +13,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -93,6 +94,10 @@ public final class BroadcastLog {
 
     Bookmark end() {
         return end;
+    }
+
+    Collection<Bookmark> bookmarks() {
+        return bookmarks.values();
     }
 
     /** Returns the bookmark at a position that has one. */

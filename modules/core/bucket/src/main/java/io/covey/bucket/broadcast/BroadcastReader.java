@@ -33,6 +33,8 @@ public final class BroadcastReader implements PendingBroadcasts {
     /** A linked list, because most sessions have one span. */
     private @Nullable Span spans;
 
+    private long offlineSinceMillis;
+
     /** The messages of a span in one log. */
     private record Range(Span span, int index) {
         BroadcastLog log() {
@@ -73,13 +75,19 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     /** Returns the reader of a queue, and creates it if necessary. The caller must add a span. */
-    static BroadcastReader getOrCreate(Audiences audiences, DeliveryQueue queue) {
+    static BroadcastReader getOrCreate(Audiences audiences, DeliveryQueue queue, long offlineSinceMillis) {
         BroadcastReader reader = of(queue);
         if (reader == null) {
             reader = new BroadcastReader(audiences, queue);
             queue.backlog().setBroadcasts(reader);
         }
+        reader.offlineSinceMillis = offlineSinceMillis;
         return reader;
+    }
+
+    /** Returns when the session last disconnected, or {@link Message#NEVER} if it was connected in a snapshot. */
+    long offlineSinceMillis() {
+        return offlineSinceMillis;
     }
 
     Audiences audiences() {
@@ -422,9 +430,9 @@ public final class BroadcastReader implements PendingBroadcasts {
     }
 
     /** Reads what {@link #write} wrote, after the rest of the queue. */
-    public static void read(Audiences audiences, DeliveryQueue queue, QueueDecoder snapshot) {
+    public static void read(Audiences audiences, DeliveryQueue queue, long offlineSinceMillis, QueueDecoder snapshot) {
         while (snapshot.in().bool()) {
-            BroadcastReader reader = getOrCreate(audiences, queue);
+            BroadcastReader reader = getOrCreate(audiences, queue, offlineSinceMillis);
             Span span = Span.read(reader, snapshot.in());
             reader.add(span);
             if (!snapshot.isDormant()) {

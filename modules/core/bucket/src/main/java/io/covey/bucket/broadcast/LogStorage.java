@@ -12,6 +12,7 @@ import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -101,6 +102,15 @@ public final class LogStorage {
     /** Returns the run with a position that is on disk. */
     Run runAt(long position) {
         return Objects.requireNonNull(runs.higherEntry(position)).getValue();
+    }
+
+    public boolean hasRuns() {
+        return !runs.isEmpty();
+    }
+
+    /** Returns the runs with their positions in the log, oldest first. */
+    Collection<Run> placedRuns() {
+        return runs.values();
     }
 
     /** Returns the runs, oldest first. */

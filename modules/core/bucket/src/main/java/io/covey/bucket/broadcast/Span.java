@@ -46,7 +46,8 @@ final class Span {
     static Span open(BroadcastReader reader, Audience audience) {
         Span span = new Span(reader, audience);
         audience.spans++;
-        span.starts = span.bookmarks(span.logs(), log -> log.use(log.end(), 1, 0));
+        span.starts =
+                span.bookmarks(span.logs(), log -> log.use(log.end(), 1, 0).awaitedSince(reader.offlineSinceMillis()));
         audience.add(span);
         return span;
     }
@@ -142,7 +143,7 @@ final class Span {
         forEachUnreportedDrop(index, reader.queue()::reportCounted);
         BroadcastLog log = log(index);
         log.recordDrops(start.position, from(index).position, reader.queue().clientId());
-        Bookmark moved = log.use(position, 1, 0);
+        Bookmark moved = log.use(position, 1, 0).awaitedSince(reader.offlineSinceMillis());
         log.countQueued(from(index), moved, -1);
         if (index >= starts.length) {
             Bookmark[] all = new Bookmark[logs()];
@@ -191,6 +192,9 @@ final class Span {
     void reopen() {
         releaseEnds();
         audience.add(this);
+        for (int i = 0; i < logs(); i++) {
+            start(i).awaitedSince(reader.offlineSinceMillis());
+        }
     }
 
     private void releaseEnds() {
@@ -246,7 +250,7 @@ final class Span {
             endAt(ends);
         }
         for (int i = 0; i < logs(); i++) {
-            log(i).use(start(i), 1, 0);
+            log(i).use(start(i), 1, 0).awaitedSince(reader.offlineSinceMillis());
             if (!isOpen()) {
                 log(i).use(to(i), 0, 1);
             }

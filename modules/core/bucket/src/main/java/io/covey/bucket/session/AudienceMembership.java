@@ -76,7 +76,8 @@ public final class AudienceMembership {
             return false;
         }
         leave(session);
-        keys.forEach(key -> index.joined(session, audiences.join(key, session.queue())));
+        keys.forEach(key -> index.joined(
+                session, audiences.join(key, session.queue(), session.session().disconnectedAtMillis())));
         return true;
     }
 

@@ -16,6 +16,7 @@ import io.covey.bucket.queue.SpillIndex;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
@@ -221,7 +222,9 @@ public final class SessionSnapshot {
         snapshot.setShares(readShares(durable, in));
         durable.queue().read(snapshot);
         if (snapshot.format() >= FormatVersion.BROADCAST_LOGS) {
-            BroadcastReader.read(audiences, durable.queue(), snapshot);
+            SessionState session = durable.session();
+            long offlineSinceMillis = session.owner() == null ? session.disconnectedAtMillis() : Message.NEVER;
+            BroadcastReader.read(audiences, durable.queue(), offlineSinceMillis, snapshot);
         }
         if (!snapshot.isDormant()) {
             index.restoreAudiences(durable);

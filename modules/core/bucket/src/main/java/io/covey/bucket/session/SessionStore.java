@@ -129,6 +129,17 @@ public final class SessionStore {
                 .toList();
     }
 
+    /** Returns the connected sessions that have messages in broadcast logs, oldest first. */
+    public List<DurableState> connectedReaders() {
+        return connected(session -> {
+                    DurableState durable = session.durable();
+                    return durable != null && durable.queue().backlog().hasBroadcasts();
+                })
+                .stream()
+                .map(session -> Objects.requireNonNull(session.durable()))
+                .toList();
+    }
+
     /** Peeks at the sessions in the matching slots, oldest first. The caller may wake them, but not delete them. */
     public Stream<SessionState> scan(IntPredicate wanted) {
         return byAge.after(0).filter(wanted).mapToObj(this::peek);

@@ -4,7 +4,6 @@ import io.covey.bucket.broadcast.BroadcastLog;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.broadcast.ReadRequests;
 import io.covey.bucket.chunk.ChunkRange;
-import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.chunk.RunSize;
@@ -15,20 +14,14 @@ import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
-import io.covey.bucket.queue.SpilledRun;
 import io.covey.bucket.session.SessionTable;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what to read from the broadcast logs on disk, as a part of the {@link SpillPlanner}. */
@@ -128,7 +121,7 @@ final class BroadcastPlanner {
                 0);
     }
 
-    private static QueueRead withoutLoad(
+    static QueueRead withoutLoad(
             QueueName name, ChunkRange range, RunSize size, QueueRead.Excess excess, long expiredUpToMillis) {
         return new QueueRead(name, range, size, excess, 0, false, QueueLimits.BUCKET_DEFAULTS, expiredUpToMillis);
     }
@@ -143,60 +136,5 @@ final class BroadcastPlanner {
                         .map(run -> withoutLoad(
                                 log.audience().name(), run.range(), run.size(), QueueRead.Excess.NONE, nowMillis))
                         .toList();
-    }
-
-    /**
-     * Describes the logs of each filter like a session that went offline when their oldest message was published.
-     * If all receivers have returned, they count as a connected session.
-     */
-    Stream<SpillPlanner.Summary> summaries() {
-        Map<QueueName, List<SpilledRun>> runs = new LinkedHashMap<>();
-        Set<QueueName> offline = new HashSet<>();
-        for (BroadcastLog log : sessions.audiences().logs()) {
-            if (log.audience().size() > 0) {
-                offline.add(log.audience().name());
-            }
-            log.storage().runs().forEach(run -> runs.computeIfAbsent(
-                            log.audience().name(), first -> new ArrayList<>())
-                    .add(run));
-        }
-        return runs.entrySet().stream()
-                .map(named -> summary(named.getKey(), named.getValue(), offline.contains(named.getKey())));
-    }
-
-    private static SpillPlanner.Summary summary(QueueName name, List<SpilledRun> runs, boolean offline) {
-        long oldestMillis = runs.stream()
-                .mapToLong(run -> run.front().publishedAtMillis())
-                .min()
-                .orElseThrow();
-        return new SpillPlanner.Summary(
-                name,
-                offline ? oldestMillis : SpillPlanner.Summary.CONNECTED,
-                runs.stream().mapToLong(SpilledRun::messages).sum(),
-                runs.stream().mapToLong(run -> run.size().queueBytes()).sum(),
-                runs.stream().mapToLong(run -> run.size().diskBytes()).sum(),
-                true,
-                false);
-    }
-
-    /** Returns the reads that evict at least this much of a filter's oldest broadcasts on disk, or all of them. */
-    List<QueueRead> planEviction(QueueName name, long queueBytes, long limit) {
-        List<ArrayDeque<SpilledRun>> logs = sessions.audiences().logs().stream()
-                .filter(log -> log.audience().name().equals(name))
-                .map(log -> new ArrayDeque<>(log.storage().runs()))
-                .toList();
-        List<QueueRead> reads = new ArrayList<>();
-        long left = queueBytes;
-        while (left > 0 && !logs.stream().allMatch(ArrayDeque::isEmpty)) {
-            SpilledRun run = logs.stream()
-                    .filter(runs -> !runs.isEmpty())
-                    .min(Comparator.comparingLong(runs -> runs.element().front().publishedAtMillis()))
-                    .orElseThrow()
-                    .remove();
-            reads.add(withoutLoad(
-                    name, run.range(), run.size(), new QueueRead.Excess(0, left, QueuePart.Reason.EVICTED, limit), 0));
-            left -= run.size().queueBytes();
-        }
-        return reads;
     }
 }

@@ -77,6 +77,7 @@ public final class SpillPlanner {
 
     private final LongSupplier writer;
     private final BroadcastPlanner broadcasts;
+    private final LogEvictionPlanner logs;
     private long plannedBytes;
     private int nextReviewed;
     private int nextReviewedSlot;
@@ -105,9 +106,10 @@ public final class SpillPlanner {
     }
 
     /**
-     * A queue with messages on disk.
+     * A queue with messages on disk, or a piece of a broadcast log.
      *
-     * @param offlineSinceMillis when the session disconnected; {@link #GROUP_OFFLINE} or {@link #CONNECTED}
+     * @param offlineSinceMillis when the session disconnected, or the rank of a piece;
+     *     {@link #GROUP_OFFLINE} or {@link #CONNECTED}
      * @param queueBytes their size as it counts towards a queue's limit, with shared messages in full
      * @param servesTenants see {@link SpilledQueue#servesTenants}
      */
@@ -150,6 +152,7 @@ public final class SpillPlanner {
             LongSupplier timeMillis,
             LongSupplier writer) {
         this.writer = writer;
+        this.logs = new LogEvictionPlanner(sessions);
         this.broadcasts = new BroadcastPlanner(memoryAccount, sessions, timeMillis);
         this.memoryAccount = memoryAccount;
         this.index = index;
@@ -196,7 +199,7 @@ public final class SpillPlanner {
                 .mapToObj(slot -> dormantSummary(store.peek(slot)));
         return slice > 0
                 ? dormant.toList()
-                : Stream.of(index.all().stream().map(this::summary), dormant, broadcasts.summaries())
+                : Stream.of(index.all().stream().map(this::summary), dormant, logs.summaries())
                         .flatMap(each -> each)
                         .toList();
     }
@@ -353,8 +356,13 @@ public final class SpillPlanner {
 
     /** Returns the reads that evict at least this much of a queue's oldest messages on disk, or all of them. */
     public List<QueueRead> planEviction(QueueName name, long queueBytes, long limit) {
+        return planEviction(name, queueBytes, Summary.CONNECTED, limit);
+    }
+
+    /** Like {@link #planEviction(QueueName, long, long)}, but spares the broadcasts above a rank. */
+    public List<QueueRead> planEviction(QueueName name, long queueBytes, long rankMax, long limit) {
         if (name.isBroadcastLog()) {
-            return broadcasts.planEviction(name, queueBytes, limit);
+            return logs.plan(name, queueBytes, rankMax, limit);
         }
         SpillableQueue queue = find(name);
         SpilledQueue spilled = queue == null ? null : queue.backlog().spilled();

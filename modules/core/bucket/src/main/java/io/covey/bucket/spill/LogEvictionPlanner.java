@@ -1,0 +1,113 @@
+package io.covey.bucket.spill;
+
+import io.covey.bucket.broadcast.Audience;
+import io.covey.bucket.broadcast.BroadcastLog;
+import io.covey.bucket.broadcast.BroadcastReader;
+import io.covey.bucket.broadcast.EvictionRanks;
+import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.model.QueueName;
+import io.covey.bucket.queue.SpilledRun;
+import io.covey.bucket.session.DurableState;
+import io.covey.bucket.session.SessionTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Describes the broadcast logs on disk to the node's disk budget, and plans their eviction [eviction order]. */
+final class LogEvictionPlanner {
+    /** A piece ranks like its newest message, so this fraction of a log may be evicted too late. */
+    private static final int PIECES_MAX = 32;
+
+    private static final int PIECE_BYTES_MIN = 4 << 10;
+
+    private final SessionTable sessions;
+
+    LogEvictionPlanner(SessionTable sessions) {
+        this.sessions = sessions;
+    }
+
+    /** Describes each log in pieces, oldest first. If all its receivers are connected, it ranks like their queues. */
+    Stream<SpillPlanner.Summary> summaries() {
+        List<BroadcastLog> logs = logsOnDisk().toList();
+        Map<Audience, Integer> connected =
+                logs.stream().anyMatch(log -> log.audience().size() == 0) ? connectedSpans() : Map.of();
+        return logs.stream()
+                .flatMap(log ->
+                        pieces(
+                                log,
+                                connected.getOrDefault(log.audience(), 0)
+                                        == log.audience().spans())
+                                .stream());
+    }
+
+    private Stream<BroadcastLog> logsOnDisk() {
+        return sessions.audiences().logs().stream().filter(log -> log.storage().hasRuns());
+    }
+
+    private Map<Audience, Integer> connectedSpans() {
+        Map<Audience, Integer> spans = new HashMap<>();
+        for (DurableState session : sessions.store().connectedReaders()) {
+            Objects.requireNonNull(BroadcastReader.of(session.queue()))
+                    .sources()
+                    .forEach(audience -> spans.merge(audience, 1, Integer::sum));
+        }
+        return spans;
+    }
+
+    private static List<SpillPlanner.Summary> pieces(BroadcastLog log, boolean connected) {
+        EvictionRanks ranks = new EvictionRanks(log);
+        List<SpilledRun> runs = log.storage().runs();
+        long all = ranks.queueBytes();
+        long messages = runs.stream().mapToLong(SpilledRun::messages).sum();
+        long diskBytes = runs.stream().mapToLong(run -> run.size().diskBytes()).sum();
+        // Eviction takes whole messages, so a smaller piece would understate what it removes.
+        long step = connected ? all : Math.max(PIECE_BYTES_MIN, (all - 1) / Math.min(PIECES_MAX, messages) + 1);
+        List<SpillPlanner.Summary> pieces = new ArrayList<>();
+        long from = 0;
+        while (from < all) {
+            long to = Math.min(all, Math.max(from + step, runs.get(0).front().queueBytes()));
+            pieces.add(new SpillPlanner.Summary(
+                    log.audience().name(),
+                    connected ? SpillPlanner.Summary.CONNECTED : ranks.rankAt(to - 1),
+                    share(messages, to, all) - share(messages, from, all),
+                    to - from,
+                    share(diskBytes, to, all) - share(diskBytes, from, all),
+                    true,
+                    false));
+            from = to;
+        }
+        return pieces;
+    }
+
+    private static long share(long amount, long part, long whole) {
+        return Math.round(amount * ((double) part / whole));
+    }
+
+    /** Returns the reads that evict this much from the logs of a filter, but no message above the rank. */
+    List<QueueRead> plan(QueueName name, long queueBytes, long rankMax, long limit) {
+        List<Map.Entry<BroadcastLog, EvictionRanks>> logs = logsOnDisk()
+                .filter(log -> log.audience().name().equals(name))
+                .map(log -> Map.entry(log, new EvictionRanks(log)))
+                .sorted(Comparator.comparingLong(log -> log.getValue().rankAt(0)))
+                .toList();
+        List<QueueRead> reads = new ArrayList<>();
+        long left = queueBytes;
+        for (Map.Entry<BroadcastLog, EvictionRanks> log : logs) {
+            long bytes = Math.min(left, log.getValue().bytesUpTo(rankMax));
+            left -= bytes;
+            List<SpilledRun> runs = log.getKey().storage().runs();
+            for (int i = 0; i < runs.size() && bytes > 0; i++) {
+                SpilledRun run = runs.get(i);
+                QueueRead.Excess excess = new QueueRead.Excess(0, bytes, QueuePart.Reason.EVICTED, limit);
+                reads.add(BroadcastPlanner.withoutLoad(name, run.range(), run.size(), excess, 0));
+                bytes -= run.size().queueBytes();
+            }
+        }
+        return reads;
+    }
+}
