@@ -84,18 +84,13 @@ public record ApplyContext(
 
     /** Returns a copy with the given spill. */
     public ApplyContext with(@Nullable Spill decided) {
+        return with(decided, pressure);
+    }
+
+    /** Returns a copy with the given spill and memory pressure. */
+    public ApplyContext with(@Nullable Spill decided, MemoryPressure level) {
         return new ApplyContext(
-                self,
-                term,
-                replicasPresent,
-                isMember,
-                timeMillis,
-                pressure,
-                observer,
-                decided,
-                limits,
-                delivery,
-                format);
+                self, term, replicasPresent, isMember, timeMillis, level, observer, decided, limits, delivery, format);
     }
 
     /** Returns a copy with the given delivery budget. */

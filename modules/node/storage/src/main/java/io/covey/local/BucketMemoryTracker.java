@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,7 @@ public final class BucketMemoryTracker {
             long largePayloadBytes,
             long exemptBytes,
             long inFlightBytes,
+            long spillableBytes,
             boolean owned,
             long oldestQueuedAtMillis,
             boolean overLimits,
@@ -212,7 +214,7 @@ public final class BucketMemoryTracker {
 
     /** Returns the current memory pressure level for an owned bucket. */
     public MemoryPressure pressure(int partition) {
-        return pressure(partition, bytes(), 0);
+        return pressure(partition, bytes(), 0, 0);
     }
 
     /**
@@ -220,20 +222,30 @@ public final class BucketMemoryTracker {
      * and count once, so the result is the same for the first and the last partition that receives a message.
      */
     public MemoryPressure pressure(int partition, Batch batch) {
+        return pressure(partition, batch, 0);
+    }
+
+    /** Returns whether the batch would fit without the messages that can spill, up to half of the reserve. */
+    boolean fitsAfterSpilling(int partition, Batch batch) {
+        long freed = Math.min(sum(ReplicaUsage::spillableBytes), bytesMax / NodeAccount.RESERVE_DIVISOR / 2);
+        return pressure(partition, batch, freed) == MemoryPressure.ALL;
+    }
+
+    private MemoryPressure pressure(int partition, Batch batch, long freed) {
         List<byte[]> carried = batch.largePayloads();
         if (carried.isEmpty()) {
-            return pressure(partition);
+            return pressure(partition, bytes(), 0, freed);
         }
         List<byte[]> distinct = carried.stream().distinct().toList();
         long added = distinct.stream().mapToLong(SharedPayloads::heapBytes).sum();
-        return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added);
+        return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added, freed);
     }
 
-    private MemoryPressure pressure(int partition, long total, long added) {
+    private MemoryPressure pressure(int partition, long total, long added, long freed) {
         if (reserve.isExhausted(total)) {
             return MemoryPressure.NOTHING;
         }
-        long held = total - reserve.exemptBytes(total);
+        long held = Math.max(0, total - reserve.exemptBytes(total) - freed);
         // A failover takes queues that cannot spill from the high watermark to 135 %, and consumers must still connect.
         if (held >= bytesMax + bytesMax / 4
                 && (held >= bytesMax + bytesMax / 5 * 2 || !isProtected() || spills.getAsBoolean())) {
@@ -294,9 +306,13 @@ public final class BucketMemoryTracker {
     }
 
     long inFlightBytes() {
+        return sum(ReplicaUsage::inFlightBytes);
+    }
+
+    private long sum(ToLongFunction<ReplicaUsage> size) {
         return IntStream.range(0, replicas.length())
                 .mapToObj(replicas::get)
-                .mapToLong(replica -> replica == null ? 0 : replica.inFlightBytes)
+                .mapToLong(replica -> replica == null ? 0 : size.applyAsLong(replica))
                 .sum();
     }
 
@@ -367,6 +383,7 @@ public final class BucketMemoryTracker {
                         bucket.largePayloadBytes(),
                         bucket.exemptBytes(),
                         bucket.inFlightBytes(),
+                        bucket.spilled().spillableBytes(),
                         true,
                         oldest(partition, bucket, now),
                         exceedsLimits(partition, bucket),
@@ -438,6 +455,7 @@ public final class BucketMemoryTracker {
                         bucket.largePayloadBytes(),
                         bucket.exemptBytes(),
                         bucket.inFlightBytes(),
+                        bucket.spilled().spillableBytes(),
                         false,
                         -1,
                         false,

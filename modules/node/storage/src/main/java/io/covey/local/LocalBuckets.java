@@ -320,11 +320,11 @@ public final class LocalBuckets implements AutoCloseable {
                 clusterMillis.getAsLong(),
                 load.pressure(work.partition, work.batch),
                 load.observer(),
-                spill.decide(work.partition, bucket),
+                null,
                 load.limits(work.partition),
                 load.delivery().budget(work.partition),
                 format);
-        BatchOutcome outcome = bucket.apply(work.batch, context);
+        BatchOutcome outcome = bucket.apply(work.batch, spill.withSpill(context, work.partition, bucket, work.batch));
         load.applied(work.partition, bucket);
         boolean stored = !(outcome instanceof BatchOutcome.Applied applied)
                 || !journal.isEnabled()

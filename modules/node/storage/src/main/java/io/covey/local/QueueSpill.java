@@ -1,7 +1,9 @@
 package io.covey.local;
 
+import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.storage.chunk.ChunkStore;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class QueueSpill implements AutoCloseable {
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
     private static final int BACKUP_TOLERANCE = 2;
+
+    /** Appends wait much earlier. This bounds the unwritten chunks that other batches add on a full node. */
+    private static final int WRITE_THROUGH_TOLERANCE = 3;
 
     /** A spill copies its messages, so a bucket that waits for the disk stops at this fraction of the node's account. */
     private static final int SPILL_DIVISOR = 8;
@@ -147,8 +152,29 @@ public final class QueueSpill implements AutoCloseable {
         return settings.enabled() && store.state() != ChunkStore.State.UNAVAILABLE && host.maySpill();
     }
 
-    /** Returns the spill to apply with an owned bucket's next batch, or null. */
-    public @Nullable Spill decide(int partition, Bucket bucket) {
+    /**
+     * Adds the spill, if any, to the context of an owned bucket's next batch. A node that is full only of messages that
+     * can spill accepts the batch, and moves its messages to disk with it [spill before rejecting]. The batch cannot wait
+     * for memory instead: only batches carry spills, and it would block its lane.
+     */
+    public ApplyContext withSpill(ApplyContext context, int partition, Bucket bucket, Batch batch) {
+        if (writesThrough(partition, batch, context.pressure())) {
+            return context.with(SpillPolicy.EVERYTHING, MemoryPressure.ALL);
+        }
+        Spill spill = decide(partition, bucket);
+        return spill == null ? context : context.with(spill);
+    }
+
+    private boolean writesThrough(int partition, Batch batch, MemoryPressure pressure) {
+        return pressure != MemoryPressure.ALL
+                && isActive()
+                && store.state() == ChunkStore.State.READY
+                && !store.isFailing()
+                && !store.isCongested(WRITE_THROUGH_TOLERANCE)
+                && load.fitsAfterSpilling(partition, batch);
+    }
+
+    private @Nullable Spill decide(int partition, Bucket bucket) {
         Spill needed = settings.enabled() ? policy.needed(partition, bucket) : null;
         if (needed == null || !isActive()) {
             return null;
@@ -173,8 +199,13 @@ public final class QueueSpill implements AutoCloseable {
         if (!settings.enabled() || !isShort || !isActive() || store.isFailing()) {
             return false;
         }
-        boolean waitsForDisk = store.isCongested(1) || policy.needed(partition, bucket) != null;
-        return waitsForDisk && decide(partition, bucket) == null && batch.hasAppend();
+        if (store.state() == ChunkStore.State.UNUSED) {
+            if (policy.needed(partition, bucket) == null && !load.isNearlyFullForMessages()) {
+                return false; // only state fills the memory, so the native library is not needed
+            }
+            store.prepare();
+        }
+        return isBusy() && batch.hasAppend();
     }
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */

@@ -29,6 +29,9 @@ final class SpillPolicy {
 
     private static final long EXPIRY_DELAY_MILLIS = 15_000;
 
+    /** Moves all waiting messages to disk, also those of connected consumers. */
+    static final Spill EVERYTHING = new Spill(0, CHUNK_BYTES);
+
     private final SpillSettings settings;
     private final BucketMemoryTracker load;
     private final long[] spillable;
@@ -67,7 +70,8 @@ final class SpillPolicy {
         long sum = spillableSum.get();
         long average = sum / spillable.length;
         if (load.isShort(partition)) {
-            return bytes >= average ? new Spill(0, CHUNK_BYTES) : null;
+            // The small buckets could fill the rest of the memory before an idle large one gets its next batch.
+            return bytes >= average || load.isNearlyFullForMessages() ? EVERYTHING : null;
         }
         // A large payload counts in the sum once per bucket, but in the node's memory only once.
         long waiting = Math.min(sum, load.bytes());

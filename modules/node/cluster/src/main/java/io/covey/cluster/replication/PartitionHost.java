@@ -257,7 +257,7 @@ public final class PartitionHost {
     /** Returns the context in which this member, as the owner, applies a batch now. */
     private ApplyContext applyContext(HazelcastInstance hazelcast, int partition, Bucket bucket, Batch batch) {
         MemberSnapshot present = members;
-        return new ApplyContext(
+        ApplyContext context = new ApplyContext(
                 incarnation,
                 term(hazelcast),
                 replicasPresent(hazelcast, partition),
@@ -265,10 +265,11 @@ public final class PartitionHost {
                 clock.millis(),
                 load.pressure(partition, batch),
                 load.observer(),
-                spill.decide(partition, bucket),
+                null,
                 load.limits(partition),
                 load.delivery().budget(partition),
                 format.version());
+        return spill.withSpill(context, partition, bucket, batch);
     }
 
     /** Returns the codec for whole buckets. */
