@@ -520,6 +520,11 @@ public final class BucketMemoryTracker {
         return bytes.get() + payloads.bytes();
     }
 
+    /** Returns the part of {@link #bytes} that is not queued messages. */
+    long stateBytes() {
+        return state.bytes();
+    }
+
     /** Returns the part of {@link #bytes} that counts towards the limit. */
     private long countedBytes() {
         long total = bytes();

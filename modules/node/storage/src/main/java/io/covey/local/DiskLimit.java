@@ -10,11 +10,23 @@ final class DiskLimit {
     /** The size of compacted files, relative to their messages. */
     private static final int FILE_PERCENT = 120;
 
+    /** Waiting messages in the memory of owned buckets may take this fraction of the default limit. */
+    private static final int WAITING_DIVISOR = 32;
+
+    private static final long WAITING_BYTES_MIN = 8 << 20;
+
+    /** The automatic limit follows the stored state in steps of this fraction, because each change pauses eviction. */
+    private static final int STEP_DIVISOR = 50;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskLimit.class);
 
     private volatile long configured;
     private volatile long automatic;
     private volatile long queueFileBytes;
+
+    /** What the automatic limit leaves to the snapshots and the log of a large stored state. */
+    private volatile long yieldedBytes;
+
     private volatile QueueVolume.Space space;
 
     /** @param configured the limit, or 0 for a share of the volume */
@@ -50,7 +62,34 @@ final class DiskLimit {
 
     long bytesMax() {
         long bytes = configured;
-        return bytes > 0 ? bytes : automatic;
+        return bytes > 0 ? bytes : automatic - yieldedBytes;
+    }
+
+    /**
+     * Lowers the automatic limit, by up to three quarters, if queues of that size would not fit beside the stored state.
+     * The log grows as large as the snapshots, and queue files take up to 1.5 times the size of their messages.
+     */
+    synchronized void leaveSpaceFor(long snapshotBytes) {
+        long fitting = (2 * automatic - 2 * snapshotBytes) / 3 * 2;
+        long wanted = Math.max(0, Math.min(automatic - fitting, automatic / 4 * 3));
+        if (Math.abs(wanted - yieldedBytes) > automatic / STEP_DIVISOR) {
+            yieldedBytes = wanted;
+            if (configured == 0) {
+                LOG.info(
+                        "adjusted the default limit for queues on disk to the size of sessions and retained messages;"
+                                + " storage.max-size={} snapshotBytes={}",
+                        bytesMax(),
+                        snapshotBytes);
+            }
+        }
+    }
+
+    /**
+     * Returns how much may wait in the memory of owned buckets. Those messages do not count towards the limit, but each
+     * replica has them in its snapshot, in the log, and in the space that is reserved for the next compaction.
+     */
+    long waitingBytesMax() {
+        return Math.max(WAITING_BYTES_MIN, automatic / WAITING_DIVISOR);
     }
 
     /** Returns whether other data has left the automatic limit less than a tenth of its usual size. */

@@ -89,11 +89,11 @@ public final class QueueSpill implements AutoCloseable {
         partitions = IntStream.range(0, partitionCount)
                 .mapToObj(partition -> new SpilledPartition(store.of(partition), journal))
                 .toList();
-        policy = new SpillPolicy(settings, load, partitionCount);
+        limit = initialLimit(settings, store);
+        policy = new SpillPolicy(settings, load, limit, partitionCount);
         reader = new QueueReader(store, host, settings.salvage());
         loader = new QueueLoader(host, policy, load, reader, partitionCount);
         hasDisk = chunks != null;
-        limit = initialLimit(settings, store);
         budget = new DiskBudget(limit, host::layout);
         share = new ReplicaShare(partitionCount, host, load);
         load.reportTo(share);
@@ -186,15 +186,20 @@ public final class QueueSpill implements AutoCloseable {
     }
 
     private boolean isBusy() {
-        return store.state() == ChunkStore.State.UNUSED || store.isCongested(1);
+        return store.state() == ChunkStore.State.UNUSED || isBehind(1);
+    }
+
+    private boolean isBehind(int tolerance) {
+        return store.isCongested(tolerance) || store.exceedsRate();
     }
 
     /**
-     * Returns whether an owner must reject this batch for a retry, because memory is short and the disk has yet to
+     * Returns whether an owner must reject this batch for a retry, because too many messages wait for the disk to
      * catch up. That slows publishers down instead of rejecting their messages.
      */
     public boolean mustPostpone(int partition, Bucket bucket, Batch batch) {
         boolean isShort = load.isShort(partition)
+                || policy.exceedsVolumeShare()
                 || bucket.spilled().spillableBytes() > load.account().limit() / SPILL_DIVISOR;
         if (!settings.enabled() || !isShort || !isActive() || store.isFailing()) {
             return false;
@@ -210,7 +215,7 @@ public final class QueueSpill implements AutoCloseable {
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */
     public boolean mayConfirm(Batch batch) {
-        return !started || store.isFailing() || !store.isCongested(BACKUP_TOLERANCE) || !batch.hasAppend();
+        return !started || store.isFailing() || !isBehind(BACKUP_TOLERANCE) || !batch.hasAppend();
     }
 
     /** Call it after a batch has been applied and passed to the journal. */
@@ -311,7 +316,11 @@ public final class QueueSpill implements AutoCloseable {
 
     private void measure() throws IOException {
         reclaimer.measure();
-        limit.measured(settings.volume().measure(), reclaimer.fileBytes());
+        QueueVolume.Space space = settings.volume().measure();
+        limit.measured(space, reclaimer.fileBytes());
+        // Snapshots also hold messages for a while, and state is larger in memory, so the smaller size is the better
+        // one.
+        limit.leaveSpaceFor(load.reserve().ownPart(Math.min(space.snapshotBytes(), load.stateBytes())));
         measured = true;
     }
 

@@ -19,12 +19,13 @@ public interface QueueVolume {
      *
      * @param reserveBytes the free space below which publishes are rejected
      * @param logBytes the size of this node's log and snapshots, if they are on this volume
+     * @param snapshotBytes the part of that which is snapshots
      */
-    record Space(long totalBytes, long usableBytes, long reserveBytes, long logBytes) {
+    record Space(long totalBytes, long usableBytes, long reserveBytes, long logBytes, long snapshotBytes) {
         private static final long HEADROOM_BYTES_MAX = 256L << 20;
 
         public Space(long totalBytes, long usableBytes, long reserveBytes) {
-            this(totalBytes, usableBytes, reserveBytes, 0);
+            this(totalBytes, usableBytes, reserveBytes, 0, 0);
         }
 
         /** Returns the space for copied replicas. They leave 5 % of a small volume to the log and to compaction. */
@@ -38,14 +39,16 @@ public interface QueueVolume {
         Path queues = dataDirectory.resolve("queues");
         return () -> {
             FileStore store = Files.getFileStore(Files.isDirectory(queues) ? queues : dataDirectory);
-            long logBytes = store.equals(Files.getFileStore(dataDirectory)) ? logBytes(dataDirectory) : 0;
-            return new Space(store.getTotalSpace(), store.getUsableSpace(), reserveBytes, logBytes);
+            boolean hasLog = store.equals(Files.getFileStore(dataDirectory));
+            long snapshotBytes = hasLog ? sizeOf(dataDirectory, "*.{snap,new}") : 0;
+            long logBytes = hasLog ? snapshotBytes + sizeOf(dataDirectory, "*.seg") : 0;
+            return new Space(store.getTotalSpace(), store.getUsableSpace(), reserveBytes, logBytes, snapshotBytes);
         };
     }
 
-    private static long logBytes(Path dataDirectory) throws IOException {
+    private static long sizeOf(Path dataDirectory, String glob) throws IOException {
         long bytes = 0;
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDirectory, "*.{seg,snap,new}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dataDirectory, glob)) {
             for (Path file : files) {
                 bytes += file.toFile().length(); // 0 if it was just deleted
             }

@@ -24,7 +24,7 @@ final class SpaceReclaimer {
     /** The maintenance intervals between compactions of a partition, which would otherwise run while it is consumed. */
     private static final double PAUSE_INTERVALS = 7.5;
 
-    /** A full disk tolerates only this fraction of the garbage and of the pause. */
+    /** A disk without space for the usual garbage tolerates only this fraction of the garbage and of the pause. */
     private static final int FULL_DISK_DIVISOR = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -64,7 +64,8 @@ final class SpaceReclaimer {
         PartitionChunks chunks = store.of(partition);
         long deletions = chunks.deletions();
         long bytes = partitions.get(partition).retainedBytes();
-        int divisor = store.isShortOfSpace() ? FULL_DISK_DIVISOR : 1;
+        boolean isTight = store.isShortOfSpace() || store.spareBytes() < fileBytes / 100 * (TRIGGER_PERCENT - 100);
+        int divisor = isTight ? FULL_DISK_DIVISOR : 1;
         if (partitions.get(partition).isPresent()
                 && deletions != compactedDeletions[partition]
                 && System.nanoTime() - compactedNanos[partition] >= pauseNanos / divisor

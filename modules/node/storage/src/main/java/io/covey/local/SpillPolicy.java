@@ -34,12 +34,14 @@ final class SpillPolicy {
 
     private final SpillSettings settings;
     private final BucketMemoryTracker load;
+    private final DiskLimit disk;
     private final long[] spillable;
     private final AtomicLong spillableSum = new AtomicLong();
     private final long readAheadBytes;
     private final SpillPacer pacer;
 
-    SpillPolicy(SpillSettings settings, BucketMemoryTracker load, int partitions) {
+    SpillPolicy(SpillSettings settings, BucketMemoryTracker load, DiskLimit disk, int partitions) {
+        this.disk = disk;
         this.settings = settings;
         this.load = load;
         this.spillable = new long[partitions];
@@ -73,10 +75,10 @@ final class SpillPolicy {
             // The small buckets could fill the rest of the memory before an idle large one gets its next batch.
             return bytes >= average || load.isNearlyFullForMessages() ? EVERYTHING : null;
         }
-        // A large payload counts in the sum once per bucket, but in the node's memory only once.
+        // A large payload counts in the sum once per bucket, as on the volume, but in the node's memory only once.
         long waiting = Math.min(sum, load.bytes());
-        boolean isFarOver = waiting > settings.ownedBytesMax() / 4 * 5;
-        boolean isOver = waiting > settings.ownedBytesMax() || load.isAboveLowWatermark();
+        boolean isFarOver = waiting > settings.ownedBytesMax() / 4 * 5 || sum > volumeShare();
+        boolean isOver = isFarOver || waiting > settings.ownedBytesMax() || load.isAboveLowWatermark();
         // Buckets that spill in slices stay near the average, and would wait until memory is short.
         boolean isLarge =
                 bytes >= (isFarOver || bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
@@ -86,6 +88,16 @@ final class SpillPolicy {
         return isDue ? new Spill(Math.min(keptBytes, bytes / 2), CHUNK_BYTES) : null;
     }
 
+    /** The allowance for the state covers the entries of a fleet that are too small to spill. */
+    private long volumeShare() {
+        return disk.waitingBytesMax() + load.stateBytes() / 4;
+    }
+
+    /** Returns whether so much waits in memory that more of it could fill the volume through the log and snapshots. */
+    boolean exceedsVolumeShare() {
+        return spillableSum.get() > 2 * volumeShare();
+    }
+
     private boolean mayStart(int partition, Bucket bucket) {
         SpillPlanner spilled = bucket.spilled();
         return !spilled.spillsInSlices() || pacer.tryStart(partition, spilled.spillableBytes(), System.nanoTime());
@@ -93,7 +105,8 @@ final class SpillPolicy {
 
     /** The full read-ahead of all buckets can be a quarter of the memory, which a large fleet does not leave. */
     private long currentReadAhead() {
-        return load.isAboveLowWatermark() ? readAheadBytes / SHORT_DIVISOR : readAheadBytes;
+        long bytes = load.isAboveLowWatermark() ? readAheadBytes / SHORT_DIVISOR : readAheadBytes;
+        return Math.min(bytes, disk.waitingBytesMax() / spillable.length / 2);
     }
 
     /** Returns the limits for the bucket's next reads. */

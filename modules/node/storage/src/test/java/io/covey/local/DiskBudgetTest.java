@@ -61,6 +61,19 @@ class DiskBudgetTest {
                 .isEqualTo(threshold);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1500, 6000", "3000, 4000", "6000, 1500"})
+    void theDefaultLeavesSpaceForLargeSnapshotsAndTheirLog(long snapshotBytes, long bytesMax) {
+        DiskLimit limit = new DiskLimit(0, space(12_000, 12_000), 0);
+
+        limit.leaveSpaceFor(snapshotBytes);
+        limit.leaveSpaceFor(snapshotBytes + 50);
+        assertThat(limit.bytesMax()).isEqualTo(bytesMax);
+
+        limit.leaveSpaceFor(0);
+        assertThat(limit.bytesMax()).isEqualTo(6_000);
+    }
+
     @Test
     void theAdviceIsALimitThatFitsTheVolume() {
         DiskLimit limit = new DiskLimit(0, space(2L << 30, 1L << 30), 1L << 30);
@@ -178,7 +191,7 @@ class DiskBudgetTest {
         long logBytes = QueueVolume.of(data, 0).measure().logBytes();
 
         assertThat(logBytes).isEqualTo(3_000);
-        assertThat(new DiskLimit(0, new QueueVolume.Space(10_000, 2_000, 0, logBytes), 4_000).bytesMax())
+        assertThat(new DiskLimit(0, new QueueVolume.Space(10_000, 2_000, 0, logBytes, 2_000), 4_000).bytesMax())
                 .isEqualTo(5_000);
     }
 

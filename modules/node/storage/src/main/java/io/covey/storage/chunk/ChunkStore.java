@@ -36,6 +36,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     private final long unwrittenBytesMax;
     private final List<StorageDamage> damage = new CopyOnWriteArrayList<>();
     private final Object lock = new Object();
+    private final SpillRateLimit rate = new SpillRateLimit(System.nanoTime());
     private volatile StorageEvents events = StorageEvents.NONE;
     private volatile State state = State.UNUSED;
 
@@ -43,7 +44,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     private volatile String lastFailure = "";
     private volatile boolean closed;
     private volatile @Nullable DiskReserve reserve;
-    private volatile boolean shortOfSpace;
+    private volatile long spareBytes = Long.MAX_VALUE;
     private volatile boolean keepsDamaged;
     private volatile LongSupplier loadLimit = () -> Long.MAX_VALUE;
 
@@ -146,14 +147,33 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
         events = listener;
     }
 
-    public void setSpace(boolean isShort, LongSupplier loadBytesMax) {
-        shortOfSpace = isShort;
+    /** @param untilFullBytes the space left until publishes are rejected; negative while they are */
+    public void setSpace(long untilFullBytes, LongSupplier loadBytesMax) {
+        spareBytes = untilFullBytes;
         loadLimit = loadBytesMax;
     }
 
     /** Returns whether the free space is below {@code StorageSettings.reserveBytes}. */
     public boolean isShortOfSpace() {
-        return shortOfSpace;
+        return spareBytes < 0;
+    }
+
+    /** Returns the space left until publishes are rejected. It is unknown, and unlimited here, on a separate volume. */
+    public long spareBytes() {
+        return reserve == null ? Long.MAX_VALUE : spareBytes;
+    }
+
+    void countSpilled(List<Chunk> chunks) {
+        rate.spilled(sizeOf(chunks), spareBytes(), System.nanoTime());
+    }
+
+    static long sizeOf(List<Chunk> chunks) {
+        return chunks.stream().mapToLong(chunk -> chunk.bytes().length).sum();
+    }
+
+    /** Returns whether spills must wait, so that eviction and compaction can keep up with them. */
+    public boolean exceedsRate() {
+        return rate.isExceeded(System.nanoTime());
     }
 
     /**
@@ -216,9 +236,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
                 for (long position = range.from(); position < range.to() && bytes < bytesMax; ) {
                     List<Chunk> chunks = partitions[partition].read(range.startingAt(position), bytesMax - bytes);
                     found.addAll(chunks);
-                    bytes += chunks.stream()
-                            .mapToLong(chunk -> chunk.bytes().length)
-                            .sum();
+                    bytes += sizeOf(chunks);
                     position = chunks.isEmpty()
                             ? range.to()
                             : chunks.get(chunks.size() - 1).range().to();
@@ -237,7 +255,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
 
     /** Adds chunks, and waits for the disk if it has fallen behind. Returns false if it is failing or full. */
     public boolean addAndThrottle(int partition, List<Chunk> chunks) {
-        if (shortOfSpace) {
+        if (isShortOfSpace()) {
             return false; // the reserve is for emptying the disk, and the source still has these chunks
         }
         partitions[partition].addCopies(chunks);

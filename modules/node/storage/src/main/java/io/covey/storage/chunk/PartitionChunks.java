@@ -113,6 +113,7 @@ public final class PartitionChunks implements ChunkSource {
     /** Adds the chunks that a batch has spilled. They are written in the background. */
     public void add(List<Chunk> chunks) {
         inventory.addSpilled(chunks);
+        store.countSpilled(chunks);
         store.wake();
     }
 
@@ -332,9 +333,7 @@ public final class PartitionChunks implements ChunkSource {
             closeDatabase();
             delete(name);
         } else {
-            long bytes = write.added().stream()
-                    .mapToLong(chunk -> chunk.bytes().length)
-                    .sum();
+            long bytes = ChunkStore.sizeOf(write.added());
             store.withSpace(bytes, () -> openForWriting().write(write.deleted(), write.added(), write.index()));
         }
         inventory.written(write);

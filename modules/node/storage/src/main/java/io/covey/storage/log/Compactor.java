@@ -251,7 +251,7 @@ final class Compactor {
         try {
             usableBytes = reserve.usableBytes(); // read this first, since the flush may throw
             reserve.expectCompaction(compactionBytes(), usableBytes);
-            chunks.setSpace(bytesUntilFull() < 0, loadLimit());
+            chunks.setSpace(bytesUntilFull(), loadLimit());
             if (log.isBroken()) {
                 log.flush();
             }
