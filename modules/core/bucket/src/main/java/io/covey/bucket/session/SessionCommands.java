@@ -192,6 +192,7 @@ public final class SessionCommands {
                             || durable.hasProgressDue())) {
                 behind.add(progress.clientId());
             } else if (durable != null && durable.queue().waiting() > 0) {
+                durable.queue().backlog().requestRead(); // a spill of a log does not visit its readers
                 others.add(session);
             }
         }

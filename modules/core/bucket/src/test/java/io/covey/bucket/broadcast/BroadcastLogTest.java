@@ -33,6 +33,7 @@ class BroadcastLogTest {
 
     private final TestBucket bucket = new TestBucket();
     private final SpilledQueues queues = new SpilledQueues(bucket);
+    private final TestFleet devices = new TestFleet(bucket);
 
     private void fleet(int size) {
         IntStream.range(0, size).forEach(i -> queues.offline("d" + i));
@@ -178,6 +179,27 @@ class BroadcastLogTest {
 
         assertThat(bucket.owner.spilled().summaries(0).get(0).offlineSinceMillis())
                 .isEqualTo(SpillPlanner.Summary.CONNECTED);
+    }
+
+    @Test
+    void aConnectedSessionResumesAfterItsWaitingBroadcastsHaveSpilled() { // [bounded waits]
+        devices.prepare("d", FLEET, "t");
+        devices.prepare("other", 1, "other");
+        devices.publishTracked("t", 5, Message.NEVER);
+        devices.publishTracked("other", 1_500, 0);
+        bucket.advanceSeconds(3);
+        Result.SessionOpened opened = bucket.connect("d0");
+        assertThat(opened.entries()).as("while the receipts lag").isEmpty();
+        bucket.spillAll(1_000);
+        while (!bucket.outbox.isEmpty()) {
+            bucket.runQuietly(
+                    new Command.FinishOutbox(new long[] {bucket.outbox.remove(0).number()}));
+        }
+
+        bucket.batch(new Command.Reconcile(List.of(new Command.Reconcile.ConnectionProgress("d0", opened.epoch(), 1))));
+        bucket.loadAll();
+
+        assertThat(bucket.fetch("d0", opened.epoch(), 0).entries()).hasSize(5);
     }
 
     @Test
