@@ -132,6 +132,9 @@ public final class FormatVersion {
     /** A spill charges each queue its share of a message that several queues hold. */
     public static final int PAYLOAD_SHARES = 14;
 
+    /** Overlapping filters and unique subscription options keep fewer sessions out of their audiences. */
+    public static final int STABLE_AUDIENCES = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -73,14 +73,17 @@ final class Broadcast {
                         && memoryAccount.hasFormat(FormatVersion.BROADCAST_LOGS));
     }
 
-    /** Decides which sessions get the message through a log, and leaves the others in the index's last match. */
-    void prepare(FormerPartitions former) {
+    /** Decides which sessions get the message through a log, and leaves the others in {@code matched}, the index's last match. */
+    void prepare(FormerPartitions former, List<DurableState> matched) {
         if (joinOfflineSessions()) {
             matchAgain();
         }
-        index.audiences().forEach(audience -> targets.computeIfAbsent(audience, this::entriesFor));
+        index.audiences()
+                .forEach(audience -> targets.computeIfAbsent(
+                        audience, first -> entriesFor(first.key().subscriptions())));
         // Another subscription of these sessions matches too, and must be merged with the audience's [MQTT-3.3.4-2].
-        offlineSessions(this::isMember).forEach(this::exclude);
+        offlineSessions(session -> isMember(session) && !getsSameEntries(session))
+                .forEach(this::exclude);
         SessionState publisher = sessions.find(append.publisher());
         DurableState own = publisher == null ? null : publisher.durable();
         if (own != null && isMember(own) && own.subscriptions().stream().anyMatch(Subscription::noLocal)) {
@@ -101,6 +104,9 @@ final class Broadcast {
         if (hasExcluded) {
             targets.keySet().removeIf(audience -> audience.size() == 0);
             matchAgain();
+        }
+        if (!index.offline().isEmpty() && memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)) {
+            matched.removeIf(this::isMember);
         }
     }
 
@@ -136,6 +142,18 @@ final class Broadcast {
         return AudienceMembership.of(session).stream().anyMatch(targets::containsKey);
     }
 
+    /** Returns whether a member's subscriptions outside its audience change nothing in how it gets the message. */
+    private boolean getsSameEntries(DurableState member) {
+        if (!memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)) {
+            return false;
+        }
+        List<QueuedMessage> own = entriesFor(member.subscriptions());
+        List<QueuedMessage> logged = AudienceMembership.of(member).stream()
+                .flatMap(audience -> targets.getOrDefault(audience, List.of()).stream())
+                .toList();
+        return own.size() == 1 && logged.size() == 1 && own.get(0).hasOptionsOf(logged.get(0));
+    }
+
     private Stream<String> clientIdsOf(Audience audience) {
         return audience.clientIds(sessions.store()::clientIdAt);
     }
@@ -165,9 +183,9 @@ final class Broadcast {
     }
 
     /** Returns the entry for the merged subscriptions, followed by the separate copies [MQTT-3.3.4-5]. */
-    private List<QueuedMessage> entriesFor(Audience audience) {
+    private List<QueuedMessage> entriesFor(List<Subscription> subscriptions) {
         List<SubscriptionMatch> copies = new ArrayList<>(List.of(new SubscriptionMatch()));
-        for (Subscription subscription : audience.key().subscriptions()) {
+        for (Subscription subscription : subscriptions) {
             if (TopicFilters.matches(subscription.filter(), held.message().topic())) {
                 if (subscription.separateCopy()) {
                     copies.add(new SubscriptionMatch());

@@ -79,7 +79,7 @@ public final class MessageQueues {
         Broadcast broadcast = null;
         if (Broadcast.isNeeded(index, memoryAccount)) {
             broadcast = new Broadcast(memoryAccount, index, sessions, append, nowMillis);
-            broadcast.prepare(origins.former());
+            broadcast.prepare(origins.former(), matched);
         }
         List<GroupHome> shared = groups.findServed(append.shared());
         if (origins.former().mayHave(origin)) {

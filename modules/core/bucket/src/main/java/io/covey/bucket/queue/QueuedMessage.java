@@ -9,6 +9,7 @@ import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** One entry in the queue of a session or group. Its sequence number is implied by its position in the queue. */
@@ -141,6 +142,11 @@ public final class QueuedMessage {
 
     public int[] subscriptionIds() {
         return subscriptionIds;
+    }
+
+    /** Returns whether both entries are sent with the same QoS, RETAIN flag and Subscription Identifiers. */
+    public boolean hasOptionsOf(QueuedMessage other) {
+        return qos == other.qos && retain == other.retain && Arrays.equals(subscriptionIds, other.subscriptionIds);
     }
 
     /** Returns the Shared Subscription that delivered the message, or null. */

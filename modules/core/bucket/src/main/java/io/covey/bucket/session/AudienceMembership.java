@@ -94,11 +94,17 @@ public final class AudienceMembership {
         while (!popular.isEmpty()) {
             Audience.Key key = new Audience.Key(session.queue().tenant(), takeOverlapping(popular));
             // Sessions with unique options, such as random Subscription Identifiers, would get an audience each.
-            if (audiences.admits(key, FILTERS_MAX + index.size() / audienceMin)) {
+            if (audiences.admits(key, FILTERS_MAX + index.size() / audienceMin) || isFirstOfItsFilter(key)) {
                 keys.add(key);
             }
         }
         return keys;
+    }
+
+    /** Such audiences need no limit, because each takes a popular filter. */
+    private boolean isFirstOfItsFilter(Audience.Key key) {
+        return memoryAccount.hasFormat(FormatVersion.STABLE_AUDIENCES)
+                && key.subscriptions().stream().anyMatch(each -> !index.hasAudience(each.filter()));
     }
 
     /** Removes the first subscription and all that overlap with it, also indirectly. Returns them sorted by filter. */

@@ -183,7 +183,11 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
 
     /** Returns whether a filter has an audience, or at least this many subscriptions. */
     boolean isPopular(String filter, int subscriptionsMin) {
-        return audienceRoutes.count(filter) > 0 || trie.count(filter) + dormant.count(filter) >= subscriptionsMin;
+        return hasAudience(filter) || trie.count(filter) + dormant.count(filter) >= subscriptionsMin;
+    }
+
+    boolean hasAudience(String filter) {
+        return audienceRoutes.count(filter) > 0;
     }
 
     /** Lets an audience stand for the subscriptions of its new member. The bucket's routes do not change. */

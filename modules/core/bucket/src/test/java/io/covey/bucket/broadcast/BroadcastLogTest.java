@@ -203,6 +203,33 @@ class BroadcastLogTest {
     }
 
     @Test
+    void anOverlappingFilterWithTheSameOptionsKeepsASessionInItsAudience() { // [MQTT-3.3.4-2]
+        IntStream.range(0, FLEET)
+                .forEach(site -> devices.prepare(site + "-", 1, "site/" + site + "/#", "site/+/alarm"));
+        for (int round = 0; round < 12; round++) {
+            assertThat(bucket.publish("site/3/alarm", "m" + round).logged()).isEqualTo(FLEET);
+        }
+
+        assertThat(queues.drain("3-0")).isEqualTo(names(0, 12));
+    }
+
+    @Test
+    void sessionsWithUniqueOptionsDoNotKeepAnotherFilterFromGettingALog() {
+        devices.prepare("d", FLEET, "former");
+        for (int id = 1; id <= 100; id++) {
+            devices.prepare("u" + id, List.of(new Subscription("unique", QoS.AT_LEAST_ONCE, false, false, 0, id)));
+        }
+        for (int i = 0; i < FLEET / 2; i++) {
+            long epoch = bucket.connect("d" + i).epoch();
+            bucket.batch(new Command.Unsubscribe("d" + i, epoch, List.of("former")));
+            bucket.subscribe("d" + i, epoch, "t", QoS.AT_LEAST_ONCE);
+            bucket.close("d" + i, epoch);
+        }
+
+        assertThat(bucket.publish("t", "m").logged()).isEqualTo(FLEET / 2);
+    }
+
+    @Test
     void aSalvageSkipsOnlyTheUnreadableBroadcasts() {
         fleet(FLEET);
         queues.publish(10);
