@@ -21,6 +21,7 @@ public final class OutcomeRecorder {
 
     private List<ClientEvent> outcomes = List.of();
     private List<Broadcasts> broadcasts = List.of();
+    private long broadcastOutcomes;
     private long nowMillis;
     private int lagMillis;
     private boolean backlogged;
@@ -51,6 +52,12 @@ public final class OutcomeRecorder {
     public void record(Broadcasts dropped) {
         broadcasts = broadcasts.isEmpty() ? new ArrayList<>() : broadcasts;
         broadcasts.add(dropped);
+        broadcastOutcomes += dropped.messages.size();
+    }
+
+    /** Returns the number of outcomes that {@link #takeBroadcasts} would return. */
+    public long broadcastOutcomes() {
+        return broadcastOutcomes;
     }
 
     /** Removes the outcomes. They are sorted, because replicas may visit queues in different orders. */
@@ -67,6 +74,7 @@ public final class OutcomeRecorder {
     /** Removes the dropped broadcasts, sorted like {@link #takeOutcomes}. */
     public List<Broadcasts> takeBroadcasts() {
         List<Broadcasts> taken = broadcasts;
+        broadcastOutcomes = 0;
         broadcasts = List.of();
         if (taken.size() > 1) {
             taken.sort(Comparator.comparing(Broadcasts::clientId));

@@ -135,6 +135,9 @@ public final class FormatVersion {
     /** Overlapping filters and unique subscription options keep fewer sessions out of their audiences. */
     public static final int STABLE_AUDIENCES = 14;
 
+    /** A slice of a sweep also ends after a number of outcomes. */
+    public static final int BOUNDED_SWEEPS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

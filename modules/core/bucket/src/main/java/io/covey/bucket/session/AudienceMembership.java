@@ -29,6 +29,7 @@ public final class AudienceMembership {
     private static final int SPANS_MAX = 8;
 
     private static final int SWEPT_SESSIONS_MAX = 2_048;
+    private static final int SWEPT_OUTCOMES_MAX = 100_000;
 
     /** The least time between the starts of two sweeps, for broadcasts that expire continuously. */
     private static final long SWEEP_INTERVAL_MILLIS = 60_000;
@@ -152,6 +153,11 @@ public final class AudienceMembership {
             for (int slot : slice) {
                 if (!sessions.isDormant(slot) || needsSweep(slot)) {
                     sweep(sessions.wake(slot).durable(), nowMillis);
+                }
+                if (memoryAccount.outcomes().broadcastOutcomes() >= SWEPT_OUTCOMES_MAX
+                        && memoryAccount.hasFormat(FormatVersion.BOUNDED_SWEEPS)) {
+                    sweptUpTo = sessions.incarnationAt(slot);
+                    return;
                 }
             }
             sweptUpTo = slice.length < SWEPT_SESSIONS_MAX ? NO_SWEEP : sessions.incarnationAt(slice[slice.length - 1]);

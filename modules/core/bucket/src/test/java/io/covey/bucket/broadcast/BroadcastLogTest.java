@@ -230,6 +230,18 @@ class BroadcastLogTest {
     }
 
     @Test
+    void aSweepReportsManyTrackedBroadcastsInSlices() {
+        devices.prepare("d", 150, "t");
+        devices.publishTracked("t", 1_000, bucket.nowMillis + 1_000);
+        bucket.advanceSeconds(100);
+
+        bucket.tick();
+        assertThat(bucket.owner.takeDrops()).hasSize(100);
+        bucket.tick();
+        assertThat(bucket.owner.takeDrops()).hasSize(50);
+    }
+
+    @Test
     void aSalvageSkipsOnlyTheUnreadableBroadcasts() {
         fleet(FLEET);
         queues.publish(10);
