@@ -327,6 +327,18 @@ public final class BroadcastReader implements PendingBroadcasts {
         return copy;
     }
 
+    /** Returns the log with the oldest message. There must be one. */
+    public BroadcastLog firstLog() {
+        return oldest().log();
+    }
+
+    /** Returns the size of the session's messages in one log. */
+    public long bytesIn(BroadcastLog log) {
+        long[] bytes = {0};
+        forEachRange(range -> bytes[0] += range.log() == log ? range.to().bytes - range.from().bytes : 0);
+        return bytes[0];
+    }
+
     /**
      * Evicts the oldest message, which must be in memory, for all sessions: evicting it for one would free nothing.
      * Returns how many messages the sessions have lost together.

@@ -75,6 +75,13 @@ public final class LogStorage {
         return slot == null ? null : slot.entry;
     }
 
+    /** Returns the size of the messages in memory, including those that other queues hold too. */
+    public long memoryBytes() {
+        return slots.values().stream()
+                .mapToLong(slot -> SLOT_BYTES + slot.entry.queueBytes())
+                .sum();
+    }
+
     public boolean hasMessagesInMemory() {
         return !slots.isEmpty();
     }

@@ -1,16 +1,12 @@
 package io.covey.bucket.eviction;
 
-import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.group.GroupBacklog;
 import io.covey.bucket.group.GroupTable;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
-import io.covey.bucket.queue.Backlog;
 import io.covey.bucket.queue.DeliveryQueue;
-import io.covey.bucket.queue.PendingBroadcasts;
-import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.session.DormantIndex;
 import io.covey.bucket.session.DurableState;
@@ -76,6 +72,9 @@ public final class OfflineQueueEviction {
         boolean forBucket = memoryAccount.bytes() > bucketMax / 100 * 80;
         DropReport.Cause cause = forBucket ? DropReport.Cause.EVICTED_FOR_BUCKET : DropReport.Cause.EVICTED_FOR_NODE;
         long limit = forBucket ? bucketMax : 0;
+        if (memoryAccount.hasFormat(FormatVersion.EFFECTIVE_EVICTION)) {
+            sessions.audiences().logs().forEach(log -> log.storage().releaseWritten()); // the disk still has these
+        }
         List<SessionState> offline = offlineSessions();
         if (memoryAccount.tenants().isEmpty() || !memoryAccount.hasFormat(FormatVersion.TENANTS)) {
             return evict(offline, queue -> true, until, cause, limit);
@@ -109,7 +108,7 @@ public final class OfflineQueueEviction {
             DropReport.Cause cause,
             long limit) {
         int all = 0;
-        List<DurableState> catchingUp = connectedReaders();
+        BroadcastEviction broadcasts = new BroadcastEviction(memoryAccount, sessions);
         for (int i = 0; i < offline.size() && mayDrop(until, all); i++) {
             DeliveryQueue peeked =
                     Objects.requireNonNull(offline.get(i).durable()).queue();
@@ -120,7 +119,7 @@ public final class OfflineQueueEviction {
                     Objects.requireNonNull(sessions.store().wake(offline.get(i)).durable());
             long lost = 0;
             while (mayDrop(until, all) && isEligible.test(durable.queue())) {
-                long evicted = evictOldest(durable.queue(), catchingUp, cause, limit);
+                long evicted = broadcasts.evictOldest(durable.queue(), cause, limit);
                 if (evicted == 0) {
                     break;
                 }
@@ -146,43 +145,6 @@ public final class OfflineQueueEviction {
             }
         }
         return all;
-    }
-
-    /** Evicts a queue's oldest message. Returns the number of lost messages, which is higher for a broadcast. */
-    private long evictOldest(DeliveryQueue queue, List<DurableState> catchingUp, DropReport.Cause cause, long limit) {
-        QueuedMessage oldest = queue.backlog().first();
-        BroadcastReader reader = BroadcastReader.of(queue);
-        if (oldest == null || reader == null || !queue.backlog().isBroadcastBefore(0)) {
-            return queue.dropOldestWaiting(cause, limit) ? 1 : 0;
-        }
-        return catchingUp.stream().allMatch(connected -> copyUpTo(connected, oldest.order()))
-                ? reader.evictFirst(cause, limit)
-                : 0;
-    }
-
-    /** Gives a connected session its own entries for the broadcasts up to this one. Returns false if some are on disk. */
-    private boolean copyUpTo(DurableState connected, long order) {
-        Backlog backlog = connected.queue().backlog();
-        PendingBroadcasts broadcasts = backlog.broadcasts();
-        while (broadcasts != null && broadcasts.firstOrder() <= order) {
-            int before = backlog.head().size();
-            backlog.merge(2 * before + 1, Long.MAX_VALUE, connected.queue()::trackExpiry);
-            sessions.reschedule(connected.session());
-            if (backlog.head().size() == before) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private List<DurableState> connectedReaders() {
-        if (!hasBroadcastsInMemory()) {
-            return List.of();
-        }
-        return sessions.store().connected(session -> session.durable() != null).stream()
-                .map(session -> Objects.requireNonNull(session.durable()))
-                .filter(durable -> durable.queue().backlog().hasBroadcasts())
-                .toList();
     }
 
     private boolean hasBroadcastsInMemory() {

@@ -138,6 +138,9 @@ public final class FormatVersion {
     /** A slice of a sweep also ends after a number of outcomes. */
     public static final int BOUNDED_SWEEPS = 14;
 
+    /** Eviction from memory takes broadcasts only where that frees memory. */
+    public static final int EFFECTIVE_EVICTION = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 
