@@ -17,10 +17,11 @@ import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.session.SessionTable;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,19 +67,25 @@ final class BroadcastPlanner {
         if (!expiring.isEmpty()) {
             reads.addAll(expiryReads(expiring.remove(), budget));
         }
-        Set<ChunkRange> loading = new HashSet<>();
+        // The sessions of a load follow it directly, because the next load of a large message releases its messages.
+        Map<ChunkRange, List<QueueRead>> loads = new LinkedHashMap<>();
         long bytes = 0;
-        while (!requests.isEmpty() && reads.size() < readsMax && bytes < budget.bytesMax()) {
+        int planned = reads.size();
+        while (!requests.isEmpty() && planned < readsMax && bytes < budget.bytesMax()) {
             BroadcastReader reader = requests.next();
             QueueRead read = readFor(reader, budget);
             if (read != null) {
-                read = loading.add(read.range()) ? read : resume(reader);
-                reads.add(read);
+                List<QueueRead> sharing = loads.computeIfAbsent(read.range(), first -> new ArrayList<>());
+                read = sharing.isEmpty() ? read : resume(reader);
+                sharing.add(read);
+                planned++;
                 bytes += read.keepBytes() == 0
                         ? 0
                         : Math.max(read.keepBytes(), reader.front().queueBytes());
             }
         }
+        reads.addAll(Objects.requireNonNullElse(loads.remove(NOTHING), List.of()));
+        loads.values().forEach(reads::addAll);
         return bytes;
     }
 
