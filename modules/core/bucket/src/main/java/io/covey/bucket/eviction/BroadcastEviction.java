@@ -44,7 +44,7 @@ final class BroadcastEviction {
         QueuedMessage oldest = queue.backlog().first();
         BroadcastReader reader = BroadcastReader.of(queue);
         if (oldest == null || reader == null || !queue.backlog().isBroadcastBefore(0)) {
-            return queue.dropOldestWaiting(cause, limit) ? 1 : 0;
+            return queue.drops().dropOldestWaiting(cause, limit) ? 1 : 0;
         }
         Plan plan = plans.computeIfAbsent(reader.firstLog(), this::plan);
         return plan.freesMemory && plan.spared.stream().allMatch(each -> copyUpTo(each, oldest.order()))

@@ -67,11 +67,11 @@ public final class SessionMaintenance {
                 session.expireAfter(expirySecondsMax);
                 sessions.update(session);
             }
-            if (durable != null && all < ENTRIES_MAX && durable.queue().exceedsLimits(memoryAccount.limits())) {
+            if (durable != null && all < ENTRIES_MAX && durable.queue().drops().exceedsLimits(memoryAccount.limits())) {
                 if (memoryAccount.limits().queueOverflow() != QueueOverflow.DROP_OLDEST) {
                     sessions.membership().leave(durable);
                 }
-                int dropped = durable.queue().trimTo(memoryAccount.limits(), ENTRIES_MAX - all);
+                int dropped = durable.queue().drops().trimTo(memoryAccount.limits(), ENTRIES_MAX - all);
                 if (dropped > 0) {
                     eviction.countEvicted(durable.filters(), dropped);
                     all += dropped;
@@ -108,7 +108,7 @@ public final class SessionMaintenance {
                         store.dormant().measure(durable);
                     }
                     if (exceedsExpiry(session, expirySecondsMax)
-                            || (durable != null && durable.queue().exceedsLimits(limits))) {
+                            || (durable != null && durable.queue().drops().exceedsLimits(limits))) {
                         found.add(slot);
                     }
                 });

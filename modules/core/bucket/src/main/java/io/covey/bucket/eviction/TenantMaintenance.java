@@ -159,7 +159,7 @@ public final class TenantMaintenance {
         return new Trimmable(
                 durable.queue(),
                 durable.queue()::bytes,
-                () -> durable.queue().dropOldestWaiting(DropReport.Cause.TENANT_QUOTA, quota),
+                () -> durable.queue().drops().dropOldestWaiting(DropReport.Cause.TENANT_QUOTA, quota),
                 durable::filters);
     }
 

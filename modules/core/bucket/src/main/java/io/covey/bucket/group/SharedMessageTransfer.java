@@ -98,7 +98,7 @@ public final class SharedMessageTransfer {
         // An ordered group waits for the count, which is reported when the connection drops the expired message.
         if (message.isExpired(nowMillis) && !share.isOrdered()) { // [MQTT-3.3.2-5]
             memoryAccount.outcomes().record("", share.filter(), message, DropReport.Cause.MESSAGE_EXPIRED.reason());
-            durable.queue().reportExpired(message.withTracking(false));
+            durable.queue().drops().reportExpired(message.withTracking(false));
             share.countCompleted();
             sessions.connections().changed(session);
             return List.of();

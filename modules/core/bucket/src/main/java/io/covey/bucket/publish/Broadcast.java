@@ -174,7 +174,7 @@ final class Broadcast {
         for (String clientId : audience.fullMembers(entries.size(), bytes, limits)) {
             DurableState member = member(clientId);
             DeliveryQueue full = member.queue();
-            if (entries.size() == 1 && full.mayDropOldestFor(bytes, limits)) {
+            if (entries.size() == 1 && full.drops().mayDropOldestFor(bytes, limits)) {
                 overflowing.put(full, bytes);
             } else {
                 exclude(member);

@@ -211,11 +211,11 @@ public final class MessageQueues {
         Message message = entry.held().message();
         DeliveryQueue queue = durable.queue();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-            queue.reportExpired(message);
+            queue.drops().reportExpired(message);
             return null;
         }
         if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
-            queue.reportFull(message, memoryAccount.limits());
+            queue.drops().reportFull(message, memoryAccount.limits());
             return null;
         }
         SessionState session = durable.session();
@@ -254,14 +254,14 @@ public final class MessageQueues {
             QueuedMessage entry = new QueuedMessage(
                     new RefCountedMessage(item.message()), item.qos(), item.retain(), item.subscriptionIds());
             if (entry.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-                queue.reportExpired(message);
+                queue.drops().reportExpired(message);
                 continue;
             }
             QuotaReason quotaReason = memoryAccount.checkMessageQuota(entry.queueBytes());
             if (quotaReason != null) {
-                queue.reportQuotaExceeded(message, quotaReason);
+                queue.drops().reportQuotaExceeded(message, quotaReason);
             } else if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
-                queue.reportFull(message, memoryAccount.limits());
+                queue.drops().reportFull(message, memoryAccount.limits());
             } else {
                 queue.traceQueued(message, false);
                 SpilledQueue spilled = queue.backlog().spilled();
@@ -287,7 +287,7 @@ public final class MessageQueues {
             }
         }
         if (!newest.isEmpty()) {
-            queue.raiseToNewestRetained(newest);
+            queue.scans().raiseToNewestRetained(newest);
         }
         return newest;
     }

@@ -41,11 +41,12 @@ public final class OperatorQueries {
         List<QueueEntry> entries = new ArrayList<>();
         boolean areDeadLetters =
                 durable.session().isSinkQueue() && read.clientId().endsWith("/dead-letters");
-        queue.list(
-                read.onlyWaiting(),
-                read.max(),
-                areDeadLetters ? DEAD_LETTER_BYTES_MAX : MaintenanceCommand.ReadQueue.BYTES_MAX,
-                entries);
+        queue.scans()
+                .list(
+                        read.onlyWaiting(),
+                        read.max(),
+                        areDeadLetters ? DEAD_LETTER_BYTES_MAX : MaintenanceCommand.ReadQueue.BYTES_MAX,
+                        entries);
         // A connected client may consume the head as fast as it is loaded, so any entries are good enough.
         boolean isComplete = entries.size() == read.max() || durable.session().owner() != null && !entries.isEmpty();
         return !isComplete && PinnedHead.isShort(queue.backlog())
@@ -94,7 +95,7 @@ public final class OperatorQueries {
                         message -> all || take(wanted, MessageFingerprint.of(message)),
                         all ? DropReport.Cause.DELETED.reason() : DeliveryOutcome.MOVED);
         if (all) { // with fingerprints, the messages were moved to another queue
-            durable.queue().reportPurged(removed);
+            durable.queue().drops().reportPurged(removed);
         }
         sessions.reschedule(session);
         return new Result.MessagesDropped(removed);

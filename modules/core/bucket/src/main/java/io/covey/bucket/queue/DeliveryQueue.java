@@ -10,18 +10,12 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.model.QueueOverflow;
-import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.Namespace;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +81,18 @@ public final class DeliveryQueue implements SpillableQueue {
         return waiting;
     }
 
+    DispatchedMessages dispatched() {
+        return dispatched;
+    }
+
+    public QueueDrops drops() {
+        return new QueueDrops(this, memoryAccount);
+    }
+
+    public QueueScans scans() {
+        return new QueueScans(this);
+    }
+
     @Override
     public QueueLimits ownLimits() {
         return sessionLimits;
@@ -94,7 +100,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /**
      * Sets the session's own limits. Waiting entries that exceed them are dropped by the next {@link #expire} or
-     * {@link #trimTo}.
+     * {@link QueueDrops#trimTo}.
      */
     public void limitTo(QueueLimits limits) {
         if (!sessionLimits.equals(limits)) {
@@ -154,46 +160,6 @@ public final class DeliveryQueue implements SpillableQueue {
         return broadcasts == null ? 0 : broadcasts.unreportedDrops(expired);
     }
 
-    /** Counts and reports a message that is dropped because the queue is full. */
-    public void reportFull(Message message, BucketLimits limits) {
-        report(overflow(message, messages() >= sessionLimits.messagesMax(limits), limits), message);
-    }
-
-    /** Counts and reports a message that is dropped because the bucket or the node is full. */
-    public void reportQuotaExceeded(Message message, QuotaReason quotaReason) {
-        report(
-                quotaReason == QuotaReason.BUCKET
-                        ? DropReport.of(
-                                clientId,
-                                DropReport.Cause.BUCKET_FULL,
-                                memoryAccount.limits().bucketBytesMax(),
-                                message)
-                        : DropReport.of(clientId, DropReport.Cause.NODE_FULL, 0, message),
-                message);
-    }
-
-    private void report(DropReport overflow, Message message) {
-        droppedByLimit++;
-        memoryAccount.countDroppedByQueueLimit();
-        report(overflow, message, QueueObserver.DropKind.QUEUE_FULL);
-    }
-
-    /** Counts and reports a message that is dropped because it has expired. */
-    public void reportExpired(Message message) {
-        droppedByExpiry++;
-        memoryAccount.countDroppedByExpiry();
-        DropReport drop = sessionLimits.expiresAtMillis(message) < message.expiresAtMillis()
-                ? DropReport.of(clientId, DropReport.Cause.QUEUE_EXPIRED, sessionLimits.secondsMax(), message)
-                : DropReport.expired(clientId, message);
-        report(drop, message, QueueObserver.DropKind.EXPIRED);
-    }
-
-    private DropReport overflow(Message message, boolean byCount, BucketLimits limits) {
-        return byCount
-                ? DropReport.of(clientId, DropReport.Cause.QUEUE_MESSAGES, sessionLimits.messagesMax(limits), message)
-                : DropReport.of(clientId, DropReport.Cause.QUEUE_BYTES, sessionLimits.bytesMax(limits), message);
-    }
-
     /** Returns the publish time of the oldest message, or -1 if the queue is empty. */
     public long oldestPublishedAtMillis() {
         return inFlight() == 0
@@ -211,103 +177,18 @@ public final class DeliveryQueue implements SpillableQueue {
         return admits(messages() + entries - 1, bytes(), entriesBytes, limits);
     }
 
-    private boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
+    boolean admits(int messages, long present, long entryBytes, BucketLimits limits) {
         return messages < sessionLimits.messagesMax(limits) && present + entryBytes <= sessionLimits.bytesMax(limits);
     }
 
-    /**
-     * Drops the oldest waiting entries until one more entry of this size fits, if the policy is
-     * {@link QueueOverflow#DROP_OLDEST}. If those are on disk, the queue exceeds its limits until they have been read.
-     *
-     * @return whether the entry may be added
-     */
+    /** Returns whether an entry of this size may be added, after dropping older ones if the overflow policy says so. */
     public boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
-        if (admits(entryBytes, limits)) {
-            return true;
-        }
-        if (!mayDropOldestFor(entryBytes, limits)) {
-            return false; // dispatched entries must stay: the client may have received them
-        }
-        while (!admits(entryBytes, limits)) {
-            QueuedMessage oldest = waiting.first();
-            if (oldest == null) {
-                waiting.requestRead();
-                return !waiting.isEmpty();
-            }
-            if (oldest.share() != null) {
-                return false; // a Shared Subscription message must stay: another member could receive it
-            }
-            reportFull(oldest.held().message(), limits);
-            discard(waiting.removeFirst());
-        }
-        return true;
-    }
-
-    /** Returns whether the policy drops the oldest entries, and one of this size fits beside the dispatched ones. */
-    public boolean mayDropOldestFor(long entryBytes, BucketLimits limits) {
-        return limits.queueOverflow() == QueueOverflow.DROP_OLDEST
-                && admits(dispatched.messages(), inFlightBytes(), entryBytes, limits);
-    }
-
-    /**
-     * Drops and counts the oldest waiting entry, unless it belongs to a Shared Subscription, where another member could
-     * receive it.
-     *
-     * @return whether an entry was dropped
-     */
-    public boolean dropOldestWaiting(DropReport.Cause cause, long limit) {
-        QueuedMessage oldest = waiting.first();
-        if (oldest == null || oldest.share() != null) {
-            return false;
-        }
-        Message message = oldest.held().message();
-        report(DropReport.of(clientId, cause, limit, message), message, QueueObserver.DropKind.ROOM_NEEDED);
-        discard(waiting.removeFirst());
-        droppedByLimit++;
-        return true;
-    }
-
-    /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
-    public boolean exceedsLimits(BucketLimits limits) {
-        if (messages() <= sessionLimits.messagesMax(limits) && bytes() <= sessionLimits.bytesMax(limits)) {
-            return false;
-        }
-        QueuedMessage next = limits.queueOverflow() == QueueOverflow.DROP_OLDEST ? waiting.first() : waiting.last();
-        return next != null && next.share() == null;
+        return admits(entryBytes, limits) || drops().dropOldestToFit(entryBytes, limits);
     }
 
     @Override
     public void dropOldestExcess(BucketLimits limits) {
-        while (exceedsLimits(limits)) {
-            boolean byCount = messages() > sessionLimits.messagesMax(limits);
-            QueuedMessage oldest = waiting.removeFirst();
-            report(
-                    overflow(oldest.held().message(), byCount, limits),
-                    oldest.held().message());
-            discard(oldest);
-        }
-    }
-
-    /**
-     * Drops waiting entries until the queue is within the limits. The overflow policy selects the oldest or the newest
-     * entries.
-     *
-     * @param max the maximum number of entries to drop
-     * @return the number of entries dropped
-     */
-    public int trimTo(BucketLimits limits, int max) {
-        int dropped = 0;
-        while (dropped < max && exceedsLimits(limits)) {
-            boolean oldest = limits.queueOverflow() == QueueOverflow.DROP_OLDEST;
-            boolean byCount = messages() > sessionLimits.messagesMax(limits);
-            QueuedMessage gone = oldest ? waiting.removeFirst() : waiting.removeLast();
-            Message message = gone.held().message();
-            report(overflow(message, byCount, limits), message, QueueObserver.DropKind.ROOM_NEEDED);
-            discard(gone);
-            droppedByLimit++;
-            dropped++;
-        }
-        return dropped;
+        drops().dropExcess(limits);
     }
 
     /**
@@ -397,12 +278,12 @@ public final class DeliveryQueue implements SpillableQueue {
 
     private void dropExpired(QueuedMessage entry) {
         recordOutcome(entry, DropReport.Cause.MESSAGE_EXPIRED.reason());
-        reportExpired(entry.held().message().withTracking(false));
+        drops().reportExpired(entry.held().message().withTracking(false));
         discard(entry);
     }
 
     /** Records the outcome of a tracked entry, unless its PUBREC has done that [one outcome]. */
-    private void recordOutcome(QueuedMessage entry, String reason) {
+    void recordOutcome(QueuedMessage entry, String reason) {
         SharedSubscriptionState share = entry.share();
         if (!entry.received()) {
             memoryAccount
@@ -456,27 +337,6 @@ public final class DeliveryQueue implements SpillableQueue {
     /** Appends the dispatched entries from the given sequence onward to {@code out}. */
     public void listDispatched(long fromSequence, List<QueueEntry> out) {
         dispatched.list(fromSequence, out);
-    }
-
-    /**
-     * Lists entries from the head of the queue, up to {@code max} entries or about {@code bytesMax} bytes. Waiting
-     * entries are listed with the sequences that they would get next, up to the first that is on disk.
-     */
-    public void list(boolean onlyWaiting, int max, long bytesMax, List<QueueEntry> out) {
-        long[] bytesLeft = {bytesMax};
-        ObjLongConsumer<QueuedMessage> add = (entry, sequence) -> {
-            if (out.size() < max && bytesLeft[0] > 0 && !(onlyWaiting && entry.share() != null)) {
-                out.add(entry.entry(sequence, false));
-                bytesLeft[0] -= entry.queueBytes();
-            }
-        };
-        if (!onlyWaiting) {
-            dispatched.forEachMessage(add);
-        }
-        int merged = waiting.mergedSize(waiting.head().size());
-        for (int i = 0; i < merged && out.size() < max && bytesLeft[0] > 0; i++) {
-            add.accept(Objects.requireNonNull(waiting.head().at(i)), nextSequence() + i);
-        }
     }
 
     /**
@@ -554,31 +414,7 @@ public final class DeliveryQueue implements SpillableQueue {
         return scanned;
     }
 
-    /**
-     * Reports the messages of a deleted session as dropped, and removes those on disk. Call it after waiting Shared Subscription
-     * messages have been returned to their groups. Skips entries confirmed by PUBREC and dispatched entries that return
-     * to their group.
-     */
-    public void reportEnd(DropReport.Cause cause, long limit) {
-        List<String> topics = new ArrayList<>();
-        forEachInMemory(entry -> {
-            if (!entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
-                topics.add(entry.held().message().topic());
-                recordOutcome(entry, cause.reason());
-            }
-        });
-        long count = (long) topics.size() + waiting.size() - waiting.sizeInMemory();
-        QueuedMessage oldest = waiting.first();
-        if (oldest != null) {
-            topics.add(oldest.held().message().topic());
-        }
-        memoryAccount
-                .drops()
-                .record(new DropReport(clientId, cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
-        clearSpilled(cause);
-    }
-
-    private void forEachInMemory(Consumer<QueuedMessage> action) {
+    void forEachInMemory(Consumer<QueuedMessage> action) {
         dispatched.forEachMessage((entry, sequence) -> action.accept(entry));
         waiting.forEachInMemory(action);
     }
@@ -602,12 +438,7 @@ public final class DeliveryQueue implements SpillableQueue {
         memoryAccount.countQueued(tenant, -messages, -removedBytes);
     }
 
-    /** Reports that an operator has purged this many messages. */
-    public void reportPurged(int count) {
-        memoryAccount.drops().record(new DropReport(clientId, DropReport.Cause.DELETED, 0, "", count));
-    }
-
-    /** Removes the entries in memory, after {@link #reportEnd}. */
+    /** Removes the entries in memory, after {@link QueueDrops#reportEnd}. */
     public void clear() {
         dispatched.clear(this::discard);
         waiting.removeIf(entry -> true, this::discard);
@@ -633,56 +464,6 @@ public final class DeliveryQueue implements SpillableQueue {
                 snapshot,
                 snapshot.isDormant() ? entry -> bytes += entry.queueBytes() : this::charge);
         bytes += bytesOnDisk;
-    }
-
-    /**
-     * Raises each topic's timestamp in the map to the publish time of the newest retained message for that topic in
-     * this queue's memory.
-     */
-    public void raiseToNewestRetained(Map<String, Long> publishedAtMillis) {
-        Consumer<QueuedMessage> raise = entry -> {
-            Message message = entry.held().message();
-            if (message.retain()) {
-                publishedAtMillis.computeIfPresent(
-                        message.topic(), (topic, known) -> Math.max(known, message.publishedAtMillis()));
-            }
-        };
-        forEachInMemory(raise);
-        PendingBroadcasts broadcasts = waiting.broadcasts();
-        if (broadcasts != null) {
-            broadcasts.forEachInMemory(raise);
-        }
-    }
-
-    /** Removes the waiting entries of a Shared Subscription, and adds their messages to {@code out}, oldest first. */
-    public void takeWaiting(SharedSubscriptionState share, boolean withQos2, List<Message> out) {
-        waiting.removeIf(entry -> entry.share() == share && (withQos2 || entry.qos() != QoS.EXACTLY_ONCE), entry -> {
-            out.add(entry.held().message());
-            discard(entry);
-        });
-    }
-
-    /** Like {@link #listDispatchedQos1}, but also removes the entries. */
-    public void takeDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
-        List<Long> taken = new ArrayList<>();
-        forEachDispatchedQos1(share, (entry, sequence) -> {
-            out.add(entry.held().message());
-            taken.add(sequence);
-        });
-        taken.forEach(sequence -> discard(Objects.requireNonNull(dispatched.release(sequence))));
-    }
-
-    /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
-    public void listDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
-        forEachDispatchedQos1(share, (entry, sequence) -> out.add(entry.held().message()));
-    }
-
-    private void forEachDispatchedQos1(SharedSubscriptionState share, ObjLongConsumer<QueuedMessage> action) {
-        dispatched.forEachMessage((entry, sequence) -> {
-            if (entry.share() == share && entry.qos() == QoS.AT_LEAST_ONCE) {
-                action.accept(entry, sequence);
-            }
-        });
     }
 
     /** Counts an entry that enters the queue, or moves into it from a broadcast log. */
@@ -714,17 +495,6 @@ public final class DeliveryQueue implements SpillableQueue {
 
     private long dispatchedBytesMax() {
         return sessionLimits.equals(QueueLimits.SINK) ? SINK_DISPATCHED_BYTES_MAX : DeliveryBudget.SESSION_BYTES_MAX;
-    }
-
-    private void report(DropReport drop, Message message, QueueObserver.DropKind loss) {
-        if (message.isTracked()) {
-            memoryAccount.outcomes().record(clientId, "", message, drop.cause().reason());
-        }
-        memoryAccount.drops().record(drop);
-        QueueObserver observer = memoryAccount.observer();
-        if (observer != null) {
-            observer.dropped(clientId, message, loss);
-        }
     }
 
     /** Notifies the message trace, if one is active, that a message was queued. */

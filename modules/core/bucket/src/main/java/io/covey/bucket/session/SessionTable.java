@@ -520,7 +520,9 @@ public final class SessionTable {
         if (durable != null) {
             membership.leave(durable);
             SharedMessageReturn.returnAll(durable, outbox);
-            durable.queue().reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
+            durable.queue()
+                    .drops()
+                    .reportEnd(cause, cause == DropReport.Cause.SESSION_EXPIRED ? session.expirySeconds() : 0);
             durable.clear(index);
         }
         session.unaccount(memoryAccount);

@@ -30,9 +30,9 @@ public final class SharedMessageReturn {
         for (SharedSubscriptionState share : durable.shares()) {
             List<Message> messages = new ArrayList<>();
             if (share.isOrdered()) {
-                durable.queue().takeDispatchedQos1(share, messages);
+                durable.queue().scans().takeDispatchedQos1(share, messages);
             }
-            durable.queue().takeWaiting(share, !lent || !share.isOrdered(), messages);
+            durable.queue().scans().takeWaiting(share, !lent || !share.isOrdered(), messages);
             share.countReturned(messages.size());
             if (!messages.isEmpty()) {
                 returnToGroup(durable, share, messages, false, outbox);
@@ -50,8 +50,8 @@ public final class SharedMessageReturn {
         }
         for (SharedSubscriptionState share : durable.shares()) {
             List<Message> messages = new ArrayList<>();
-            durable.queue().listDispatchedQos1(share, messages);
-            durable.queue().takeWaiting(share, true, messages);
+            durable.queue().scans().listDispatchedQos1(share, messages);
+            durable.queue().scans().takeWaiting(share, true, messages);
             returnToGroup(durable, share, messages, true, outbox);
         }
     }

@@ -107,7 +107,8 @@ final class BroadcastPlanner {
                     : null;
         }
         // Another session's load may have brought what this one waits for.
-        boolean canDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && queue.exceedsLimits(limits);
+        boolean canDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST
+                && queue.drops().exceedsLimits(limits);
         return forOperator || canDrop || queue.canDispatch(window) ? resume(reader) : null;
     }
 
