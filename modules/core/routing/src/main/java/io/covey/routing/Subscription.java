@@ -54,6 +54,11 @@ public record Subscription(
         return queuesQos0 || published.min(qos) != QoS.AT_MOST_ONCE;
     }
 
+    /** Returns the route flags of a persistent subscription: none if its messages bypass the session's queue. */
+    public int queueWants() {
+        return queues(QoS.EXACTLY_ONCE) ? ShardRoute.WANTS_QOS_ABOVE_0 : 0;
+    }
+
     /** Returns whether the subscription has options that releases before bucket format 8 do not know. */
     public boolean hasBrokerOptions() {
         return separateCopy || queuesQos0;

@@ -7,12 +7,11 @@ import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
 import io.covey.bucket.slot.SlotSet;
+import io.covey.bucket.slot.UnorderedList;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
-import io.covey.protocol.QoS;
 import io.covey.routing.FilterEntry;
-import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class Audience {
     private final List<BroadcastLog> logs = new ArrayList<>(1);
 
     /** The open spans of decoded sessions, in an order that differs between replicas. */
-    private final List<Span> members = new ArrayList<>();
+    private final UnorderedList<Span> members = new UnorderedList<>();
 
     private final SlotSet dormantMembers = new SlotSet();
 
@@ -64,7 +63,7 @@ public final class Audience {
 
         @Override
         public int wants() {
-            return subscription.queues(QoS.EXACTLY_ONCE) ? ShardRoute.WANTS_QOS_ABOVE_0 : 0;
+            return subscription.queueWants();
         }
     }
 
@@ -110,7 +109,7 @@ public final class Audience {
 
     /** Returns the number of sessions that get the next message. */
     public int size() {
-        return members.size() + dormantMembers.size();
+        return members.elements().size() + dormantMembers.size();
     }
 
     /**
@@ -120,7 +119,7 @@ public final class Audience {
      */
     public Stream<String> clientIds(IntFunction<String> ofSlot) {
         return Stream.concat(
-                members.stream().map(span -> span.reader().queue().clientId()),
+                members.elements().stream().map(span -> span.reader().queue().clientId()),
                 dormantMembers.stream().mapToObj(ofSlot));
     }
 
@@ -134,17 +133,12 @@ public final class Audience {
     }
 
     void add(Span span) {
-        span.memberIndex = members.size();
         members.add(span);
         lastDisconnectMillis = Math.max(lastDisconnectMillis, span.reader().offlineSinceMillis());
     }
 
     void remove(Span span) {
-        Span last = members.remove(members.size() - 1);
-        if (last != span) {
-            last.memberIndex = span.memberIndex;
-            members.set(last.memberIndex, last);
-        }
+        members.remove(span);
     }
 
     /** Records the size of a queue that has joined, or has grown other than by a broadcast. */
@@ -175,7 +169,7 @@ public final class Audience {
                 full.add(queue.clientId());
             }
         };
-        members.forEach(span -> check.accept(span.reader().queue()));
+        members.elements().forEach(span -> check.accept(span.reader().queue()));
         DormantQueueSizes sizes = audiences.dormantSizes();
         dormantMembers.stream().forEach(slot -> {
             long messagesMax = sizes.messagesMax(slot);

@@ -2,6 +2,7 @@ package io.covey.bucket.broadcast;
 
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.queue.QueuedMessage;
+import io.covey.bucket.slot.UnorderedList;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * What one session has yet to get from one {@link Audience}: a range in each of its logs, which the methods select by
  * index. The span is open while the session is a member, and its ranges then end where the logs end.
  */
-final class Span {
+final class Span extends UnorderedList.Element {
     /** The size of a subscription includes an open span, which replaces its entry in the trie. */
     private static final int CLOSED_BYTES = 96;
 
@@ -33,9 +34,6 @@ final class Span {
     /** The reader's next span. */
     @Nullable
     Span next;
-
-    /** Used only by {@link Audience}. */
-    int memberIndex;
 
     private Span(BroadcastReader reader, Audience audience) {
         this.reader = reader;

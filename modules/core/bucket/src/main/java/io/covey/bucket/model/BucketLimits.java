@@ -92,66 +92,30 @@ public record BucketLimits(
 
     /** Returns a copy with the given limits and overflow policy for queues. */
     public BucketLimits withQueues(int messagesMax, long bytesMax, QueueOverflow overflow) {
-        return new BucketLimits(
-                messagesMax,
-                bytesMax,
-                overflow,
-                bucketBytesMax,
-                sessionsMax,
-                retainedMessagesMax,
-                retainedBytesMax,
-                prefetchMin,
-                exhaustedShares,
-                audienceMin);
+        return new Builder(this)
+                .queueMessagesMax(messagesMax)
+                .queueBytesMax(bytesMax)
+                .queueOverflow(overflow)
+                .build();
     }
 
     /** Returns a copy with the given limits for sessions and retained messages. */
     public BucketLimits withCounts(int sessions, int retainedMessages, long retainedBytes) {
-        return new BucketLimits(
-                queueMessagesMax,
-                queueBytesMax,
-                queueOverflow,
-                bucketBytesMax,
-                sessions,
-                retainedMessages,
-                retainedBytes,
-                prefetchMin,
-                exhaustedShares,
-                audienceMin);
+        return new Builder(this)
+                .sessionsMax(sessions)
+                .retainedMessagesMax(retainedMessages)
+                .retainedBytesMax(retainedBytes)
+                .build();
     }
 
     /** Returns these limits with the given {@link #exhaustedShares}. */
     public BucketLimits withExhaustedShares(int bits) {
-        return bits == exhaustedShares
-                ? this
-                : new BucketLimits(
-                        queueMessagesMax,
-                        queueBytesMax,
-                        queueOverflow,
-                        bucketBytesMax,
-                        sessionsMax,
-                        retainedMessagesMax,
-                        retainedBytesMax,
-                        prefetchMin,
-                        bits,
-                        audienceMin);
+        return bits == exhaustedShares ? this : new Builder(this).build(bits, audienceMin);
     }
 
     /** Returns these limits with the given {@link #audienceMin}. */
     public BucketLimits withAudienceMin(int subscriptions) {
-        return subscriptions == audienceMin
-                ? this
-                : new BucketLimits(
-                        queueMessagesMax,
-                        queueBytesMax,
-                        queueOverflow,
-                        bucketBytesMax,
-                        sessionsMax,
-                        retainedMessagesMax,
-                        retainedBytesMax,
-                        prefetchMin,
-                        exhaustedShares,
-                        subscriptions);
+        return subscriptions == audienceMin ? this : new Builder(this).build(exhaustedShares, subscriptions);
     }
 
     /** Returns these limits without the shares that a {@link FormatVersion} does not have. */
@@ -174,17 +138,7 @@ public record BucketLimits(
 
     /** Returns these limits with a larger {@link #bucketBytesMax}. */
     public BucketLimits withExtraBucketBytes(long extra) {
-        return new BucketLimits(
-                queueMessagesMax,
-                queueBytesMax,
-                queueOverflow,
-                bucketBytesMax + extra,
-                sessionsMax,
-                retainedMessagesMax,
-                retainedBytesMax,
-                prefetchMin,
-                exhaustedShares,
-                audienceMin);
+        return new Builder(this).bucketBytesMax(bucketBytesMax + extra).build();
     }
 
     /** Returns these limits raised by what the administrative records use, so that clients keep their full quotas. */
@@ -259,8 +213,23 @@ public record BucketLimits(
         private int retainedMessagesMax = Integer.MAX_VALUE;
         private long retainedBytesMax = Long.MAX_VALUE;
         private int prefetchMin = 128;
+        private int exhaustedShares;
+        private int audienceMin = AUDIENCE_MIN;
 
         private Builder() {}
+
+        private Builder(BucketLimits from) {
+            queueMessagesMax = from.queueMessagesMax;
+            queueBytesMax = from.queueBytesMax;
+            queueOverflow = from.queueOverflow;
+            bucketBytesMax = from.bucketBytesMax;
+            sessionsMax = from.sessionsMax;
+            retainedMessagesMax = from.retainedMessagesMax;
+            retainedBytesMax = from.retainedBytesMax;
+            prefetchMin = from.prefetchMin;
+            exhaustedShares = from.exhaustedShares;
+            audienceMin = from.audienceMin;
+        }
 
         public Builder queueMessagesMax(int value) {
             queueMessagesMax = value;
@@ -303,6 +272,10 @@ public record BucketLimits(
         }
 
         public BucketLimits build() {
+            return build(exhaustedShares, audienceMin);
+        }
+
+        private BucketLimits build(int shares, int audience) {
             return new BucketLimits(
                     queueMessagesMax,
                     queueBytesMax,
@@ -312,8 +285,8 @@ public record BucketLimits(
                     retainedMessagesMax,
                     retainedBytesMax,
                     prefetchMin,
-                    0,
-                    AUDIENCE_MIN);
+                    shares,
+                    audience);
         }
     }
 }

@@ -5,8 +5,8 @@ import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.chunk.RunFront;
 import io.covey.bucket.chunk.RunSize;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.slot.UnorderedList;
 import io.covey.protocol.ByteReader;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Set;
 
 /** Tracks a bucket's queues with messages on disk. Only its {@link DeletedRuns} are replicated. */
 public final class SpillIndex {
-    private final List<SpilledQueue> all = new ArrayList<>();
+    private final UnorderedList<SpilledQueue> all = new UnorderedList<>();
 
     private final ChunkRanges referenced = new ChunkRanges();
 
@@ -46,16 +46,11 @@ public final class SpillIndex {
     }
 
     void add(SpilledQueue queue) {
-        queue.indexPosition = all.size();
         all.add(queue);
     }
 
     void remove(SpilledQueue queue) {
-        SpilledQueue last = all.remove(all.size() - 1);
-        if (last != queue) {
-            last.indexPosition = queue.indexPosition;
-            all.set(last.indexPosition, last);
-        }
+        all.remove(queue);
         urgent.remove(queue);
         expiring.remove(queue);
         consumed.remove(queue);
@@ -116,7 +111,7 @@ public final class SpillIndex {
 
     /** Returns the queues in no particular order, without those of dormant sessions. */
     public List<SpilledQueue> all() {
-        return all;
+        return all.elements();
     }
 
     public Set<SpilledQueue> urgent() {

@@ -5,6 +5,7 @@ import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.slot.UnorderedList;
 import io.covey.bucket.tenant.TenantSizes;
 import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a {@link Backlog} that exists only while it has messages on disk: their runs, and the newer entries that
  * are still in memory. A queue needs a new run when its partition gets a new owner, and when its head is spilled again.
  */
-public final class SpilledQueue {
+public final class SpilledQueue extends UnorderedList.Element {
     /** Stands for an empty tail, and is never modified. */
     private static final EntryRing NO_TAIL = new EntryRing();
 
@@ -34,9 +35,6 @@ public final class SpilledQueue {
 
     /** A lower bound on the {@link QueuedMessage#order} of the first entry on disk. */
     long frontOrder;
-
-    /** Used only by {@link SpillIndex}. */
-    int indexPosition;
 
     /** A request to the planner. It is not replicated state, because only the resulting load changes the queue. */
     @Nullable

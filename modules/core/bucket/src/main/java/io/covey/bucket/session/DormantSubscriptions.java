@@ -4,7 +4,6 @@ import io.covey.bucket.slot.HashedSlots;
 import io.covey.bucket.slot.KeyHash;
 import io.covey.bucket.slot.SlotSet;
 import io.covey.bucket.slot.SlotTable;
-import io.covey.protocol.QoS;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.FilterPattern;
 import io.covey.routing.Subscription;
@@ -214,7 +213,7 @@ final class DormantSubscriptions {
     }
 
     private static boolean isRoute(Subscription subscription) {
-        return subscription.queues(QoS.EXACTLY_ONCE);
+        return subscription.queueWants() != 0;
     }
 
     private int hash(String filter) {

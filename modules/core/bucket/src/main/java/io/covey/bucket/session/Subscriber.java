@@ -1,8 +1,6 @@
 package io.covey.bucket.session;
 
-import io.covey.protocol.QoS;
 import io.covey.routing.FilterEntry;
-import io.covey.routing.ShardRoute;
 import io.covey.routing.Subscription;
 
 /** One session's subscription to one filter, as stored in the subscription trie. */
@@ -47,10 +45,9 @@ public final class Subscriber implements FilterEntry {
         return filterHash;
     }
 
-    /** Returns the route flags of this subscription: none for QoS 0, whose messages bypass the session's queue. */
     @Override
     public int wants() {
-        return subscription.queues(QoS.EXACTLY_ONCE) ? ShardRoute.WANTS_QOS_ABOVE_0 : 0;
+        return subscription.queueWants();
     }
 
     public Subscription subscription() {
