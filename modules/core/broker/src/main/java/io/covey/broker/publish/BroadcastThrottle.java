@@ -5,6 +5,7 @@ import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Routes do not count subscribers. But client ids are hashed, so a message with many persistent receivers goes to
  * nearly all partitions. The first such message goes alone, and each result estimates the following ones. Receivers that
  * bypass the buckets are counted on this shard, which is a sample of the others.
+ *
+ * <p>Each partition logs and stores its own copy of a message, so a large one also counts by its bytes.
  */
 public final class BroadcastThrottle {
     /** The receivers in flight, which the shard's broadcasting publishers share equally. */
@@ -28,6 +31,14 @@ public final class BroadcastThrottle {
 
     /** The least estimate for a topic other than the measured one, which limits the harm of a wrong estimate. */
     private static final int UNMEASURED_PER_PARTITION = 32;
+
+    /** This many bytes in one partition count as a receiver, so the window holds 4 MiB. */
+    static final int BYTES_PER_RECEIVER = 256;
+
+    /** A message for this many partitions is a broadcast if its copies take {@link #LARGE_BYTES_MIN} together. */
+    private static final int LARGE_PARTITIONS_MIN = 8;
+
+    private static final int LARGE_BYTES_MIN = 32 << 10;
 
     private final EventLoop loop;
     private final ShardStatus status;
@@ -56,9 +67,18 @@ public final class BroadcastThrottle {
 
     /** Counts a publication that is sent to this many partitions, until they have confirmed it. */
     void appending(Publication publication, int partitions) {
-        if (partitions >= partitionsMin) {
+        if (isBroadcast(publication.message, partitions)) {
             open(publication.publisher).appending(publication, partitions);
         }
+    }
+
+    private boolean isBroadcast(Message message, int partitions) {
+        return partitions >= partitionsMin
+                || (partitions >= LARGE_PARTITIONS_MIN && copiedBytes(message, partitions) >= LARGE_BYTES_MIN);
+    }
+
+    private static long copiedBytes(Message message, int partitions) {
+        return (long) message.payload().length * partitions;
     }
 
     /** Counts a publication that has been delivered directly to this many connections of the shard. */
@@ -108,8 +128,8 @@ public final class BroadcastThrottle {
         private boolean used;
 
         /** Returns whether a message for this many partitions has to wait. */
-        boolean blocks(int partitions) {
-            return yielding || (partitions >= partitionsMin && appending >= share());
+        boolean blocks(Message message, int partitions) {
+            return yielding || (appending >= share() && isBroadcast(message, partitions));
         }
 
         /** Runs the callback once, when the window has capacity. */
@@ -122,7 +142,9 @@ public final class BroadcastThrottle {
             boolean measured = publication.message.topic().equals(measuredTopic);
             publication.window = this;
             publication.receivers = 0;
-            publication.estimate = Math.max(estimate, measured ? partitions : partitions * UNMEASURED_PER_PARTITION);
+            int byReceivers = Math.max(estimate, measured ? partitions : partitions * UNMEASURED_PER_PARTITION);
+            long byBytes = copiedBytes(publication.message, partitions) / BYTES_PER_RECEIVER;
+            publication.estimate = Math.max(byReceivers, (int) Math.min(RECEIVERS_MAX, byBytes));
             appending += publication.estimate;
         }
 
@@ -154,7 +176,7 @@ public final class BroadcastThrottle {
         }
 
         private void resume() {
-            while (!waiting.isEmpty() && !blocks(partitionsMin) && status.mayServe()) {
+            while (!waiting.isEmpty() && !yielding && appending < share() && status.mayServe()) {
                 waiting.remove().run();
             }
         }

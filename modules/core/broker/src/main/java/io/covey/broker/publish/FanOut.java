@@ -121,7 +121,7 @@ public final class FanOut {
         }
         Message message = publication.message;
         RouteCache.Destinations to = routes.destinations(message.topic(), message.qos() != QoS.AT_MOST_ONCE);
-        return window.blocks(to.appends().partitions().length);
+        return window.blocks(message, to.appends().partitions().length);
     }
 
     /** Runs the callback once, when a publication for which {@link #throttles} has just returned true may start. */

@@ -90,6 +90,26 @@ class BroadcastThrottleTest {
     }
 
     @Test
+    void largeBroadcastsCountByTheirBytesEvenIfTheyShareALog() {
+        subscribe(0, true);
+        devices.forEach(TestClient::disconnect);
+        cluster.time.pass(100);
+        TestClient sender = connect("sender", 0, false);
+        burst(sender, "all/", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(50); // the estimate of the receivers falls
+        long throttled = node.events.throttled;
+
+        byte[] chunk = new byte[RECEIVERS_MAX * BroadcastThrottle.BYTES_PER_RECEIVER / 8];
+        sender.packets(IntStream.rangeClosed(1, 4)
+                .mapToObj(id -> new Publish(false, QoS.AT_LEAST_ONCE, false, "all/0", id, Properties.EMPTY, chunk))
+                .toArray(Publish[]::new));
+        cluster.time.pass(100);
+
+        assertThat(node.events.throttled - throttled).isPositive();
+        assertThat(sender.pubAcks()).hasSize(BURST + 4);
+    }
+
+    @Test
     void publishersShareTheWindow() {
         subscribe(0, true);
         List<TestClient> senders = List.of(connect("a", 0, false), connect("b", 0, false), connect("c", 0, false));
