@@ -71,17 +71,20 @@ final class SpillPolicy {
         }
         long sum = spillableSum.get();
         long average = sum / spillable.length;
+        // Broadcasts fill the buckets in turn, so the one with the next batch is always a little below the average.
+        boolean isTypical = bytes >= average / 2;
         if (load.isShort(partition)) {
             // The small buckets could fill the rest of the memory before an idle large one gets its next batch.
-            return bytes >= average || load.isNearlyFullForMessages() ? EVERYTHING : null;
+            return isTypical || load.isNearlyFullForMessages() ? EVERYTHING : null;
         }
         // A large payload counts in the sum once per bucket, as on the volume, but in the node's memory only once.
         long waiting = Math.min(sum, load.bytes());
         boolean isFarOver = waiting > settings.ownedBytesMax() / 4 * 5 || sum > volumeShare();
         boolean isOver = isFarOver || waiting > settings.ownedBytesMax() || load.isAboveLowWatermark();
         // Buckets that spill in slices stay near the average, and would wait until memory is short.
-        boolean isLarge =
-                bytes >= (isFarOver || bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
+        boolean isLarge = isFarOver
+                ? isTypical
+                : bytes >= (bucket.spilled().spillsInSlices() ? average : average / 10 * LARGE_TENTHS);
         long keptBytes = currentReadAhead();
         boolean isDue = bytes > settings.bucketBytesMax()
                 || (isOver && isLarge && bytes > keptBytes && mayStart(partition, bucket));
