@@ -140,6 +140,21 @@ class ExplainTest {
     }
 
     @Test
+    void aDeliveredBacklogCountsAfterItsTopicHasLeftTheRouteCache() throws Exception {
+        String topic = probe.topic("notice");
+        ConnectBytes device = probe.connect("device").persistent();
+        probe.accepted(device).subscribe(topic, 1).disconnect();
+        verdict("away", "device", topic);
+        Wire writer = probe.client("writer");
+        writer.publish(topic, "queued", 1);
+        writer.subscribe(probe.topic("new-route"), 1).publish(probe.topic("other"), "clears the cache", 1);
+
+        probe.accepted(device, true).receive(topic, "queued");
+
+        assertThat(verdict("receiving", "device", topic)).endsWith("topics: 1.");
+    }
+
+    @Test
     void whyMessagesWaitOrAreLost() throws Exception {
         String topic = probe.topic("a");
         Wire slow = probe.accepted(probe.connect("slow").persistent()).subscribe(topic, 1);

@@ -105,6 +105,7 @@ public final class LocalClients {
                 permissions == null ? null : permissions.whyNotPublish(topic),
                 permissions == null ? null : permissions.whyNotSubscribe(topic),
                 permissions == null ? null : permissions.whyNotReceive(topic),
+                connection == null ? 0 : connection.managed().messageCounts().sent(),
                 routes.hasPublished(topic),
                 Set.copyOf(routes.publishedAlike(topic))));
     }

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param subscribeForbidden the ACL rule that denies subscribing to the topic, or the empty string if no rule allows
  *     it; null if it is allowed or the client is not connected
  * @param receiveForbidden like {@code subscribeForbidden}, for receiving the topic's messages
- * @param published whether the shard has routed a publish on the topic since routes last changed
+ * @param sent the number of PUBLISH packets that the connection has been sent, on any topic
+ * @param published whether the topic is in the shard's route cache. False proves nothing, since the cache is cleared
+ *     when it is full and whenever routes change
  * @param publishedAlike published topics that differ from this one only in letter case and outer slashes
  */
 public record TopicDiagnostics(
@@ -22,5 +24,6 @@ public record TopicDiagnostics(
         @Nullable String publishForbidden,
         @Nullable String subscribeForbidden,
         @Nullable String receiveForbidden,
+        long sent,
         boolean published,
         Set<String> publishedAlike) {}

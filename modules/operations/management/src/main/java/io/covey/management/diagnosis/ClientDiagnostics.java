@@ -59,7 +59,12 @@ final class ClientDiagnostics {
     @Nullable
     String receiveForbidden;
 
+    /** The number of messages that the client's connection has been sent, on any topic. */
+    long sent;
+
+    /** Whether a publish to the topic is known. False does not mean that there was none. */
     boolean published;
+
     final Set<String> publishedAlike = new TreeSet<>();
 
     /** The subscriptions that match the topic. */

@@ -339,10 +339,17 @@ final class Diagnosis {
         if (matching.stream().allMatch(Subscription::noLocal)) {
             add(Finding.NO_LOCAL, "filter", matching.get(0).filter());
         }
+        explainPublishes();
+    }
+
+    /** Reports the evidence of publishes. A queued message usually outlives the route cache's entry for its topic. */
+    private void explainPublishes() {
         if (facts.published) {
             add(Finding.PUBLISHED);
         } else if (!facts.publishedAlike.isEmpty()) {
             add(Finding.PUBLISHED_ALIKE, "near", String.join(", ", facts.publishedAlike));
+        } else if (facts.sent > 0) {
+            add(Finding.RECEIVING, "sent", Long.toString(facts.sent));
         } else {
             add(Finding.NOT_PUBLISHED);
         }

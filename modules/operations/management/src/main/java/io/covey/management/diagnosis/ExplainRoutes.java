@@ -51,7 +51,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -83,49 +82,6 @@ public final class ExplainRoutes implements Routes {
     private final SimilarClientIds near;
 
     private record ClueRequest(String client, @Nullable String topic) {}
-
-    /** What one node knows about a client and a topic. */
-    private record Clues(
-            int takeovers,
-            boolean connected,
-            @Nullable String verifiedUser,
-            @Nullable Identity identity,
-            @Nullable String publishForbidden,
-            Map<String, Long> recentDrops,
-            @Nullable String subscribeForbidden,
-            @Nullable String receiveForbidden,
-            boolean published,
-            List<String> alike,
-            Map<String, List<String>> rejectedKinds,
-            ClientHistory.@Nullable Discard discard,
-            @Nullable String waitingWill) {
-        static Clues of(
-                @Nullable String waitingWill,
-                int takeovers,
-                ClientHistory.@Nullable Discard discard,
-                Map<String, Long> recentDrops,
-                Map<String, List<String>> rejectedKinds,
-                List<TopicDiagnostics> shards) {
-            Optional<TopicDiagnostics> connection =
-                    shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
-            return new Clues(
-                    takeovers,
-                    connection.isPresent(),
-                    connection.map(each -> each.identity().verifiedUser()).orElse(null),
-                    connection.map(TopicDiagnostics::identity).orElse(null),
-                    connection.map(TopicDiagnostics::publishForbidden).orElse(null),
-                    recentDrops,
-                    connection.map(TopicDiagnostics::subscribeForbidden).orElse(null),
-                    connection.map(TopicDiagnostics::receiveForbidden).orElse(null),
-                    shards.stream().anyMatch(TopicDiagnostics::published),
-                    shards.stream()
-                            .flatMap(each -> each.publishedAlike().stream())
-                            .toList(),
-                    rejectedKinds,
-                    discard,
-                    waitingWill);
-        }
-    }
 
     /** Creates the route and registers the RPC handlers that serve other nodes' diagnoses. */
     public ExplainRoutes(
@@ -393,6 +349,7 @@ public final class ExplainRoutes implements Routes {
                 String user = Objects.requireNonNullElse(clue.verifiedUser(), ""); // all that an earlier release sends
                 facts.identity =
                         Objects.requireNonNullElse(clue.identity(), new Identity(user, user, Map.of(), "unknown"));
+                facts.sent = clue.sent();
                 facts.publishForbidden = clue.publishForbidden();
                 facts.subscribeForbidden = clue.subscribeForbidden();
                 facts.receiveForbidden = clue.receiveForbidden();

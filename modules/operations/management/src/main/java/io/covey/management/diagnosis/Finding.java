@@ -185,7 +185,7 @@ public enum Finding {
                     + "the payload."),
     PUBLISHED_ALIKE(
             Result.PROBLEM,
-            "There is no record of recent publishes to {topic}, but there is for {near}.",
+            "Messages were published to {near}, which differs from {topic} only in letter case or slashes.",
             "Publish and subscribe to exactly the same topic, including letter case and leading or trailing"
                     + " slashes."),
     NO_RECEIVERS(
@@ -274,7 +274,7 @@ public enum Finding {
             "The broker has sent all messages. Check how the client processes them."),
     NOT_PUBLISHED(
             Result.UNKNOWN,
-            "There is no record of a publish to {topic} since subscriptions last changed.",
+            "It is unknown whether messages were published to {topic}, because nodes keep no history of topics.",
             "Trace the topic and publish a test message."),
     RECEIVERS_UNKNOWN(
             Result.UNKNOWN,
@@ -289,6 +289,10 @@ public enum Finding {
             "This payload would be accepted on {topic} and has receivers, if the ACL allows {client} to "
                     + "publish it.",
             "Repeat the diagnosis while the client is connected, or run covey acl publish."),
+    RECEIVING(
+            Result.OK,
+            "{client} is subscribed to {topic}. Messages sent to its connection, on this or other topics: {sent}.",
+            "If messages are missing, trace the topic to see what happens to each one."),
     FINE(
             Result.OK,
             "{client} is connected and receives messages published to {topic}.",
@@ -309,7 +313,7 @@ public enum Finding {
     MAY_PUBLISH(Result.OK, "The ACL allows the client to publish to the topic."),
     PUBLISH_ACL_UNKNOWN(Result.UNKNOWN, "{client} is not connected, so its ACL was not checked."),
     MAY_RECEIVE(Result.OK, "The ACL allows the client to receive the topic."),
-    PUBLISHED(Result.OK, "Messages were recently published to {topic}."),
+    PUBLISHED(Result.OK, "Messages were published to {topic}."),
     RETAINED(
             Result.INFO,
             "{topic} has a retained message, published at {at}. New subscriptions receive it immediately."),

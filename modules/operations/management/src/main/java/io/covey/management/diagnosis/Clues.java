@@ -1,0 +1,56 @@
+package io.covey.management.diagnosis;
+
+import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.observability.ClientHistory;
+import io.covey.protocol.Identity;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node knows about a client and a topic.
+ *
+ * @param sent the PUBLISH packets sent to the client's connection; release 0.4 omits it, which is read as 0
+ */
+record Clues(
+        int takeovers,
+        boolean connected,
+        @Nullable String verifiedUser,
+        @Nullable Identity identity,
+        @Nullable String publishForbidden,
+        Map<String, Long> recentDrops,
+        @Nullable String subscribeForbidden,
+        @Nullable String receiveForbidden,
+        long sent,
+        boolean published,
+        List<String> alike,
+        Map<String, List<String>> rejectedKinds,
+        ClientHistory.@Nullable Discard discard,
+        @Nullable String waitingWill) {
+    static Clues of(
+            @Nullable String waitingWill,
+            int takeovers,
+            ClientHistory.@Nullable Discard discard,
+            Map<String, Long> recentDrops,
+            Map<String, List<String>> rejectedKinds,
+            List<TopicDiagnostics> shards) {
+        Optional<TopicDiagnostics> connection =
+                shards.stream().filter(TopicDiagnostics::hasConnection).findAny();
+        return new Clues(
+                takeovers,
+                connection.isPresent(),
+                connection.map(each -> each.identity().verifiedUser()).orElse(null),
+                connection.map(TopicDiagnostics::identity).orElse(null),
+                connection.map(TopicDiagnostics::publishForbidden).orElse(null),
+                recentDrops,
+                connection.map(TopicDiagnostics::subscribeForbidden).orElse(null),
+                connection.map(TopicDiagnostics::receiveForbidden).orElse(null),
+                connection.map(TopicDiagnostics::sent).orElse(0L),
+                shards.stream().anyMatch(TopicDiagnostics::published),
+                shards.stream().flatMap(each -> each.publishedAlike().stream()).toList(),
+                rejectedKinds,
+                discard,
+                waitingWill);
+    }
+}

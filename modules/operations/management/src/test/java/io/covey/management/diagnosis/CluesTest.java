@@ -1,0 +1,20 @@
+package io.covey.management.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.api.binding.ApiJson;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CluesTest {
+    @Test
+    void readsTheResponsesOfOtherReleases() {
+        Clues clues = Clues.of(null, 2, null, Map.of(), Map.of(), List.of());
+        JsonObject json = ApiJson.toJson(clues).put("addedLater", 1);
+
+        assertThat(json.remove("sent")).isNotNull();
+        assertThat(ApiJson.read(json, Clues.class)).isEqualTo(clues);
+    }
+}
