@@ -244,10 +244,16 @@ public final class ClusterApi {
                     @OmitIfNull
                     @Nullable
                     Map<String, Long> recentDrops,
+            @Doc("omitted if the node has evicted nothing since it started") @OmitIfNull @Nullable Evictions evictions,
             @Doc("the 99th percentile of the publish acknowledgement latency; null if there were no " + "publishes")
                     @Default("null")
                     @Nullable
                     Number acknowledgeMillisP99) {}
+
+    /** The value of {@link NodeLoad#evictions}. */
+    public record Evictions(
+            @Doc("the queued messages evicted to free memory or disk space, counted once per receiver") long messages,
+            @Doc("the time since the latest eviction, to within 5 s") long ageSeconds) {}
 
     /** The value of {@link NodeStatus#queuesOnDisk}. */
     public record QueuesOnDisk(

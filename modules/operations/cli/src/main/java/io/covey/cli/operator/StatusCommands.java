@@ -89,6 +89,8 @@ public final class StatusCommands {
                 nodes.forEach(StatusCommand::printPlugins);
                 nodes.forEach(node -> MemoryLines.of(node.name(), node.memory())
                         .forEach(line -> System.out.println(printable(line))));
+                nodes.forEach(node ->
+                        DropLines.of(node.name(), node.load()).forEach(line -> System.out.println(printable(line))));
                 nodes.forEach(node -> printDiskWarning(node, nodes.size()));
                 nodes.forEach(StatusCommand::printMemoryWarning);
                 nodes.forEach(TenantsCommand::printFallbackWarning);

@@ -217,6 +217,26 @@ class OperatorOutputTest {
     }
 
     @Test
+    void statusReportsEvictionsAndRecentDrops() throws IOException {
+        String nodes =
+                """
+                {'nodes': [
+                  {'name': 'a', 'state': 'ready', 'evictions': {'messages': 900, 'ageSeconds': 7500}},
+                  {'name': 'b', 'state': 'ready', 'evictions': {'messages': 30, 'ageSeconds': 4},
+                   'recentDrops': {'absent_session': 20, 'queue_full': 7}},
+                  {'name': 'old', 'state': 'ready', 'recentDrops': {'absent_session': 5}},
+                  {'name': 'idle', 'state': 'ready'}]}
+                """;
+
+        assertThat(run("status", 200, nodes, 0).lines().filter(line -> line.startsWith("Warning")))
+                .containsExactly(
+                        "Warning: a has evicted 900 queued messages since its start, most recently 2 h 5 min ago.",
+                        "Warning: b has evicted 30 queued messages since its start, most recently 4 s ago.",
+                        "Warning: b has dropped 7 messages in the last minute: queue_full.",
+                        "Warning: old has evicted 5 queued messages in the last minute.");
+    }
+
+    @Test
     void statusWarnsBeforeAndWhileAFailoverExceedsTheMemoryLimit() throws IOException {
         assertThat(statusWithMemory(80, 99, 0)).doesNotContain("Warning");
         assertThat(statusWithMemory(90, 90, 30)).doesNotContain("Warning");

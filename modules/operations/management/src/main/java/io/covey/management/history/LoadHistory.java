@@ -1,6 +1,7 @@
 package io.covey.management.history;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.covey.api.ClusterApi.Evictions;
 import io.covey.api.ClusterApi.NodeLoad;
 import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.spi.DropReason;
@@ -28,6 +29,7 @@ public final class LoadHistory {
     private static final int POINTS_PER_MINUTE = 60 / SECONDS_PER_POINT;
     private static final double P99 = 0.99;
 
+    private final BrokerMetrics metrics;
     private final Meters meters;
     private final LatencyWindow acknowledgements;
     private final OperatingSystemMXBean machine = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -44,6 +46,8 @@ public final class LoadHistory {
     private double received;
     private double sent;
     private double dropped;
+    private long evicted;
+    private long evictedAtNanos;
 
     /** The recorded time series, each with its JSON field name. Their order is stored, so only append. */
     enum Series {
@@ -76,6 +80,7 @@ public final class LoadHistory {
     }
 
     public LoadHistory(BrokerMetrics metrics) {
+        this.metrics = metrics;
         this.meters = metrics.meters();
         this.acknowledgements = new LatencyWindow(meters, Metric.PUBLISH_ACKNOWLEDGE_SECONDS);
         Arrays.fill(latest, Float.NaN);
@@ -93,6 +98,7 @@ public final class LoadHistory {
         sent = meters.sum(Metric.MESSAGES_SENT);
         dropped = meters.sum(Metric.MESSAGES_DROPPED);
         sampleDrops();
+        sampleEvictions();
         set(Series.CONNECTIONS, meters.sum(Metric.CONNECTIONS));
         set(Series.RECEIVED, (received - receivedBefore) / seconds);
         set(Series.SENT, (sent - sentBefore) / seconds);
@@ -122,6 +128,20 @@ public final class LoadHistory {
             dropTotals.removeFirst();
             rejectionTotals.removeFirst();
         }
+    }
+
+    private void sampleEvictions() {
+        long total = metrics.dropped(DropReason.ABSENT_SESSION);
+        if (total != evicted) {
+            evicted = total;
+            evictedAtNanos = System.nanoTime();
+        }
+    }
+
+    private @Nullable Evictions evictions() {
+        sampleEvictions();
+        long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - evictedAtNanos);
+        return evicted == 0 ? null : new Evictions(evicted, ageSeconds);
     }
 
     private Map<String, Long> dropTotals() {
@@ -177,6 +197,7 @@ public final class LoadHistory {
                 latest(Series.SENT),
                 latest(Series.DROPPED),
                 recentDrops().isEmpty() ? null : recentDrops(),
+                evictions(),
                 latest(Series.ACKNOWLEDGE));
     }
 

@@ -8,6 +8,7 @@ import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.rpc.ScatterGatherResult;
+import io.covey.broker.spi.DropReason;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.config.ConfigurationLoader;
@@ -84,6 +85,18 @@ class ClusterRoutesTest {
                         () -> new NodeFormat(9, 10, "held back"),
                         List.of()));
         return port.get("/api/v1/nodes").getJsonArray("nodes").getJsonObject(0);
+    }
+
+    @Test
+    void reportsEvictionsOnceThereAreAny() throws Exception {
+        port.metrics.countDropped(DropReason.EXPIRED, 3);
+        assertThat(node(SpillUsage.NONE).fieldNames()).doesNotContain("evictions");
+
+        port.metrics.countDropped(DropReason.ABSENT_SESSION, 40);
+
+        JsonObject node = port.get("/api/v1/nodes").getJsonArray("nodes").getJsonObject(0);
+        assertThat(node.getJsonObject("evictions").getLong("messages")).isEqualTo(40);
+        assertThat(node.getJsonObject("evictions").getLong("ageSeconds")).isBetween(0L, 60L);
     }
 
     @Test

@@ -1,14 +1,18 @@
 // The overview's findings about dropped and rejected messages, by their reasons.
 import {html} from '../common/page.js';
-import {localized, t} from '../i18n/text.js';
+import {duration, localized, t} from '../i18n/text.js';
 import {Said, address} from '../common/parts.js';
 
 /**
  * @typedef {import('./finding-list.js').Finding} Finding
  * @typedef {import('../integration/validations.js').Validation} Validation
+ * @typedef {{messages: number, ageSeconds: number}} Evictions
  */
 
 const RECENT_MILLIS = 5 * 60_000;
+
+/** An eviction loses acknowledged messages, so its finding outlasts a weekend. */
+const EVICTION_SHOWN_SECONDS = 3 * 86_400;
 
 /** The reasons that a client's page counts. */
 const OF_QUEUES = ['queue_full', 'absent_session'];
@@ -48,7 +52,19 @@ function ofReason(reason, n) {
 }
 
 /**
- * @param {{recentDrops?: Record<string, number>}[]} nodes
+ * @param {Evictions[]} evictions those of each node that has any
+ * @returns {Finding[]}
+ */
+function ofEvictions(evictions) {
+  const n = evictions.reduce((all, {messages}) => all + messages, 0);
+  const age = Math.min(...evictions.map(({ageSeconds}) => ageSeconds));
+  return age < EVICTION_SHOWN_SECONDS
+    ? [{...ofReason('absent_session', n), title: t('findings.evicted', {n, time: duration(age)})}]
+    : [];
+}
+
+/**
+ * @param {{recentDrops?: Record<string, number>, evictions?: Evictions}[]} nodes
  * @param {Validation[]} validations
  * @returns {Finding[]}
  */
@@ -61,6 +77,9 @@ export function ofDrops(nodes, validations) {
   const found = validations.flatMap(ofValidation);
   if (found.some(({key}) => key.startsWith('validation '))) {
     drops.delete('invalid'); // the validation's own finding says more
+  }
+  if (!drops.has('absent_session')) {
+    found.push(...ofEvictions(nodes.flatMap((node) => node.evictions ?? [])));
   }
   return [...found, ...[...drops].map(([reason, count]) => ofReason(reason, count))];
 }
