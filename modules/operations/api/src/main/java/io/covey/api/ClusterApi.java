@@ -365,6 +365,7 @@ public final class ClusterApi {
                 long bytes,
                 @Doc("whether the node rejects more of this kind") boolean rejected,
                 @Doc("how to reduce it, in English") String remedy,
+                @Doc("identifies the remedy, for translations") @OmitIfNull @Nullable String remedyId,
                 @Doc("up to three; those of stored data are estimates, made only while the kind is rejected")
                         List<LargeHolder> largest) {}
 

@@ -11,23 +11,22 @@ import org.junit.jupiter.api.Test;
 
 class MemoryLinesTest {
     private static String lines(MemoryKind kind, long mib, boolean rejected) {
-        var used = new MemoryUsage.MemoryOfKind(kind.label(), mib << 20, rejected, kind.remedy(), List.of());
+        var used = new MemoryUsage.MemoryOfKind(kind.label(), mib << 20, rejected, "Delete some", null, List.of());
         var usage = new MemoryUsage(mib << 20, 160 << 20, List.of(used), Map.of(), 0, List.of(), 0, 0);
         return MemoryLines.of("a", new NodeMemory(null, null, null, 16L << 20, null, usage))
                 .toString();
     }
 
     @Test
-    void aFullNodeNamesItsLimitAndItsUsers() {
+    void aFullNodeNamesItsLimitAndTheRemedy() {
         assertThat(lines(MemoryKind.SESSIONS, 16, true))
-                .contains("mqtt.memory-limit allows 16.0 MiB", "users also count as sessions");
+                .contains("mqtt.memory-limit allows 16.0 MiB", "To reduce sessions: Delete some.");
     }
 
     @Test
     void onlyANearlyFullNodeGivesAdvice() {
         assertThat(lines(MemoryKind.SUBSCRIPTIONS, 100, false))
                 .doesNotContain("To reduce", "mqtt.memory-limit", "disconnected");
-        assertThat(lines(MemoryKind.SUBSCRIPTIONS, 125, false))
-                .contains("To reduce subscriptions: Delete abandoned sessions");
+        assertThat(lines(MemoryKind.SUBSCRIPTIONS, 125, false)).contains("To reduce subscriptions: Delete some.");
     }
 }

@@ -144,7 +144,8 @@ public final class ClusterRoutes implements Routes {
                 .toList();
         boolean drains = !drain.drainProgress().state().equals("serving");
         SpillUsage onDisk = spill.get();
-        List<String> hidden = configuration.get().hiddenKeys();
+        ConfigurationState settings = configuration.get();
+        List<String> hidden = settings.hiddenKeys();
         return new NodeStatus(
                 clusterRpc.nodeName(),
                 new NodeProcess(
@@ -165,6 +166,7 @@ public final class ClusterRoutes implements Routes {
                         (long) meters.sum(Metric.BUCKETS_LIMIT_BYTES),
                         failoverMemory(meters),
                         memory.describe(
+                                settings.effective(),
                                 history.recentRejections(),
                                 (long) meters.sum(Metric.MEMORY_DISCONNECTS),
                                 metrics.dropped(DropReason.SESSION_CLOSED))),

@@ -11,6 +11,7 @@ import io.covey.bucket.command.DelayedQuery;
 import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionFilter;
+import io.covey.config.Configuration;
 import io.covey.management.query.RunningBroker;
 import io.covey.protocol.pacing.LogThrottle;
 import java.util.Arrays;
@@ -47,9 +48,10 @@ final class MemoryReport {
         this.broker = broker;
     }
 
-    MemoryUsage describe(Map<String, Long> recentRejections, long disconnects, long droppedByDisconnects) {
+    MemoryUsage describe(
+            Configuration settings, Map<String, Long> recentRejections, long disconnects, long droppedByDisconnects) {
         List<MemoryUsage.MemoryOfKind> kinds = Stream.of(MemoryKind.values())
-                .map(this::describe)
+                .map(kind -> describe(kind, MemoryRemedy.of(kind, settings)))
                 .sorted(Comparator.comparingLong(MemoryUsage.MemoryOfKind::bytes)
                         .reversed())
                 .toList();
@@ -64,7 +66,7 @@ final class MemoryReport {
                 droppedByDisconnects);
     }
 
-    private MemoryUsage.MemoryOfKind describe(MemoryKind kind) {
+    private MemoryUsage.MemoryOfKind describe(MemoryKind kind, MemoryRemedy remedy) {
         boolean rejected = account.rejects(kind);
         List<MemoryHolder> holders =
                 rejected ? stored.getOrDefault(kind, account.largestClients(kind)) : account.largestClients(kind);
@@ -72,7 +74,8 @@ final class MemoryReport {
                 kind.label(),
                 account.bytes(kind),
                 rejected,
-                kind.remedy(),
+                remedy.text(),
+                remedy.id(),
                 holders.stream()
                         .filter(each -> each.bytes() > 0)
                         .map(each -> new MemoryUsage.LargeHolder(each.name(), each.bytes()))

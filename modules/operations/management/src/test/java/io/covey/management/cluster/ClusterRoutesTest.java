@@ -11,6 +11,7 @@ import io.covey.broker.rpc.ScatterGatherResult;
 import io.covey.broker.spi.DropReason;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
+import io.covey.config.Configuration;
 import io.covey.config.ConfigurationLoader;
 import io.covey.control.EventLoop;
 import io.covey.management.NamedOperators;
@@ -53,15 +54,39 @@ class ClusterRoutesTest {
         port.close();
     }
 
-    private ConfigurationState configuration = new ConfigurationState(List.of(), "");
+    private volatile ConfigurationState configuration = new ConfigurationState(settings(), List.of(), "");
 
     @Test
     void reportsHiddenKeysAndAFileThatPreventsTheNextStart() throws Exception {
-        configuration = new ConfigurationState(List.of("access.rules"), "auth.password-file: no such file");
+        configuration = new ConfigurationState(settings(), List.of("access.rules"), "auth.password-file: no such file");
 
         assertThat(node(SpillUsage.NONE).getJsonArray("hiddenKeys")).containsExactly("access.rules");
         assertThat(port.get("/api/v1/nodes").getJsonArray("stopBlockers").encode())
                 .contains("would not start again: auth.password-file: no such file");
+    }
+
+    @Test
+    void remediesFollowTheEffectiveSettings() throws Exception {
+        assertThat(node(SpillUsage.NONE).encode())
+                .contains("set mqtt.connections", "set mqtt.retained.bytes", "set mqtt.subscriptions-per-client")
+                .contains("users also count as sessions")
+                .doesNotContain("storage.spill", "storage.durability");
+        for (String key : List.of("mqtt.connections", "mqtt.retained.bytes", "mqtt.subscriptions-per-client")) {
+            assertThat(nodesWith(key + "=1000")).contains("lower " + key).doesNotContain("set " + key);
+        }
+        assertThat(nodesWith("storage.spill=false")).contains("set storage.spill=true", "queues_without_spill");
+        assertThat(nodesWith("storage.durability=memory"))
+                .contains("set storage.durability=os")
+                .doesNotContain("storage.spill");
+    }
+
+    private String nodesWith(String assignment) throws Exception {
+        configuration = new ConfigurationState(settings(assignment), List.of(), "");
+        return port.get("/api/v1/nodes").encode();
+    }
+
+    private static Configuration settings(String... assignments) {
+        return ConfigurationLoader.load(null, Map.of(), List.of(assignments));
     }
 
     private JsonObject node(SpillUsage usage) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.api.RestApi;
 import io.covey.broker.spi.DropReason;
+import io.covey.management.cluster.MemoryRemedy;
 import io.covey.management.diagnosis.DropFindings;
 import io.covey.management.diagnosis.Finding;
 import io.covey.observability.ClientMessage;
@@ -31,8 +32,8 @@ class DashboardTextsTest {
     private static final Pattern PLACE = Pattern.compile("\\{(\\w+)");
 
     /** The ids that scripts build from values in API responses. */
-    private static final Pattern FROM_SERVER =
-            Pattern.compile("(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|audit)\\.\\w+");
+    private static final Pattern FROM_SERVER = Pattern.compile(
+            "(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|memoryRemedy|audit)\\.\\w+");
 
     /** Words between tags that no call translates. */
     private static final Pattern BARE = Pattern.compile(">\\s*([A-Za-z][a-z]+(?: [a-z]+)*)[^<>`$(){}=;]*<");
@@ -104,6 +105,12 @@ class DashboardTextsTest {
         assertThat(DropReason.values())
                 .filteredOn(other -> DropFindings.causeOf(other).why().equals(cause.why()))
                 .containsExactly(reason);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyMemoryRemedyIsInTheCatalogue(MemoryRemedy remedy) throws IOException {
+        assertThat(catalogue("english.js")).containsKey("memoryRemedy." + id(remedy));
     }
 
     @Test

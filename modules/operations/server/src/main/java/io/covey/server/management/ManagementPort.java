@@ -174,7 +174,9 @@ public final class ManagementPort {
         RunningSettings changed = changeable;
         NextStartCheck check = nextStart;
         return new ConfigurationState(
-                changed == null ? List.of() : changed.hiddenKeys(), check == null ? "" : check.error());
+                effectiveConfiguration(),
+                changed == null ? List.of() : changed.hiddenKeys(),
+                check == null ? "" : check.error());
     }
 
     private Configuration effectiveConfiguration() {

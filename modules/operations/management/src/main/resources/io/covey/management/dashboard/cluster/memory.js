@@ -1,37 +1,38 @@
 // Who holds the memory of the nodes.
 import {html} from '../common/page.js';
-import {bytes, t} from '../i18n/text.js';
+import {bytes, localized, t} from '../i18n/text.js';
 import {Card, ClientLink, Said, Table, address} from '../common/parts.js';
 
 /**
  * @typedef {import('./finding-list.js').Finding} Finding
- * @typedef {{kind: string, bytes: number, rejected: boolean, remedy: string, largest: {name: string, bytes: number}[]}} Kind
+ * @typedef {{kind: string, bytes: number, rejected: boolean, remedy: string, remedyId?: string,
+ *     largest: {name: string, bytes: number}[]}} Kind
  * @typedef {{kinds: Kind[], recentRejections: Record<string, number>, silentConsumers: number, silentClientIds: string[]}} Usage
  */
 
 /**
- * The name and the remedy of each kind, in the order of the plot.
- * @type {Record<string, unknown[]>}
+ * The name of each kind, in the order of the plot.
+ * @type {Record<string, unknown>}
  */
 export const KINDS = {
-  sessions: [t('memory.sessions'), t('memory.sessionsRemedy')],
-  subscriptions: [t('memory.subscriptions'), t('memory.subscriptionsRemedy')],
-  retained: [t('memory.retained'), t('memory.retainedRemedy')],
-  delayed: [t('memory.delayed'), t('memory.delayedRemedy')],
-  connections: [t('memory.connections'), t('memory.connectionsRemedy')],
-  queues: [t('memory.queues'), t('memory.queuesRemedy')],
-  buffers: [t('memory.buffers'), t('memory.buffersRemedy')],
-  incoming: [t('memory.incoming'), t('memory.incomingRemedy')],
+  sessions: t('memory.sessions'),
+  subscriptions: t('memory.subscriptions'),
+  retained: t('memory.retained'),
+  delayed: t('memory.delayed'),
+  connections: t('memory.connections'),
+  queues: t('memory.queues'),
+  buffers: t('memory.buffers'),
+  incoming: t('memory.incoming'),
 };
 
 /** @param {Kind} kind */
 function nameOf(kind) {
-  return KINDS[kind.kind]?.[0] ?? kind.kind;
+  return KINDS[kind.kind] ?? kind.kind;
 }
 
 /** @param {Kind} kind */
 function remedyOf(kind) {
-  return KINDS[kind.kind]?.[1] ?? kind.remedy;
+  return localized('memoryRemedy', kind.remedyId ?? '', kind.remedy);
 }
 
 /** @param {Kind} kind */

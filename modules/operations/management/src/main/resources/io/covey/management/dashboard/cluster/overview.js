@@ -74,7 +74,7 @@ function Charts({history, chosen}) {
       [t('overview.connections'), each('connections'), number],
       [t('overview.publishAcknowledgementLatency'), each('acknowledgeMillisP99'), (value) => `${number(value)} ms`],
       [t('overview.queuedMessages'), each('queueMessages'), number],
-      [t('memory.title'), Object.entries(KINDS).map(([kind, [label]]) => ({label, values: total(`memory.${kind}`)})), bytes, true],
+      [t('memory.title'), Object.entries(KINDS).map(([kind, label]) => ({label, values: total(`memory.${kind}`)})), bytes, true],
     ];
   }, [history, chosen]);
   return html`<div class="cards">${plots.map(([title, series, show, stacked]) => html`
