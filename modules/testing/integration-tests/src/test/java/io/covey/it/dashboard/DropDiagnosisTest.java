@@ -110,6 +110,27 @@ class DropDiagnosisTest {
     }
 
     @Test
+    void anEvictionStaysAFindingForDays() {
+        browser.go("overview");
+        Object titles = browser.driver.executeScript(
+                """
+                const {href} = document.querySelector('link[href*="drop-findings.js"]');
+                return import(href).then(({ofDrops}) => [7200, 400000].flatMap((ageSeconds) =>
+                  ofDrops([{evictions: {messages: 9, ageSeconds}}, {}], []).map(({title}) => title)));
+                """);
+
+        assertThat(titles)
+                .isEqualTo(
+                        List.of("9 queued messages were evicted since the nodes started, most recently 2 hours ago"));
+    }
+
+    @Test
+    void aNodeThatSpillsDoesNotRecommendSpilling() {
+        browser.go("node?id=node1");
+        browser.awaitText("Let the consumers catch up, or delete abandoned sessions.");
+    }
+
+    @Test
     void explainBlamesOnlyWhatConcernsTheClient() {
         assertThat(explain("client=pump-7").getJsonObject("verdict").getString("code"))
                 .isEqualTo("publishes_invalid");
