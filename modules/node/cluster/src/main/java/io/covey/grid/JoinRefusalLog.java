@@ -33,12 +33,12 @@ final class JoinRefusalLog {
     }
 
     /** Counts and logs a class that is not on the {@link ClassAllowList}. The name comes from the network. */
-    void forbiddenClass(String name) {
+    void forbiddenClass(String name, boolean hasSecret) {
         count(RefusedMembers.Reason.FORBIDDEN_CLASS);
         String shown =
                 name.substring(0, Math.min(name.length(), CLASS_NAME_CHARS_MAX)).replaceAll("[^\\w.$]", "?");
         warn("rejected data with a class outside the deserialization allow-list; class=" + shown
-                + "; check who can reach cluster.port, and set cluster.secret");
+                + "; check who can reach cluster.port" + (hasSecret ? "" : ", and set cluster.secret"));
     }
 
     private void warn(String text) {

@@ -98,7 +98,7 @@ public final class SecureMemberFactory {
             this.secret = secret;
             this.encryption = encryption;
             this.refusals = new JoinRefusalLog(node.getLogger(MemberAuthenticator.class), refused);
-            this.allowed = new ClassAllowList(refusals::forbiddenClass);
+            this.allowed = new ClassAllowList(name -> refusals.forbiddenClass(name, secret != null));
         }
 
         @Override

@@ -32,7 +32,7 @@ public enum ClientMessage {
             "User names are case-sensitive. Check the plugin or backend, if any, or run `covey users add`"),
     NO_CREDENTIALS(
             "the client sent no user name and password",
-            "Configure credentials in the client, or set auth.allow-anonymous"),
+            "Configure credentials in the client, or set listeners.NAME.allow-anonymous=true"),
     WILL_DENIED(
             "the ACL denies the topic of the client's Will Message",
             "Allow the client to publish to that topic, or remove the Will Message"),
@@ -45,7 +45,7 @@ public enum ClientMessage {
             "Keep it within mqtt.client-id-length. In MQTT 3.1.1, an empty client id requires Clean Session"),
     SESSION_QUOTA(
             "there is no capacity for a new session",
-            "Raise mqtt.sessions or mqtt.memory-limit, or delete abandoned sessions with `covey sessions`"),
+            "Raise mqtt.memory-limit, or mqtt.sessions if set, or delete abandoned sessions with `covey sessions`"),
     NODE_BUSY("the node is overloaded", "Retry later, or add nodes"),
     NODE_UNAVAILABLE("the node is not ready", "Check /health/ready"),
     NODE_STOPPING("the node is shutting down", ""),

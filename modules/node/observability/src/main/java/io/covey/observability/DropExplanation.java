@@ -65,7 +65,8 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case RETAINED_FULL ->
                 withoutLimit(
                         reason,
-                        "They were delivered, but not retained; delete retained messages, or raise mqtt.retained.* or mqtt.memory-limit");
+                        "They were delivered, but not retained; delete retained messages, or raise mqtt.memory-limit,"
+                                + " or mqtt.retained.* if set");
             case UNREADABLE ->
                 withoutLimit(reason, "No replica had them, and storage.recovery=salvage is set; check the disks");
             case BUCKET_FULL -> new DropExplanation(reason, BUCKET, value, RAISE);

@@ -47,6 +47,23 @@ class UserImportTest {
         return node.send(200, "GET /acl/test?user=" + user + "&topic=" + topic).getBoolean("allowed");
     }
 
+    @Test
+    void theWarningAboutNamespacesRecommendsOnlyWhatIsNotSet() throws Exception {
+        String file = "user_id,password,namespace\nann,secret,acme";
+        assertThat(importFile(200, file)).contains("set tenancy.attribute=tns and tenancy.required=true");
+
+        TestAdministration strict = new TestAdministration();
+        try {
+            strict.start("auth.allow-anonymous=false", "tenancy.attribute=site", "tenancy.required=true");
+            assertThat(strict.send(200, "POST /users/import " + JsonObject.of("passwordFile", file))
+                            .encode())
+                    .contains("set tenancy.attribute=tns")
+                    .doesNotContain("tenancy.required");
+        } finally {
+            strict.close();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -864,7 +864,7 @@ const messages = {
 
   'cause.no_credentials': '客户端未提供用户名和密码',
 
-  'remedy.no_credentials': '请在客户端配置认证凭据，或设置 auth.allow-anonymous',
+  'remedy.no_credentials': '请在客户端配置凭据，或设置 listeners.NAME.allow-anonymous=true',
 
   'cause.will_denied': '授权规则（ACL）拒绝了遗嘱消息的主题',
 
@@ -884,7 +884,7 @@ const messages = {
 
   'cause.session_quota': '没有容量创建新会话',
 
-  'remedy.session_quota': '请增大 mqtt.sessions 或 mqtt.memory-limit，或用 covey sessions 清除废弃的会话',
+  'remedy.session_quota': '请提高 mqtt.memory-limit 或 mqtt.sessions（如已设置），或用 `covey sessions` 删除废弃的会话',
 
   'cause.node_busy': '节点过载',
 

@@ -865,7 +865,7 @@ const messages = {
 
   'cause.no_credentials': 'the client sent no user name and password',
 
-  'remedy.no_credentials': 'Configure credentials in the client, or set auth.allow-anonymous',
+  'remedy.no_credentials': 'Configure credentials in the client, or set listeners.NAME.allow-anonymous=true',
 
   'cause.will_denied': 'the ACL denies the topic of the client\'s Will Message',
 
@@ -885,7 +885,7 @@ const messages = {
 
   'cause.session_quota': 'there is no capacity for a new session',
 
-  'remedy.session_quota': 'Raise mqtt.sessions or mqtt.memory-limit, or delete abandoned sessions with `covey sessions`',
+  'remedy.session_quota': 'Raise mqtt.memory-limit, or mqtt.sessions if set, or delete abandoned sessions with `covey sessions`',
 
   'cause.node_busy': 'the node is overloaded',
 
