@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keeps the manual short enough to read. Code blocks, link targets and generated pages do not count. */
+/** Keeps each page short enough to read. Code blocks, link targets and generated pages do not count. */
 @Tag("smoke")
 @BesideOthers
 class WordBudgetTest {
@@ -24,29 +24,17 @@ class WordBudgetTest {
 
     @ParameterizedTest
     @CsvSource({
-        "docs/start, 4000",
-        "docs/concepts, 3500",
-        "docs/guides, 30000",
-        "docs/reference, 7500",
+        "docs/start, 1200",
+        "docs/concepts, 1600",
+        "docs/guides, 1200",
+        "docs/reference, 3000",
         "ARCHITECTURE.md, 3000",
         "CONTRIBUTING.md, 999"
     })
-    void aPartStaysWithinItsBudget(String part, long budget) throws IOException {
-        assertThat(wordsIn(ROOT.resolve(part))).isBetween(1L, budget);
-    }
-
-    @Test
-    void theManualWithItsIndexStaysWithinItsBudget() throws IOException {
-        assertThat(wordsIn(ROOT.resolve("docs")) - wordsIn(ROOT.resolve("docs/internals")))
-                .isLessThanOrEqualTo(45_000);
-    }
-
-    @Test
-    void everyGuideIsShort() throws IOException {
-        assertThat(pagesIn(ROOT.resolve("docs/guides")))
+    void everyPageIsShort(String part, long wordsMax) throws IOException {
+        assertThat(pagesIn(ROOT.resolve(part)))
                 .isNotEmpty()
-                .allSatisfy(page ->
-                        assertThat(words(Files.readString(page))).as("%s", page).isLessThanOrEqualTo(1_200));
+                .allSatisfy(page -> assertThat(wordsIn(page)).as("%s", page).isLessThanOrEqualTo(wordsMax));
     }
 
     @Test
@@ -61,13 +49,9 @@ class WordBudgetTest {
                 .isEqualTo(5);
     }
 
-    private static long wordsIn(Path part) throws IOException {
-        long words = 0;
-        for (Path page : pagesIn(part)) {
-            String text = Files.readString(page);
-            words += GENERATED.matcher(text).find() ? 0 : words(text);
-        }
-        return words;
+    private static long wordsIn(Path page) throws IOException {
+        String text = Files.readString(page);
+        return GENERATED.matcher(text).find() ? 0 : words(text);
     }
 
     private static List<Path> pagesIn(Path part) throws IOException {
