@@ -27,7 +27,7 @@ public final class StorageKeys {
     public static final Key<Long> MAX_SIZE = KEYS.define("storage.max-size")
             .describe("maximum size of the queued messages on this node's disk, including backup replicas; their"
                     + " files can take 1.5 times as much; 0: half of the volume, or 60 % of the space that"
-                    + " other data leaves if that is less")
+                    + " other data leaves if that is less; smaller if snapshots take over an eighth of the volume")
             .reloadable()
             .size(0, 0, 1L << 50);
 
