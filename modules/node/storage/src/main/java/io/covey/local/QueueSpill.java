@@ -4,6 +4,7 @@ import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.MemoryPressure;
+import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.storage.chunk.ChunkStore;
@@ -186,11 +187,7 @@ public final class QueueSpill implements AutoCloseable {
     }
 
     private boolean isBusy() {
-        return store.state() == ChunkStore.State.UNUSED || isBehind(1);
-    }
-
-    private boolean isBehind(int tolerance) {
-        return store.isCongested(tolerance) || store.exceedsRate();
+        return store.state() == ChunkStore.State.UNUSED || store.isCongested(1) || store.exceedsRate();
     }
 
     /**
@@ -214,8 +211,12 @@ public final class QueueSpill implements AutoCloseable {
     }
 
     /** Returns whether a backup may confirm a batch that it has applied. If not, its sender retries and slows down. */
-    public boolean mayConfirm(Batch batch) {
-        return !started || store.isFailing() || !isBehind(BACKUP_TOLERANCE) || !batch.hasAppend();
+    public boolean mayConfirm(Batch batch, ReplicationStep step) {
+        if (!started || store.isFailing()) {
+            return true;
+        }
+        boolean isBehind = store.isCongested(BACKUP_TOLERANCE) || (step.spill() != null && store.exceedsRate());
+        return !isBehind || !batch.hasAppend();
     }
 
     /** Call it after a batch has been applied and passed to the journal. */

@@ -111,7 +111,7 @@ public final class BackupBatchOperation extends MemberOperation {
                     && (relation == ReplicaPosition.Relation.CONTAINED
                             || defer(host, partition, pending, batch, step))) {
                 host.replicas().recordInTail(partition, holder, batch.batch(), step);
-                return host.spill().mayConfirm(batch.batch());
+                return host.spill().mayConfirm(batch.batch(), step);
             }
         }
         Bucket bucket = holder == null ? null : holder.bucket();
@@ -136,7 +136,7 @@ public final class BackupBatchOperation extends MemberOperation {
         }
         host.load().replicated(partition, bucket);
         host.spill().applied(partition, bucket, decoded, false);
-        return host.spill().mayConfirm(decoded);
+        return host.spill().mayConfirm(decoded, step);
     }
 
     /**
