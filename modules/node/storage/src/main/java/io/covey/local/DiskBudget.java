@@ -106,6 +106,10 @@ final class DiskBudget {
         this.layout = layout;
     }
 
+    long nominalBytesMax() {
+        return limit.nominalBytesMax();
+    }
+
     long bytesMax() {
         return limit.bytesMax();
     }

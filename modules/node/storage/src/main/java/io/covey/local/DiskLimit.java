@@ -15,7 +15,7 @@ final class DiskLimit {
 
     private static final long WAITING_BYTES_MIN = 8 << 20;
 
-    /** The automatic limit follows the stored state in steps of this fraction, because each change pauses eviction. */
+    /** The automatic limit follows the stored state in steps of this fraction, so that it rarely changes. */
     private static final int STEP_DIVISOR = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskLimit.class);
@@ -58,6 +58,12 @@ final class DiskLimit {
                     Math.max(automatic, queueFileBytes));
         }
         configured = bytesMax;
+    }
+
+    /** Returns the limit as if the stored state took no space. Only the operator can lower it. */
+    long nominalBytesMax() {
+        long bytes = configured;
+        return bytes > 0 ? bytes : automatic;
     }
 
     long bytesMax() {

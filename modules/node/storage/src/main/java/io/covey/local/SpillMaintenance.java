@@ -67,7 +67,7 @@ final class SpillMaintenance {
         this.load = load;
         this.share = share;
         this.backlogs = new long[partitions.size()];
-        this.knownBytesMax = budget.bytesMax();
+        this.knownBytesMax = budget.nominalBytesMax();
     }
 
     /** Returns the size of the messages in this node's replicas. Thread-safe. */
@@ -111,7 +111,8 @@ final class SpillMaintenance {
     boolean runOnce() throws InterruptedException {
         long begun = System.nanoTime();
         // Read before the backlogs are measured, so that a new limit protects everything that was published before it.
-        long bytesMax = budget.bytesMax();
+        // A limit that shrinks with the stored state protects nothing, because the volume would fill.
+        long bytesMax = budget.nominalBytesMax();
         boolean current = true;
         for (int partition = 0; partition < partitions.size(); partition++) {
             current &= review(partition);
@@ -263,7 +264,7 @@ final class SpillMaintenance {
     /** Returns whether a bucket has confirmed an eviction. */
     private boolean evict(long allowedBytes) throws InterruptedException {
         List<DiskBudget.Victim> selected = budget.victims(chargedBytes(), allowedBytes, counted(queues(true)));
-        if (budget.bytesMax() != knownBytesMax) {
+        if (budget.nominalBytesMax() != knownBytesMax) {
             return false; // the allowance is for another limit
         }
         Map<Integer, List<DiskBudget.Victim>> victims = selected.stream()

@@ -38,6 +38,7 @@ class BroadcastBurstTest {
         SpillSettings settings = SpillSettings.builder()
                 .enabled(true)
                 .volume(volume)
+                .maintenanceMillis(20)
                 .build()
                 .withMemory(memoryBytes, 64 << 20, 1, 1 << 20);
         node = SpillingNode.start(directory, PARTITIONS, settings, memoryBytes, true, closing);
@@ -71,6 +72,27 @@ class BroadcastBurstTest {
                     .sum();
             assertThat(snapshots).as("about 1/64 of the volume").isLessThan(10 << 20);
         }
+    }
+
+    @Test
+    void evictionFollowsALimitThatShrinksForRetainedMessages() {
+        start(4 << 20, () -> new QueueVolume.Space(6 << 20, 6 << 20, 0, 0, 2 << 20));
+        subscribe();
+        node.publish(0, "all", 0, 3_000);
+
+        for (int i = 0; i < 40; i++) {
+            Message retained = new Message(
+                    "r/" + i, new byte[50_000], QoS.AT_LEAST_ONCE, true, Properties.EMPTY, 1, Message.NEVER);
+            node.confirm(1, new Command.StoreRetained(retained, null));
+        }
+        node.await(() -> node.spill.diskLimit() < 1_600_000);
+        node.publish(0, "all", 3_000, 3_050);
+
+        node.await(() -> node.spill.statistics().bytes() <= node.spill.diskLimit());
+        assertThat(node.drain(0, "d0", 3_049))
+                .isSorted()
+                .as("the limit, and up to 512 KiB in memory")
+                .hasSizeBetween(1_000, 2_100);
     }
 
     @Test
