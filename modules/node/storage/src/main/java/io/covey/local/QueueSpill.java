@@ -31,7 +31,7 @@ public final class QueueSpill implements AutoCloseable {
     /** A backup accepts this many times the unwritten chunks of an owner, since it cannot postpone a spill. */
     private static final int BACKUP_TOLERANCE = 2;
 
-    /** Appends wait much earlier. This bounds the unwritten chunks that other batches add on a full node. */
+    /** Appends wait much earlier. This bounds the unwritten chunks that retained messages cause on a full node. */
     private static final int WRITE_THROUGH_TOLERANCE = 3;
 
     /** A spill copies its messages, so a bucket that waits for the disk stops at this fraction of the node's account. */
@@ -168,6 +168,7 @@ public final class QueueSpill implements AutoCloseable {
 
     private boolean writesThrough(int partition, Batch batch, MemoryPressure pressure) {
         return pressure != MemoryPressure.ALL
+                && ReplicaShare.hasPublish(batch)
                 && isActive()
                 && store.state() == ChunkStore.State.READY
                 && !store.isFailing()

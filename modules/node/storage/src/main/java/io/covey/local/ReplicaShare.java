@@ -69,7 +69,8 @@ final class ReplicaShare {
         }
     }
 
-    private static boolean hasPublish(Batch batch) {
+    /** Returns whether a batch queues, retains or delays a message. */
+    static boolean hasPublish(Batch batch) {
         for (int i = 0; i < batch.commands().size(); i++) {
             Command command = batch.commands().get(i);
             if (command instanceof Command.Append
