@@ -141,6 +141,9 @@ public final class FormatVersion {
     /** Eviction from memory takes broadcasts only where that frees memory. */
     public static final int EFFECTIVE_EVICTION = 14;
 
+    /** A queue that has overflowed while its broadcasts were on disk drops the oldest before it dispatches any. */
+    public static final int DROPS_BEFORE_DISPATCH = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -10,6 +10,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
+import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -255,6 +256,11 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Dispatches waiting entries until the window is full, dropping expired ones. */
     public void dispatchWaiting(int window, long nowMillis, List<QueueEntry> out) {
+        if (waiting.hasBroadcasts()
+                && memoryAccount.limits().queueOverflow() == QueueOverflow.DROP_OLDEST
+                && memoryAccount.hasFormat(FormatVersion.DROPS_BEFORE_DISPATCH)) {
+            dropOldestExcess(memoryAccount.limits()); // another session's load may have brought them into memory
+        }
         waiting.requestRead();
         long first = nextSequence();
         while (window > 0) {

@@ -242,6 +242,20 @@ class BroadcastLogTest {
     }
 
     @Test
+    void anOverfullQueueDropsItsOldestBroadcastsBeforeItDispatchesAny() {
+        bucket.active = bucket.limits.withQueues(10, 1 << 30, QueueOverflow.DROP_OLDEST);
+        fleet(FLEET);
+        queues.publishAndSpill(10);
+        bucket.self++;
+        queues.publishAndSpill(3); // the queues exceed their limit until the oldest messages are read
+        List<QueueRead> forAnother =
+                bucket.owner.spilled().plan(TestBucket.BUDGET).subList(0, 1);
+        bucket.batch(new MaintenanceCommand.LoadSpilled(bucket.disk.execute(forAnother)));
+
+        assertThat(queues.drain("d7")).isEqualTo(names(3, 13));
+    }
+
+    @Test
     void aSalvageSkipsOnlyTheUnreadableBroadcasts() {
         fleet(FLEET);
         queues.publish(10);
