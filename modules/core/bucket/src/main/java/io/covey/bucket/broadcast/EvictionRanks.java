@@ -9,9 +9,9 @@ import java.util.TreeMap;
  * Ranks the messages that a {@link BroadcastLog} has on disk for eviction, without reading them [eviction order].
  *
  * <p>A rank is a time, which is compared with the disconnect times of sessions. It lies halfway between a message's
- * publication and the latest disconnect among its receivers. So a message never ranks before one of its receivers, what
- * only abandoned sessions wait for goes early, and the same receivers lose their oldest messages first. Ranks do not
- * decrease along a log. Valid until the log changes.
+ * publication and the latest disconnect among its receivers. So a message does not rank before a receiver that has
+ * stayed offline, what only abandoned sessions wait for goes early, and older messages go first. Ranks do not decrease
+ * along a log. Valid until the log changes.
  */
 public final class EvictionRanks {
     /** The runs by the size of those before them. */
