@@ -10,7 +10,7 @@ final class DiskLimit {
     /** The size of compacted files, relative to their messages. */
     private static final int FILE_PERCENT = 120;
 
-    /** Waiting messages in the memory of owned buckets may take this fraction of the default limit. */
+    /** Waiting messages in the memory of owned buckets may take this fraction of the limit, or of its default. */
     private static final int WAITING_DIVISOR = 32;
 
     private static final long WAITING_BYTES_MIN = 8 << 20;
@@ -93,9 +93,10 @@ final class DiskLimit {
     /**
      * Returns how much may wait in the memory of owned buckets. Those messages do not count towards the limit, but each
      * replica has them in its snapshot, in the log, and in the space that is reserved for the next compaction.
+     * Eviction cannot take them either, however old they are [eviction order].
      */
     long waitingBytesMax() {
-        return Math.max(WAITING_BYTES_MIN, automatic / WAITING_DIVISOR);
+        return Math.max(WAITING_BYTES_MIN, Math.min(automatic, nominalBytesMax()) / WAITING_DIVISOR);
     }
 
     /** Returns whether other data has left the automatic limit less than a tenth of its usual size. */

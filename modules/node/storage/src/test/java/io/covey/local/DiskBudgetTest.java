@@ -74,6 +74,14 @@ class DiskBudgetTest {
         assertThat(limit.bytesMax()).isEqualTo(6_000);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 128", "5000, 128", "1024, 32", "40, 8"})
+    void littleOfABacklogWaitsInMemoryWhereEvictionCannotReachIt(long configuredMebibytes, long waitingMebibytes) {
+        DiskLimit limit = new DiskLimit(configuredMebibytes << 20, space(8L << 30, 8L << 30), 0);
+
+        assertThat(limit.waitingBytesMax()).isEqualTo(waitingMebibytes << 20);
+    }
+
     @Test
     void theAdviceIsALimitThatFitsTheVolume() {
         DiskLimit limit = new DiskLimit(0, space(2L << 30, 1L << 30), 1L << 30);
