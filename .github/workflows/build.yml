@@ -26,6 +26,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B -ntp verify
+      - run: mvn -B -ntp -Plint test-compile
 
   macos:
     name: README commands on macOS

@@ -287,13 +287,7 @@
 
   <profiles>
     <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>suite</name>
-          <value>gate</value>
-        </property>
-      </activation>
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
@@ -316,6 +310,19 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>gate</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
           <plugin>
             <!-- Builds the example outside the reactor, against the packaged jars in a repository under target. -->
             <groupId>org.apache.maven.plugins</groupId>

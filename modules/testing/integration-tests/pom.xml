@@ -12,6 +12,8 @@
 
   <properties>
     <helm.phase>test</helm.phase>
+    <!-- Libraries of the tests, such as log4j-core, contain annotation processors. -->
+    <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
   <dependencies>
