@@ -14,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.Objects;
 import org.bouncycastle.openssl.jcajce.JcePEMEncryptorBuilder;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,17 +22,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerCertificateTest {
+    private static KeyPair keys;
+    private static KeyPair otherKeys;
+
     @TempDir
     Path directory;
 
     private TestAuthority authority;
-    private KeyPair keys;
     private X509Certificate own;
+
+    /** Generates the RSA keys once, because each takes seconds without the optimising compiler. */
+    @BeforeAll
+    static void generateKeys() throws Exception {
+        keys = TestAuthority.newKeys("RSA", 2048);
+        otherKeys = TestAuthority.newKeys("RSA", 2048);
+    }
 
     @BeforeEach
     void sign() throws Exception {
         authority = new TestAuthority("CN=Authority");
-        keys = TestAuthority.newKeys("RSA", 2048);
         own = authority.sign("CN=broker", keys);
     }
 
@@ -120,14 +129,13 @@ class ServerCertificateTest {
     @Test
     void mistakesAreToldOfTheFileThatHasThem() throws Exception {
         Path certificates = file("cert.pem", TestAuthority.pem(own));
-        KeyPair others = TestAuthority.newKeys("RSA", 2048);
 
         assertRefused(directory.resolve("none.pem"), null, "", false, "no such file");
         assertRefused(certificates, null, "", false, "no private key");
         assertRefused(certificates, directory.resolve("none.key"), "", true, "no such file");
         assertRefused(certificates, certificates, "", true, "no private key");
         assertRefused(
-                certificates, file("other.pem", TestAuthority.pkcs8(others.getPrivate())), "", true, "matches none");
+                certificates, file("other.pem", TestAuthority.pkcs8(otherKeys.getPrivate())), "", true, "matches none");
         assertRefused(file("text.pem", "hello\n"), null, "", false, "no certificate");
         assertRefused(file("cut.pem", TestAuthority.pem(own).substring(0, 300)), null, "", false, "cannot be parsed");
     }
@@ -147,10 +155,9 @@ class ServerCertificateTest {
         ServerCertificate certificate = read(certificates, key, "");
         String begun = Objects.requireNonNull(certificate.chooseEngineServerAlias("RSA", null, null));
         assertThat(certificate.refresh()).isFalse();
-        KeyPair newKeys = TestAuthority.newKeys("RSA", 2048);
-        X509Certificate renewed = authority.sign("CN=broker", newKeys);
+        X509Certificate renewed = authority.sign("CN=broker", otherKeys);
 
-        Files.writeString(key, TestAuthority.pkcs8(newKeys.getPrivate()));
+        Files.writeString(key, TestAuthority.pkcs8(otherKeys.getPrivate()));
         assertThat(certificate.refresh()).isFalse();
         assertThat(chain(certificate, "RSA")).containsExactly(own);
 
