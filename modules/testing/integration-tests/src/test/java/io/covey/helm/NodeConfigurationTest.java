@@ -2,6 +2,7 @@ package io.covey.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.it.CoveyCommand;
 import java.io.BufferedReader;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -239,18 +240,8 @@ class NodeConfigurationTest {
                 manifests.of("Secret").stream().noneMatch(secret -> Manifests.at(secret, "data.passwords") != null);
         Path passwords =
                 Files.writeString(directory.resolve("passwords"), own ? SAMPLE_USERS : manifests.secret("passwords"));
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                Path.of(System.getProperty("covey.dist")).resolve("*").toString(),
-                "io.covey.cli.Main",
-                command,
-                "--config",
-                file.toString(),
-                "--set",
-                "auth.password-file=" + passwords));
+        List<String> line = new ArrayList<>(CoveyCommand.withClassArchive());
+        line.addAll(List.of(command, "--config", file.toString(), "--set", "auth.password-file=" + passwords));
         assignments.forEach(assignment -> line.addAll(List.of("--set", assignment)));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("COVEY_"));
@@ -276,12 +267,7 @@ class NodeConfigurationTest {
     private static String asked(String managementPort, int status, List<String> command)
             throws IOException, InterruptedException {
         assertThat(command).startsWith("covey").contains(MANAGEMENT);
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                Path.of(System.getProperty("covey.dist")).resolve("*").toString(),
-                "io.covey.cli.Main"));
+        List<String> line = new ArrayList<>(CoveyCommand.withClassArchive());
         command.stream()
                 .skip(1)
                 .map(word -> word.replace("8080", managementPort))

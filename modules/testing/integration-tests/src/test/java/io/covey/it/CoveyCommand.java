@@ -27,6 +27,15 @@ public final class CoveyCommand {
         }
     }
 
+    /** Returns a command line, without arguments, that starts {@code covey} quickly from the nodes' class archive. */
+    public static List<String> withClassArchive() throws IOException {
+        List<String> command = new ArrayList<>(NodeJvm.selected().command());
+        command.addAll(SharedClasses.options(NodeProcess.work()));
+        command.addAll(List.of("-Xmx512m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-cp", System.getProperty("covey.dist") + "/*", "io.covey.cli.Main"));
+        return command;
+    }
+
     /**
      * Like {@link #run}, but starts the distribution under test as a process. Use it for another build, and for a command
      * that loads plugins, prints from another thread or relies on its exit to close files.

@@ -93,11 +93,7 @@ class SecretsStaySecretTest {
 
     /** What a program says that gets its secrets as the node does. */
     private String run(Map<String, String> variables, String... command) throws Exception {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("covey.dist") + "/*",
-                "io.covey.cli.Main"));
+        List<String> line = new ArrayList<>(CoveyCommand.withClassArchive());
         line.addAll(List.of(command));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(variables);
