@@ -97,8 +97,9 @@
     <jmh.version>1.37</jmh.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <palantir.version>2.74.0</palantir.version>
-    <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
+    <!-- A module's tests run for seconds: the optimising compiler would take more time than its code saves,
+         and G1's write barriers and concurrent threads cost CPU time too. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.args>
     <!-- The tiers of CONTRIBUTING.md. The gate runs every test that no suite claims, so no test is left out. -->
     <suite.tags>faults|integrations|memory|packaging|search|timing</suite.tags>
     <test.tags>!(slow|${suite.tags})</test.tags>
@@ -106,7 +107,8 @@
     <covey.timing>false</covey.timing>
     <concurrent.tags>beside-others</concurrent.tags>
     <cluster.forks>3</cluster.forks>
-    <covey.sim.seeds>30</covey.sim.seeds>
+    <!-- Whether the tests with the tag "sampled" run only some of their seeds or releases. -->
+    <covey.sample>true</covey.sample>
     <japicmp.phase>verify</japicmp.phase>
     <errorprone.args>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:DoNotCallSuggester:OFF -Xep:OperatorPrecedence:OFF -Xep:InlineMeSuggester:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN</errorprone.args>
   </properties>
@@ -648,7 +650,7 @@
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
-            <covey.sim.seeds>${covey.sim.seeds}</covey.sim.seeds>
+            <covey.sample>${covey.sample}</covey.sample>
             <covey.timing>${covey.timing}</covey.timing>
           </systemPropertyVariables>
         </configuration>
@@ -684,7 +686,7 @@
 
   <profiles>
     <profile>
-      <!-- -Dsuite=NAME runs the tests with that tag. The next two profiles override this for their names. -->
+      <!-- -Dsuite=NAME runs the tests with that tag. The next three profiles override this for their names. -->
       <id>suite</id>
       <activation>
         <property>
@@ -693,7 +695,6 @@
       </activation>
       <properties>
         <test.tags>${suite}</test.tags>
-        <covey.sim.seeds>250</covey.sim.seeds>
       </properties>
       <build>
         <plugins>
@@ -735,6 +736,19 @@
       </properties>
     </profile>
     <profile>
+      <id>suite-search</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>search</value>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>search|sampled</test.tags>
+        <covey.sample>false</covey.sample>
+      </properties>
+    </profile>
+    <profile>
       <id>suite-timing</id>
       <activation>
         <property>
@@ -757,7 +771,7 @@
         <covey.timing>true</covey.timing>
         <concurrent.tags>beside-others &amp; !timed</concurrent.tags>
         <cluster.forks>1</cluster.forks>
-        <covey.sim.seeds>250</covey.sim.seeds>
+        <covey.sample>false</covey.sample>
       </properties>
     </profile>
     <profile>

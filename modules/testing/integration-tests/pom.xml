@@ -12,6 +12,8 @@
 
   <properties>
     <helm.phase>test</helm.phase>
+    <!-- The default collector, because long pauses of the clients would count towards time bounds. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1</test.jvm.args>
     <!-- Libraries of the tests, such as log4j-core, contain annotation processors. -->
     <maven.compiler.proc>none</maven.compiler.proc>
   </properties>

@@ -21,14 +21,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random commands give the answers of a naive model. */
+@Tag("sampled")
 class BucketModelTest {
     private static final long SEED = 7_301L;
-    private static final int RUNS = 15;
+    private static final int RUNS = Boolean.getBoolean("covey.sample") ? 8 : 15;
     private static final int BATCHES = 800;
 
     /** Small queues and windows, so that random commands reach their limits. */

@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the buckets to more, fewer or as many partitions. Clients keep their state and resume as MQTT requires. Each must get
  * every message once and in order. {@code -Dcovey.restore.seeds=N} runs more seeds.
  */
+@Tag("sampled")
 class RedistributionModelTest {
     private static final int RESTORES = 4;
     private static final int STEPS_MAX = 400;
@@ -69,7 +71,7 @@ class RedistributionModelTest {
     private PartitionedBuckets cluster = new PartitionedBuckets(1, 1);
 
     static Stream<Arguments> seeds() {
-        return LongStream.range(0, Long.getLong("covey.restore.seeds", 40))
+        return LongStream.range(0, Long.getLong("covey.restore.seeds", Boolean.getBoolean("covey.sample") ? 8 : 40))
                 .boxed()
                 .flatMap(seed ->
                         Stream.of(Arguments.of(seed, FormatVersion.OLDEST), Arguments.of(seed, FormatVersion.NEWEST)));
@@ -95,7 +97,8 @@ class RedistributionModelTest {
     }
 
     static LongStream broadcastSeeds() {
-        return LongStream.range(0, Integer.getInteger("covey.restore.seeds", 20));
+        return LongStream.range(
+                0, Integer.getInteger("covey.restore.seeds", Boolean.getBoolean("covey.sample") ? 4 : 20));
     }
 
     private void play(long seed, int format) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,9 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three replicas of a bucket under random faults: lost and late batches, repeats, snapshots, and new owners at any time. Every replica must have each
  * confirmed batch, after the same batches as the others.
  */
+@Tag("sampled")
 class ReplicaTest {
     private static final long SEED = 88_101L;
-    private static final int RUNS = 30;
+    private static final int RUNS = Boolean.getBoolean("covey.sample") ? 6 : 30;
     private static final int STEPS = 300;
     private static final BucketLimits LIMITS = new BucketLimits(20, 1 << 30, 1L << 40, 3);
 

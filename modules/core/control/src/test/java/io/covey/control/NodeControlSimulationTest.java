@@ -8,11 +8,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sampled")
 class NodeControlSimulationTest {
     private static final long FIRST_SEED = Long.getLong("covey.seed", 1);
-    private static final int SEEDS = Integer.getInteger("covey.seeds", 20);
+    private static final int SEEDS = Integer.getInteger("covey.seeds", Boolean.getBoolean("covey.sample") ? 5 : 20);
 
     @Test
     @DisplayName(

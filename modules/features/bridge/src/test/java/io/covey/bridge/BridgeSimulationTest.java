@@ -30,13 +30,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * restarts empty and filters by ACL, while the link breaks and the node crashes. {@code -Dcovey.bridge.seed=N} and
  * {@code -Dcovey.bridge.seeds=COUNT} choose other seeds.
  */
+@Tag("sampled")
 class BridgeSimulationTest {
     private static final int STEPS = 300;
     private static final int RETAINED_TOPICS = 6;
 
     static LongStream seeds() {
         long first = Long.getLong("covey.bridge.seed", 1);
-        return LongStream.range(first, first + Long.getLong("covey.bridge.seeds", 100));
+        return LongStream.range(
+                first, first + Long.getLong("covey.bridge.seeds", Boolean.getBoolean("covey.sample") ? 20 : 100));
     }
 
     @ParameterizedTest

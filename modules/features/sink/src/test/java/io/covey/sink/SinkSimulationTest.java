@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SinkSimulationTest {
     private static final long FIRST = Long.getLong("covey.sink.seed", 1);
-    private static final int SEEDS = Integer.getInteger("covey.sink.seeds", 6);
+    private static final int SEEDS = Integer.getInteger("covey.sink.seeds", Boolean.getBoolean("covey.sample") ? 3 : 6);
     private static final int TAMPERED_SEEDS_MAX = 40;
 
     private static ClusterSimulation.Report run(long seed, SimulatedSinks sinks) {
@@ -34,6 +34,7 @@ class SinkSimulationTest {
     }
 
     @Test
+    @Tag("sampled")
     void nothingAcknowledgedIsLostOrReordered() {
         long replayed = 0;
         long failedAgain = 0;
@@ -56,7 +57,8 @@ class SinkSimulationTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("io.covey.testkit.scenario.Release#upgradableFormats")
+    @MethodSource("io.covey.testkit.scenario.Release#sampledFormats")
+    @Tag("sampled")
     void nothingIsLostInARollingUpgrade(int format) {
         ClusterSimulation.Report report =
                 run(SimulatedReleases.firstSeedFrom(format), new SimulatedSinks(UnaryOperator.identity()));

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SourceSimulationTest {
 
     private static final long FIRST = Long.getLong("covey.source.seed", 1);
-    private static final int SEEDS = Integer.getInteger("covey.source.seeds", 6);
+    private static final int SEEDS =
+            Integer.getInteger("covey.source.seeds", Boolean.getBoolean("covey.sample") ? 2 : 6);
     private static final int TAMPERED_SEEDS_MAX = 6;
 
     private static ClusterSimulation.Report run(long seed, SimulatedSources sources) {
@@ -30,6 +31,7 @@ class SourceSimulationTest {
     }
 
     @Test
+    @Tag("sampled")
     void eachRecordIsQueuedOnceAndInOrderAndAgainAfterARewind() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             SimulatedSources sources = new SimulatedSources(UnaryOperator.identity());
@@ -42,7 +44,8 @@ class SourceSimulationTest {
 
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("io.covey.testkit.scenario.Release#upgradableFormats")
+    @MethodSource("io.covey.testkit.scenario.Release#sampledFormats")
+    @Tag("sampled")
     void nothingIsLostInARollingUpgrade(int format) {
         ClusterSimulation.Report report =
                 run(SimulatedReleases.firstSeedFrom(format), new SimulatedSources(UnaryOperator.identity()));

@@ -10,13 +10,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the tree of rules with a look at one rule after the other, for random rules, clients and topics. */
+@Tag("sampled")
 class RulesModelTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = Boolean.getBoolean("covey.sample") ? 30 : 150;
     private static final String[] LEVELS = {"a", "b", "%c", "%u", "%{site}", "x-%c", "+", "+", "$s"};
     private static final String[] NAMES = {"a", "b", "a/b", "+", "#", "$s", "", "n"};
 

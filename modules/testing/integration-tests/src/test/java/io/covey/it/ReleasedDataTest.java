@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +30,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 public class ReleasedDataTest {
     private final FixtureNodes nodes = new FixtureNodes();
 
+    static List<Release> withOneNode() throws IOException {
+        return Release.sampleWith("one-node.tar.xz");
+    }
+
+    static List<Release> withThreeNodes() throws IOException {
+        return Release.sampleWith("three-nodes.tar.xz");
+    }
+
     static List<Release> withBackup() throws IOException {
-        return Release.with("one.backup.xz");
+        return Release.sampleWith("one.backup.xz");
     }
 
     @AfterEach
@@ -39,14 +48,16 @@ public class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.covey.it.released.Release#all")
+    @MethodSource("withOneNode")
+    @Tag("sampled")
     void ofOneNode(Release release) throws Exception {
         nodes.start(unpack(release, "one-node"));
         assertNothingIsMissing();
     }
 
     @ParameterizedTest
-    @MethodSource("io.covey.it.released.Release#all")
+    @MethodSource("withThreeNodes")
+    @Tag("sampled")
     void ofThreeNodes(Release release) throws Exception {
         nodes.startCluster(unpack(release, "three-nodes"));
         assertNothingIsMissing();
@@ -54,6 +65,7 @@ public class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("withBackup")
+    @Tag("sampled")
     void ofABackupFile(Release release) throws Exception {
         Path file = release.unpackBackup(NodeProcess.newData("backup"));
         Path data = file.resolveSibling("data");

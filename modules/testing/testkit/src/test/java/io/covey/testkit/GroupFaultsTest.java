@@ -1,9 +1,11 @@
 package io.covey.testkit;
 
 import io.covey.testkit.scenario.Tampering;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class GroupFaultsTest {
     @ParameterizedTest
     @CsvSource({

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcovey.restore.seeds=N} runs more seeds.
  */
 @NullMarked
+@Tag("sampled")
 class GroupRestoreTest {
     private static final int[] COUNTS = {1, 3, 7, 7, 12, 40};
 
@@ -76,7 +78,7 @@ class GroupRestoreTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("covey.restore.seeds", 40));
+        return LongStream.range(0, Long.getLong("covey.restore.seeds", Boolean.getBoolean("covey.sample") ? 10 : 40));
     }
 
     @ParameterizedTest

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neither its neighbours nor a redeployment make a healthy job a dead letter. */
 @NullMarked
+@Tag("sampled")
 class HealthyJobsTest {
     private static final String OTHER = "$share/other/u/#";
     private static final int STEP_MILLIS = 200;
@@ -141,7 +143,7 @@ class HealthyJobsTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("covey.seeds", 72));
+        return IntStream.range(0, Integer.getInteger("covey.seeds", Boolean.getBoolean("covey.sample") ? 24 : 72));
     }
 
     @ParameterizedTest

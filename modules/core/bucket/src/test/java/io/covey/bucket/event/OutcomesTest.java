@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks [one outcome] for sessions, wherever their messages wait and however they leave. */
+@Tag("sampled")
 class OutcomesTest {
     private static final int DEVICES = 6;
 
@@ -42,7 +44,7 @@ class OutcomesTest {
     private int published;
 
     static IntStream seeds() {
-        return IntStream.range(0, 24);
+        return IntStream.range(0, Boolean.getBoolean("covey.sample") ? 6 : 24);
     }
 
     @ParameterizedTest

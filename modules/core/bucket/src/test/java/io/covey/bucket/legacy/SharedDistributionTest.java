@@ -23,15 +23,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A group, and members whose sessions are in other buckets. Clients connect and leave at random, nodes fail, and effects come late or twice. No accepted
  * message may be lost, and no message of QoS 2 may reach two sessions [MQTT 5.0, 4.8.2].
  */
+@Tag("sampled")
 class SharedDistributionTest {
     private static final long SEED = 4_711;
-    private static final int RUNS = 60;
+    private static final int RUNS = Boolean.getBoolean("covey.sample") ? 6 : 60;
     private static final int STEPS = 500;
     private static final String FILTER = "$share/g/t";
     private static final int CLIENTS = 5;

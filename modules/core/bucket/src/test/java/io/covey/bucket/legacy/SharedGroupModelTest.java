@@ -28,13 +28,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random commands to the groups of a bucket and to {@link ModelGroups}: both give the same messages to the same members in the same order. */
+@Tag("sampled")
 class SharedGroupModelTest {
     private static final long SEED = 90_210;
-    private static final int RUNS = 40;
+    private static final int RUNS = Boolean.getBoolean("covey.sample") ? 8 : 40;
     private static final int BATCHES = 400;
     private static final BucketLimits LIMITS = new BucketLimits(6, 1 << 30, 1L << 40, 3);
     private static final String[] FILTERS = {"$share/g/a", "$share/h/a/#"};

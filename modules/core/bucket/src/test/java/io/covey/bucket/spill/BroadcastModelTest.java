@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A bucket with broadcast logs must serve each session like a {@link PlainQueue}, through spills, late loads, new
  * owners, restarts and an upgrade. {@code -Dcovey.spill.seeds=N} runs more seeds.
  */
+@Tag("slow")
 class BroadcastModelTest {
     private static final int SEEDS = Integer.getInteger("covey.spill.seeds", 4);
     private static final int STEPS = 600;

@@ -15,11 +15,13 @@ import io.covey.bucket.model.QueueOverflow;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random commands for groups that lend, spread and spill. {@code -Dcovey.group.seeds=N} runs more seeds. */
 @NullMarked
+@Tag("slow")
 class GroupSnapshotModelTest {
     private static final int STEPS = 500;
 

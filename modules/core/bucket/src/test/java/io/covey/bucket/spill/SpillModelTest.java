@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A bucket that spills at random must deliver what a twin in memory delivers. {@link TestBucket} compares it with its
  * backup, its snapshot and the backup's chunks after each batch. {@code -Dcovey.spill.seeds=N} runs more seeds.
  */
+@Tag("slow")
 class SpillModelTest {
     private static final int SEEDS = Integer.getInteger("covey.spill.seeds", 6);
     private static final int STEPS = 500;

@@ -9,17 +9,21 @@ import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
 import io.covey.storage.StorageSettings;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets the process crash after any written byte. Recovery must find all confirmed batches, and no bucket that the node never had. */
+@Tag("sampled")
 class CrashTest {
     private static final StorageSettings OS = new StorageSettings(Durability.OS, 0, 20_000, 4_096);
     private static final StorageSettings FSYNC = new StorageSettings(Durability.FSYNC, 0, 20_000, 4_096);
     private static final int PARTITIONS = 3;
+    private static final int KILL_SEEDS = Boolean.getBoolean("covey.sample") ? 30 : 150;
+    private static final int POWER_LOSS_SEEDS = Boolean.getBoolean("covey.sample") ? 20 : 100;
 
     @Test
     void afterAKillAtAnyByteEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastConfirmed() {
-        for (int seed = 0; seed < 150; seed++) {
+        for (int seed = 0; seed < KILL_SEEDS; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
             for (int life = 0; life < 3; life++) {
@@ -38,7 +42,7 @@ class CrashTest {
 
     @Test
     void afterThePowerWasLostEveryBucketIsAtAVersionThatItHadAndNotBeforeTheLastThatWasSynced() throws Exception {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < POWER_LOSS_SEEDS; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
             for (int life = 0; life < 3; life++) {

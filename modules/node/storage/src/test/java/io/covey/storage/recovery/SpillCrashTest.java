@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Crashes a node that spills, consumes, collects garbage and compacts its log, while its queue files misbehave. */
 @Timeout(120)
+@Tag("sampled")
 class SpillCrashTest {
     private static final int PARTITIONS = 2;
-    private static final int SEEDS = Integer.getInteger("covey.spill.seeds", 12);
+    private static final int SEEDS =
+            Integer.getInteger("covey.spill.seeds", Boolean.getBoolean("covey.sample") ? 3 : 12);
     private static final int LIVES = 3;
     private static final Spill SPILL = new Spill(0, 512);
 

@@ -2,11 +2,14 @@ package io.covey.it.released;
 
 import io.covey.it.Authority;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The fixtures of one release or development build: a directory that is named after its version. */
@@ -47,6 +50,26 @@ public record Release(String version) {
         Set<String> predating = PREDATING.getOrDefault(fixture, Set.of());
         return all().stream()
                 .filter(release -> !predating.contains(release.version()))
+                .toList();
+    }
+
+    /**
+     * Returns the releases whose fixture a test with the tag {@code sampled} opens. The gate opens the oldest and the
+     * latest releases that have it, and the suite {@code search} opens all, including development builds.
+     */
+    public static List<Release> sampleWith(String fixture) throws IOException {
+        return Boolean.getBoolean("covey.sample") ? oldestAndLatest(with(fixture)) : with(fixture);
+    }
+
+    /** Returns the oldest release and the latest two, because the latest may have the sources of this build. */
+    static List<Release> oldestAndLatest(List<Release> builds) {
+        List<Release> releases = builds.stream()
+                .filter(build -> !build.version().startsWith("dev-"))
+                .sorted(Comparator.comparing(release -> ModuleDescriptor.Version.parse(release.version())))
+                .toList();
+        return IntStream.range(0, releases.size())
+                .filter(index -> index == 0 || index >= releases.size() - 2)
+                .mapToObj(releases::get)
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +27,15 @@ class ReleaseFixturesTest {
 
     static List<String> required() throws IOException {
         return Files.readAllLines(Release.FIXTURES.resolve("required.txt"));
+    }
+
+    @Test
+    void theSampleHasTheOldestAndTheLatestReleases() {
+        List<Release> builds = Stream.of("0.1.0", "0.10.0", "0.2.0", "0.9.0", "dev-9183d44")
+                .map(Release::new)
+                .toList();
+
+        assertThat(Release.oldestAndLatest(builds)).map(Release::version).containsExactly("0.1.0", "0.9.0", "0.10.0");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Opens the features, queues and fleet fixtures of every release. {@link FixtureRecorder} shows what they hold. */
 @Timeout(120)
 @BesideOthers
+@Tag("sampled")
 class ReleasedFeaturesTest {
     private static final int ADDED = 40;
 
@@ -39,15 +41,15 @@ class ReleasedFeaturesTest {
     Path directory;
 
     static List<Release> withFeatures() throws IOException {
-        return Release.with("features.tar.xz");
+        return Release.sampleWith("features.tar.xz");
     }
 
     static List<Release> withQueues() throws IOException {
-        return Release.with("queues.tar.xz");
+        return Release.sampleWith("queues.tar.xz");
     }
 
     static List<Release> withFleet() throws IOException {
-        return Release.with(FleetFixture.ARCHIVE);
+        return Release.sampleWith(FleetFixture.ARCHIVE);
     }
 
     @AfterEach

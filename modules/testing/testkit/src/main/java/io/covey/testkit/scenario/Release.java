@@ -17,4 +17,12 @@ public record Release(String version, int format) {
                 .distinct()
                 .toList();
     }
+
+    /** Like {@link #upgradableFormats}, but returns only the oldest and the latest if the build runs a sample. */
+    public static List<Integer> sampledFormats() {
+        List<Integer> formats = upgradableFormats();
+        return Boolean.getBoolean("covey.sample") && formats.size() > 2
+                ? List.of(formats.get(0), formats.get(formats.size() - 1))
+                : formats;
+    }
 }

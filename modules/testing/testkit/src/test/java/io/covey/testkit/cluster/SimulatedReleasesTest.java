@@ -10,13 +10,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SimulatedReleasesTest {
     @ParameterizedTest
-    @MethodSource("io.covey.testkit.scenario.Release#upgradableFormats")
+    @MethodSource("io.covey.testkit.scenario.Release#sampledFormats")
+    @Tag("sampled")
+    @Tag("slow")
     void aMixedClusterRaisesItsVersionUnderFaults(int format) {
         Stream<ClusterSimulation.Report> reports = LongStream.range(0, 250)
                 .filter(seed -> SimulatedReleases.initialFormat(seed, Tampering.NONE) == format)
