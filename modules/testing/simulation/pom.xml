@@ -11,12 +11,6 @@
   <artifactId>covey-simulation</artifactId>
   <name>Covey :: simulation</name>
 
-  <properties>
-    <!-- The seeds run long enough for the optimising compiler to save more CPU time than it takes. -->
-    <test.jvm.args>-XX:+UseSerialGC ${thread.priorities}</test.jvm.args>
-    <thread.priorities />
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.covey</groupId>
@@ -35,6 +29,8 @@
         </property>
       </activation>
       <properties>
+        <!-- The seeds run long enough for the optimising compiler to save more CPU time than it takes. -->
+        <test.jvm.args>-XX:+UseSerialGC ${thread.priorities}</test.jvm.args>
         <!-- Nice level 19. The last option hides the warning that only root can raise priorities. -->
         <thread.priorities>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=19 -XX:CompilerThreadPriority=19 -XX:VMThreadPriority=19 -XX:-PrintWarnings</thread.priorities>
       </properties>

@@ -35,6 +35,7 @@ class SinkSimulationTest {
 
     @Test
     @Tag("sampled")
+    @Tag("slow")
     void nothingAcknowledgedIsLostOrReordered() {
         long replayed = 0;
         long failedAgain = 0;

@@ -32,6 +32,7 @@ class SourceSimulationTest {
 
     @Test
     @Tag("sampled")
+    @Tag("slow")
     void eachRecordIsQueuedOnceAndInOrderAndAgainAfterARewind() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             SimulatedSources sources = new SimulatedSources(UnaryOperator.identity());

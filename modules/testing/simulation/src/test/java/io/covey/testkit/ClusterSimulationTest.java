@@ -29,6 +29,7 @@ class ClusterSimulationTest {
 
     @Test
     @Tag("sampled")
+    @Tag("slow")
     void nothingAcknowledgedIsLostOverManySeeds() {
         List<ClusterSimulation.Report> reports = new ArrayList<>();
 
@@ -66,6 +67,7 @@ class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingIsLostWhenAWholeZoneFails() {
         List<String> faults = faultsOf(ClusterShape.ZONES, 12);
 

@@ -22,8 +22,9 @@ public record SeedSearch(int threads) {
 
     /** Returns the replay command of a feature whose test method reads {@code covey.FEATURE.seed}. */
     public static LongFunction<String> mavenReplay(String module, String test, String feature) {
-        return seed -> "mvn -Pfast -pl :covey-" + module + " -am test -Dsurefire.failIfNoSpecifiedTests=false -Dtest='"
-                + test + "' -Dcovey." + feature + ".seeds=1 -Dcovey." + feature + ".seed=" + seed;
+        return seed ->
+                "mvn -Pfast,full -pl :covey-" + module + " -am test -Dsurefire.failIfNoSpecifiedTests=false -Dtest='"
+                        + test + "' -Dcovey." + feature + ".seeds=1 -Dcovey." + feature + ".seed=" + seed;
     }
 
     /**

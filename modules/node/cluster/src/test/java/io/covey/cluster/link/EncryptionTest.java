@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests {@code cluster.encryption} on both cluster ports. {@code EncryptedClusterTest} captures the traffic. */
 @Timeout(180)
+@Tag("slow")
 class EncryptionTest {
     private static final String SECRET = "the right secret, long enough for encryption";
     private static final String OTHER_SECRET = "another secret, long enough for encryption";
@@ -137,7 +138,6 @@ class EncryptionTest {
         assertConnected();
     }
 
-    @Tag("slow")
     @Test
     void theSecretRotatesInARunningCluster() {
         List<ClusterSettings> settings = TestMember.settings(3, 1, 0);
@@ -152,7 +152,6 @@ class EncryptionTest {
         assertConnected();
     }
 
-    @Tag("slow")
     @Test
     void aNodeWithAnotherSecretDoesNotJoinAndBothSidesLogIt() throws InterruptedException {
         List<ClusterSettings> settings = TestMember.settings(2, 1, 0);
@@ -164,7 +163,6 @@ class EncryptionTest {
                 "rejected this node: cluster.secret or cluster.name does not match");
     }
 
-    @Tag("slow")
     @Test
     void aNodeWithTheOppositeSettingDoesNotJoinAndBothSidesLogIt() throws InterruptedException {
         for (List<Mode> modes : List.of(List.of(REQUIRED, DISABLED), List.of(DISABLED, REQUIRED))) {
@@ -232,7 +230,6 @@ class EncryptionTest {
     }
 
     /** The input and output threads race to find the failure. The alert must be sent whichever of them wins. */
-    @Tag("slow")
     @Test
     void everyPeerWithoutACertificateReceivesTheAlert() throws Exception {
         ClusterSettings settings = with(TestMember.settings(1, 1, 0).get(0), REQUIRED);
