@@ -45,7 +45,7 @@ public final class SimulatedReleases {
 
     /**
      * Returns the format version at which the run of a seed starts. A quarter of the seeds start at that of an earlier
-     * release: half of them at the previous one, and the others at each one in rotation.
+     * release: just over half of them at the previous one, and the others at each older one in rotation.
      */
     public static int initialFormat(long seed, Tampering tampering) {
         boolean mixed = tampering == Tampering.NONE
@@ -55,12 +55,13 @@ public final class SimulatedReleases {
             return FormatVersion.NEWEST;
         }
         List<Integer> formats = Release.upgradableFormats();
-        if (Math.floorMod(seed, 8) < 4) {
-            return formats.get(formats.size() - 1);
+        int older = formats.size() - 1;
+        if (Math.floorMod(seed, 8) < 4 || Math.floorMod(seed, 128) == 127) {
+            return formats.get(older);
         }
         // Each rotation starts one further, because remainders of the seed also choose the workloads.
         long index = seed / 8;
-        return formats.get(Math.floorMod(index + index / formats.size(), formats.size()));
+        return formats.get(Math.floorMod(index + index / older, older));
     }
 
     /** Returns the first seed that upgrades from a format version. */
