@@ -9,6 +9,7 @@ import io.covey.it.Packet;
 import io.covey.it.SmallVolume;
 import io.covey.it.Wire;
 import io.covey.testkit.LoopbackPorts;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -57,7 +58,8 @@ class FleetVolumeTest {
                 .collect(Collectors.joining());
         node.post("/api/v1/sessions/import", "{\"file\":\"client_id,subscriptions,qos\\n" + rows + "\"}");
 
-        try (Wire backend = new Wire(new InetSocketAddress("127.0.0.1", node.mqttPort()), Mqtt.V5, "backend", false)) {
+        try (Wire backend = new Wire(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), node.mqttPort()), Mqtt.V5, "backend", false)) {
             backend.send(new ConnectBytes(Mqtt.V5, "backend").keepAlive(0).bytes());
             assertThat(backend.next(Packet.CONNACK).code()).isZero();
             for (int i = 0; i < messages + UNACKNOWLEDGED_MAX; i++) {
