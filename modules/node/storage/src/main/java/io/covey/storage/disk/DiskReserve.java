@@ -260,6 +260,18 @@ public final class DiskReserve {
         return true;
     }
 
+    /**
+     * Grows the file towards its target, by about this many bytes at most. Does nothing on a full disk, where the free
+     * space may just have been released for a snapshot.
+     */
+    public synchronized void growBy(long bytesMax, long freeBytesMin) throws IOException {
+        long wanted = Math.min(targetBytes(), Math.max(held, baseBytes) + bytesMax);
+        boolean more = !depleted && !closed;
+        while (more && held < wanted) {
+            more = adjust(freeBytesMin);
+        }
+    }
+
     private synchronized void grow(long target) throws IOException {
         if (output == null) {
             output = disk.create(FILE);

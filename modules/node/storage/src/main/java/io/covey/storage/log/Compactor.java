@@ -48,8 +48,8 @@ final class Compactor {
     /** A loaded message takes space in the log and in a snapshot, and as much again for the backups of other nodes. */
     private static final int LOAD_DIVISOR = 4;
 
-    /** With a small reserve, less growth than this would wake the compactor for nearly every write. */
-    private static final long WAKE_BYTES_MIN = 256 << 10;
+    /** A byte of log raises {@link #compactionBytes} by less than this many bytes. */
+    private static final int RESERVE_BYTES_PER_LOG_BYTE = 2;
 
     /** A nearly full disk can change its state several times a second. */
     private static final int STATE_LINES_PER_MINUTE = 3;
@@ -66,6 +66,7 @@ final class Compactor {
     private final ManifestWriter manifest;
     private final Thread thread = new Thread(this::run, "covey-snapshots");
     private final Object lock = new Object();
+    private final Object reserveLock = new Object();
     private final Map<Integer, Long> dropped = new ConcurrentHashMap<>();
     private final long[] writtenAtNanos;
     private volatile DiskJournal.@Nullable SnapshotRequest request;
@@ -73,8 +74,8 @@ final class Compactor {
     private volatile long usableBytes = Long.MAX_VALUE / 4;
     private volatile boolean closed;
 
-    /** The log position at the latest measurement of the free space. */
-    private volatile long checkedPosition;
+    /** The log position up to which the writers have enlarged the reserve. Changed under {@link #reserveLock}. */
+    private volatile long coveredPosition;
 
     // Whether the full disk and the write failure have been reported. Guarded by {@code this}.
     private boolean reportedFull;
@@ -118,6 +119,7 @@ final class Compactor {
     }
 
     void start() {
+        coveredPosition = log.written();
         checkFreeSpace();
         thread.start();
     }
@@ -149,11 +151,26 @@ final class Compactor {
     }
 
     /**
-     * Returns whether the log has outgrown the margin of the reserve. If another program filled the disk before the next
-     * poll, the new messages could be neither moved to queue files nor delivered. Thread-safe.
+     * Enlarges the reserve if the log has outgrown its margin. A writer calls this before it acknowledges, because the
+     * compactor's thread can lag behind a burst. If another program then filled the disk, the new messages could be
+     * neither moved to queue files nor delivered. Thread-safe.
      */
-    boolean isReserveOutdated() {
-        return reserve.margin() > 0 && log.written() - checkedPosition > Math.max(reserve.margin(), WAKE_BYTES_MIN);
+    void coverLog() {
+        if (reserve.margin() == 0 || log.written() - coveredPosition <= reserve.margin()) {
+            return;
+        }
+        synchronized (reserveLock) {
+            long position = log.written();
+            try {
+                reserve.expectCompaction(compactionBytes(), reserve.usableBytes());
+                // A larger step would delay the partition, so it is left to the compactor's thread.
+                reserve.growBy(RESERVE_BYTES_PER_LOG_BYTE * (position - coveredPosition), settings.reserveBytes());
+            } catch (IOException failure) {
+                LOG.debug("cannot enlarge the disk reserve; cause={}", failure.toString());
+                wake(); // the compactor retries, and reports a full disk
+            }
+            coveredPosition = position;
+        }
     }
 
     /** Requests a compaction even if the log is small. Thread-safe. */
@@ -264,10 +281,12 @@ final class Compactor {
     }
 
     private void checkFreeSpace() {
-        checkedPosition = log.written();
+
         try {
             usableBytes = reserve.usableBytes(); // read this first, since the flush may throw
-            reserve.expectCompaction(compactionBytes(), usableBytes);
+            synchronized (reserveLock) {
+                reserve.expectCompaction(compactionBytes(), usableBytes);
+            }
             chunks.setSpace(bytesUntilFull(), loadLimit());
             if (log.isBroken()) {
                 log.flush();

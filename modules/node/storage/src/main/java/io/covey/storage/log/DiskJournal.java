@@ -351,7 +351,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             if (bytes > 0) {
                 events.written(bytes, System.nanoTime() - before);
                 synchronizer.written();
-                if (log.takeRolled() || compactor.isReserveOutdated()) {
+                compactor.coverLog();
+                if (log.takeRolled()) {
                     compactor.wake();
                 }
             }

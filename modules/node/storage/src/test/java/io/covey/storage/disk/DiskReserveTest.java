@@ -11,6 +11,7 @@ import io.covey.storage.StorageSettings;
 import io.covey.storage.recovery.SpillNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -23,13 +24,18 @@ class DiskReserveTest {
     private final MemoryDisk disk = new MemoryDisk();
     private final ExpectedChunks expected = new ExpectedChunks();
 
-    private SpillNode filled() {
+    private SpillNode afterBurst() {
         disk.room(10 << 20);
         SpillNode node = new SpillNode(disk, PARTITIONS, SETTINGS, 1, expected);
         for (int partition = 0; partition < PARTITIONS; partition++) {
             node.subscribe(partition);
             node.publish(partition, "a", 10, BUCKET_BYTES / 10, null);
         }
+        return node;
+    }
+
+    private SpillNode filled() {
+        SpillNode node = afterBurst();
         Awaitility.await()
                 .until(() -> node.journal.statistics().reserveBytes()
                         > PARTITIONS * BUCKET_BYTES + SETTINGS.reserveBytes() / 4);
@@ -78,6 +84,23 @@ class DiskReserveTest {
             node.publish(0, "a", 1, 10, new Spill(0, 32_000));
             node.awaitWritten(0);
             node.assertReadable(0);
+        }
+    }
+
+    @Test
+    void aBurstIsCoveredAlthoughTheCompactorLags() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        disk.onUsable(() -> {
+            if (Thread.currentThread().getName().equals("covey-snapshots")) {
+                resumed.join();
+            }
+        });
+        try (SpillNode node = afterBurst()) {
+            disk.room(0);
+            resumed.complete(null);
+
+            awaitCompaction(node);
+            assertThat(node.journal.isWritable(0, node.bucket(0))).isTrue();
         }
     }
 }
