@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 /* The values in the file that the test changes, in the order of NodeFaults.Setting. */
-enum { WRITE_MILLIS, SYNC_MILLIS, LOG_MILLIS, IS_FULL, FIRST_TTL, LAST_TTL, PORT, LOSS_PERCENT, SETTINGS };
+enum { WRITE_MILLIS, SYNC_MILLIS, READ_MILLIS, LOG_MILLIS, IS_FULL, FIRST_TTL, LAST_TTL, PORT, LOSS_PERCENT, SETTINGS };
 
 static const int unset[SETTINGS];
 static const volatile int *settings = unset;
@@ -48,6 +48,11 @@ static void stall(int setting, int fd) {
 ssize_t write(int fd, const void *buffer, size_t length) {
     stall(fd == STDERR_FILENO ? LOG_MILLIS : WRITE_MILLIS, fd);
     return syscall(SYS_write, fd, buffer, length);
+}
+
+ssize_t pread(int fd, void *buffer, size_t length, off_t offset) {
+    stall(READ_MILLIS, fd);
+    return syscall(SYS_pread64, fd, buffer, length, offset);
 }
 
 int fsync(int fd) {

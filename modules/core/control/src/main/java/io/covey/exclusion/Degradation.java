@@ -7,7 +7,7 @@ import java.util.Locale;
  * wire value.
  */
 public enum Degradation {
-    DISK_STALLED("its disk writes or syncs are very slow or hang", "Check or replace its volume"),
+    DISK_STALLED("its disk operations are very slow or hang", "Check or replace its volume"),
     DISK_FULL("its volume is full or not writable", "Free space on its volume, or enlarge it"),
     THREAD_BLOCKED("a thread that serves clients or partitions is blocked", "Take a thread dump, and restart it"),
     CPU_STARVED(

@@ -666,7 +666,7 @@ public enum Metric {
     OLDEST_PENDING_SECONDS(
             Kind.GAUGE,
             "covey_oldest_pending_seconds",
-            "age of the oldest operation that has not completed: a disk write, sync or spill, a batch for a"
+            "age of the oldest operation that has not completed: a disk write, sync, spill or read, a batch for a"
                     + " partition, or a task for a thread",
             "Histograms miss an operation that hangs. For batch, another node may be the cause; see `covey status`.",
             "operation"),

@@ -45,6 +45,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     private volatile String lastFailure = "";
     private volatile boolean closed;
     private volatile @Nullable DiskReserve reserve;
+    private volatile DiskActivity activity = DiskActivity.UNOBSERVED;
     private volatile long spareBytes = Long.MAX_VALUE;
     private volatile boolean keepsDamaged;
     private volatile LongSupplier loadLimit = () -> Long.MAX_VALUE;
@@ -145,6 +146,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     /** Lets writes use the reserve if it is on their volume, and sends later events to the listener. */
     public void begin(DiskReserve space, StorageEvents listener) throws IOException {
         reserve = databases.hasOwnVolume() ? null : space;
+        activity = space.activity();
         events = listener;
     }
 
@@ -194,15 +196,15 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     /** Runs a write of about this size, with space from the reserve if the device is full. */
     void withSpace(long bytes, DiskReserve.RetryableWrite write) throws IOException {
         DiskReserve space = reserve;
-        if (space == null) {
-            write.run();
-        } else {
-            DiskActivity.Pending pending = space.activity().begin(DiskActivity.Kind.SPILL, bytes);
-            try {
+        DiskActivity.Pending pending = activity.begin(DiskActivity.Kind.SPILL, bytes);
+        try {
+            if (space == null) {
+                write.run();
+            } else {
                 space.lend(bytes, write);
-            } finally {
-                pending.end();
             }
+        } finally {
+            pending.end();
         }
     }
 
@@ -237,6 +239,7 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     public List<Chunk> fetch(int partition, List<ChunkRange> ranges, long bytesMax) throws IOException {
         List<Chunk> found = new ArrayList<>();
         long bytes = 0;
+        DiskActivity.Pending pending = activity.begin(DiskActivity.Kind.READ, 0);
         try {
             for (ChunkRange range : ranges) {
                 for (long position = range.from(); position < range.to() && bytes < bytesMax; ) {
@@ -250,6 +253,8 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
             }
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
+        } finally {
+            pending.end();
         }
         return found;
     }

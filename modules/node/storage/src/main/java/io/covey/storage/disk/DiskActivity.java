@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 /** Tracks the disk operations that have not returned, which no histogram of durations can show. Thread-safe. */
 public final class DiskActivity {
     /** For disks whose activity nothing reads. */
-    static final DiskActivity UNOBSERVED = new DiskActivity();
+    public static final DiskActivity UNOBSERVED = new DiskActivity();
 
     /** A device that writes at this speed, about 16 MB/s, is busy rather than stalled. */
     private static final long BYTES_PER_MILLI_MIN = 16 << 10;
@@ -28,7 +28,9 @@ public final class DiskActivity {
         /** The fsync of the log and of the snapshots that it builds on. */
         SYNC,
         /** A write of queue files, including their fsync. */
-        SPILL
+        SPILL,
+        /** A read of queue files. */
+        READ
     }
 
     /** An operation that has begun. Its caller must end it, also after a failure. */

@@ -53,6 +53,7 @@ public final class WorkMonitor implements AutoCloseable {
 
     private static final long WRITE_MILLIS_MAX = 20;
     private static final long AWAITED_SYNC_MILLIS_MAX = 300;
+    private static final long READ_MILLIS_MAX = 3_000;
 
     /** The limit for disk operations that no acknowledgement waits for. */
     private static final long BACKGROUND_MILLIS_MAX = 10_000;
@@ -198,6 +199,7 @@ public final class WorkMonitor implements AutoCloseable {
         }
         DiskActivity disk = journal.disk().activity();
         if (Arrays.stream(Kind.values()).anyMatch(kind -> disk.overdueMillis(kind) > BACKGROUND_MILLIS_MAX)
+                || disk.overdueMillis(Kind.READ) > READ_MILLIS_MAX
                 || (awaitsSyncs() && disk.overdueMillis(Kind.SYNC) > AWAITED_SYNC_MILLIS_MAX)) {
             return Degradation.DISK_STALLED;
         }

@@ -7,6 +7,7 @@ import io.covey.it.ConnectBytes;
 import io.covey.it.Mqtt;
 import io.covey.it.NodeMetrics;
 import io.covey.it.NodeProcess;
+import io.covey.it.NumberedBacklog;
 import io.covey.it.NumberedTraffic;
 import io.covey.it.Packet;
 import io.covey.it.Waiting;
@@ -119,6 +120,26 @@ class DegradedNodeTest {
         Waiting.untilDone(
                 "migrations begin", () -> assertThat(cluster.node(3).log()).contains("migrations begin"));
         survive(3, Fault.DISK_HANGS, 0);
+        traffic.finishAndVerify(1_000);
+    }
+
+    @Test
+    void backlogsAreDeliveredWhileOneNodesReadsHang() throws Exception {
+        start(3, "mqtt.memory-limit=8MB");
+        List<NumberedBacklog> backlogs = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            backlogs.add(NumberedBacklog.create(cluster.node(0), "device" + i));
+            backlogs.get(i).publish(cluster.node(0), 2);
+        }
+        faults.degrade(2, Fault.READ_HANGS, 0);
+
+        for (NumberedBacklog backlog : backlogs) {
+            backlog.consumeAll(cluster.node(0));
+        }
+
+        awaitFinding(cluster.node(0), "node_excluded node3 disk_stalled");
+        faults.heal();
+        awaitHealthy();
         traffic.finishAndVerify(1_000);
     }
 

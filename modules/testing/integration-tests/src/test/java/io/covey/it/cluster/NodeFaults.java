@@ -35,6 +35,8 @@ public final class NodeFaults implements AutoCloseable {
         DISK_HANGS("disk_stalled"),
         DISK_SLOW("disk_stalled"),
         SYNC_HANGS("disk_stalled"),
+        /** Has no effect until the node reads queue files. */
+        READ_HANGS("disk_stalled"),
         DISK_FULL("disk_full"),
         LINK_CUT("unreachable"),
         BUS_INBOUND_BLOCKED("event_bus_blocked"),
@@ -52,6 +54,7 @@ public final class NodeFaults implements AutoCloseable {
     private enum Setting {
         WRITE_MILLIS,
         SYNC_MILLIS,
+        READ_MILLIS,
         LOG_MILLIS,
         IS_FULL,
         FIRST_TTL,
@@ -109,6 +112,7 @@ public final class NodeFaults implements AutoCloseable {
                 set(node, Setting.SYNC_MILLIS, 2_000);
             }
             case SYNC_HANGS -> set(node, Setting.SYNC_MILLIS, FOREVER);
+            case READ_HANGS -> set(node, Setting.READ_MILLIS, FOREVER);
             case DISK_FULL -> set(node, Setting.IS_FULL, 1);
             case LINK_CUT -> {
                 drop(node, peer, peer, 0, 100);
