@@ -41,7 +41,10 @@ final class ChunkCopier {
     private final LongAdder copiedBytes = new LongAdder();
     private volatile int stalled;
     private volatile boolean outOfSpace;
-    private volatile boolean tooSmall;
+
+    /** Whether a copy would not fit even in the space that a failover leaves for new messages. */
+    private volatile boolean lacksAnySpace;
+
     private boolean copying;
     private final LogThrottle progressLog = new LogThrottle(LOG_INTERVAL_NANOS);
 
@@ -78,9 +81,8 @@ final class ChunkCopier {
             stalledNow += System.nanoTime() - progressNanos[partition] > STALLED_NANOS && !copied && incomplete ? 1 : 0;
         }
         stalled = stalledNow;
-        boolean failover = host.isFailover();
+        lacksAnySpace = due && spareBytes() < WRITE_BYTES;
         outOfSpace = due && !hasSpace();
-        tooSmall = outOfSpace && !failover && !host.isFailover();
         report();
         return progress;
     }
@@ -90,14 +92,18 @@ final class ChunkCopier {
         return host.awaitsRestart() && !store.of(partition).hasDamaged();
     }
 
-    private boolean hasSpace() throws IOException {
+    private long spareBytes() throws IOException {
         long unwritten = IntStream.range(0, partitions.size())
                 .mapToLong(partition -> store.of(partition).unwrittenBytes())
                 .sum();
+        return volume.measure().spareBytes() - unwritten;
+    }
+
+    private boolean hasSpace() throws IOException {
         boolean isRepair = IntStream.range(0, partitions.size())
                 .anyMatch(partition -> store.of(partition).hasDamaged());
         long forNewMessages = host.isFailover() && !isRepair ? limit.failoverHeadroomBytes() : 0;
-        return volume.measure().spareBytes() - unwritten - forNewMessages >= WRITE_BYTES;
+        return spareBytes() - forNewMessages >= WRITE_BYTES;
     }
 
     /** Returns whether messages are due to be copied, and the volume has no space for them. */
@@ -107,7 +113,7 @@ final class ChunkCopier {
 
     /** Returns whether this node's own share does not fit. During a failover, the copy pauses instead. */
     boolean isVolumeTooSmall() {
-        return tooSmall;
+        return lacksAnySpace && !host.isFailover();
     }
 
     private boolean copy(int partition) throws InterruptedException, IOException {

@@ -183,7 +183,7 @@ class SpilledQueueMoveTest {
         AtomicLong usable = new AtomicLong();
         TestMember restarted = join(spill.withVolume(() -> new QueueVolume.Space(1L << 30, usable.get(), 0)));
         awaitBlocker(".* has no disk space for .*");
-        restarted.await(() -> restarted.node.spill().rejectionReason().contains("do not fit on its volume"));
+        assertThat(restarted.node.spill().rejectionReason()).contains("do not fit on its volume");
         assertThat(restarted.node.spill().copiedBytes()).isZero();
 
         usable.set(1L << 30);
