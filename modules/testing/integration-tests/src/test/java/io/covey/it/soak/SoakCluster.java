@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,7 +27,6 @@ import org.jspecify.annotations.NullMarked;
 /** The nodes of a soak run, each on its own small volume. A node that exits without having been stopped is a violation. */
 @NullMarked
 final class SoakCluster {
-    private static final Pattern PROBATION = Pattern.compile("It rejoins after (\\d+) s");
 
     private final ClusterProcesses processes;
     private final List<SmallVolume> volumes;
@@ -136,7 +133,6 @@ final class SoakCluster {
 
     /** Waits until all nodes serve and all replicas are complete, so that the next node may stop. */
     void awaitHealthy() throws InterruptedException {
-        awaitProbations();
         // The metrics lag, so the state must hold for some time.
         for (int confirmed = 0; confirmed < 3; confirmed++) {
             if (!unhealthyNodes().isEmpty()) {
@@ -146,23 +142,6 @@ final class SoakCluster {
             }
             tasks.sleep(600);
         }
-    }
-
-    /** A node that is excluded repeatedly stays out for minutes by design, so its recovery begins after that time. */
-    private void awaitProbations() throws InterruptedException {
-        long began = System.nanoTime();
-        while (TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) < announcedProbationSeconds()) {
-            tasks.sleep(2_000);
-        }
-    }
-
-    private int announcedProbationSeconds() {
-        return running.values().stream()
-                .flatMap(node -> tryGet(node, "/api/v1/nodes").stream())
-                .flatMap(response -> PROBATION.matcher(response).results())
-                .mapToInt(match -> Integer.parseInt(match.group(1)))
-                .max()
-                .orElse(0);
     }
 
     private List<String> unhealthyNodes() {
