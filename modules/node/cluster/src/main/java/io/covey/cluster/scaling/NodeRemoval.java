@@ -112,9 +112,11 @@ public final class NodeRemoval {
     }
 
     private void requireSettled(Set<Member> members) throws RejectedException, IOException {
-        require(
-                replicas.behind().isEmpty() && copies.arePartitionsComplete(),
-                "the running nodes do not have all replicas yet; retry when they are rebuilt");
+        if (!replicas.behind().isEmpty() || !copies.arePartitionsComplete()) {
+            String outOfSpace = copies.lastCheck().outOfSpace();
+            throw new RejectedException("the running nodes do not have all replicas yet; "
+                    + (outOfSpace.isEmpty() ? "retry when they are rebuilt" : outOfSpace));
+        }
         require(
                 recovery.millisSinceDeparture() >= AgreedSize.leaseWithMarginMillis(settings)
                         && members.equals(hazelcast.getCluster().getMembers()),
