@@ -187,7 +187,8 @@ public final class ClusterNode {
         replicaWatch = new PeriodicTask("covey-replicas", REPLICA_POLL_MILLIS, unlessExcluded(replicas::checkOwned));
         layout = new LayoutMonitor(buckets, host, membership::agreedNodes);
         host.chunkExchange().use(layout);
-        stopSafety = new StopSafety(hazelcast, host, layout, replicas);
+        stopSafety = new StopSafety(
+                hazelcast, host, layout, replicas, () -> exclusion().stopBlocker());
         stopSafetyWatch = new PeriodicTask("covey-stop-safety", REPLICA_POLL_MILLIS, unlessExcluded(stopSafety::poll));
         promotion = new DataMemberPromotion(
                 hazelcast, () -> host.mayOwn(hazelcast) || recovery.hasNewerReplicas(), formation::renew);

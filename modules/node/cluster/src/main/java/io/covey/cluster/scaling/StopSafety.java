@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class StopSafety {
     private final PartitionHost host;
     private final LayoutMonitor layout;
     private final ReplicaCheck replicas;
+    private final Supplier<String> degraded;
     private final long startedNanos = System.nanoTime();
     private volatile Check last = new Check(0, MIGRATING, MIGRATING, "", false);
     private long checkedNanos = startedNanos - POLL_NANOS;
@@ -48,11 +50,18 @@ public final class StopSafety {
     public record Check(
             long version, String blocker, String copying, String outOfSpace, boolean joinedRunningCluster) {}
 
-    public StopSafety(HazelcastInstance hazelcast, PartitionHost host, LayoutMonitor layout, ReplicaCheck replicas) {
+    /** @param degraded names another node that is degraded, or returns the empty string */
+    public StopSafety(
+            HazelcastInstance hazelcast,
+            PartitionHost host,
+            LayoutMonitor layout,
+            ReplicaCheck replicas,
+            Supplier<String> degraded) {
         this.here = GridMember.of(hazelcast);
         this.host = host;
         this.layout = layout;
         this.replicas = replicas;
+        this.degraded = degraded;
     }
 
     /** Returns why stopping a node could make queues unavailable, or the empty string. Does not block. */
@@ -67,9 +76,9 @@ public final class StopSafety {
         return layout.hasSpareNode() ? describeReplicas() : "the other nodes would have no quorum";
     }
 
-    /** Returns a reason of {@link #blocker} that can pass without a larger cluster, or the empty string. Does not block. */
+    /** Returns a reason not to stop that can pass without a larger cluster, or the empty string. Does not block. */
     public String temporaryBlocker() {
-        String unsettled = describeLayout();
+        String unsettled = first(degraded.get(), describeLayout());
         return unsettled.isEmpty() ? describeReplicas() : unsettled;
     }
 
@@ -103,7 +112,7 @@ public final class StopSafety {
     public void poll() throws InterruptedException {
         layout.poll();
         check();
-        String blocker = blocker();
+        String blocker = first(blocker(), degraded.get());
         if (blocker.isEmpty() && !loggedSafe) {
             LOG.info("all replicas are complete: it is safe to stop one node");
         } else if (!blocker.isEmpty() && !loggedUnsafe) {

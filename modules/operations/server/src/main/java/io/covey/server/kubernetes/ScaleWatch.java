@@ -61,12 +61,9 @@ public final class ScaleWatch {
         return member == null
                 || new PodShutdown(set, node, count::query, drain, seconds)
                         .run(() -> new PodShutdown.ClusterState(
-                                isLeased.getAsBoolean(), member.removal().running(), stopBlocker(member)));
-    }
-
-    private static String stopBlocker(ClusterNode member) {
-        String degraded = member.exclusion().stopBlocker();
-        return degraded.isEmpty() ? member.stopSafety().temporaryBlocker() : degraded;
+                                isLeased.getAsBoolean(),
+                                member.removal().running(),
+                                member.stopSafety().temporaryBlocker()));
     }
 
     private void poll() {
