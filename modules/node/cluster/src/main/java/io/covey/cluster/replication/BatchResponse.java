@@ -1,7 +1,6 @@
 package io.covey.cluster.replication;
 
 import io.covey.bucket.batch.BatchCodec;
-import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.cluster.ReplicaSyncs;
@@ -47,13 +46,6 @@ sealed interface BatchResponse {
     int MISSING = 2;
     int UNCONFIRMED = 3;
     int OVERSIZED = 4;
-
-    static BatchResponse of(BatchOutcome outcome) {
-        if (outcome instanceof BatchOutcome.Applied applied) {
-            return new Applied(applied.result());
-        }
-        return new Refused(((BatchOutcome.Rejected) outcome).rejection());
-    }
 
     default void write(ByteWriter out) {
         if (this instanceof Applied applied) {

@@ -101,7 +101,7 @@ public final class OwnerBatchOperation extends MemberOperation {
             }
             replication.applied(index, part, applied, assignmentVersion);
         } else {
-            replication.onResponse(index, BatchResponse.of(outcome));
+            replication.onResponse(index, new BatchResponse.Refused(((BatchOutcome.Rejected) outcome).rejection()));
         }
     }
 

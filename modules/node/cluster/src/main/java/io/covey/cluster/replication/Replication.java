@@ -88,7 +88,9 @@ final class Replication {
                 BackupGroup group = groups.computeIfAbsent(place, added -> new BackupGroup());
                 group.parts.add(new BackupBatchOperation.Part(part.partition(), part.batch(), outcome.step()));
                 group.indexes.add(index);
-                replicas |= ReplicaSyncs.bitOf(place.address());
+                if (replicas != ReplicaSyncs.ALL_MEMBERS) {
+                    replicas |= ReplicaSyncs.bitOf(place.address());
+                }
             }
         }
         answers[index] = new BatchResponse.Applied(outcome.result(), replicas);
