@@ -139,12 +139,8 @@ public final class ExclusionProtocol {
             starved.sample(true);
         }
         List<Complaint> found = new ArrayList<>();
-        if (stalled.isPresent()) {
-            found.add(new Complaint(view.self(), view.self(), stallCause, stalled.isPersistent()));
-        }
-        if (starved.isPresent()) {
-            found.add(new Complaint(view.self(), view.self(), Degradation.CPU_STARVED, starved.isPersistent()));
-        }
+        stalled.report(view.self(), view.self(), stallCause, found);
+        starved.report(view.self(), view.self(), Degradation.CPU_STARVED, found);
         return found;
     }
 

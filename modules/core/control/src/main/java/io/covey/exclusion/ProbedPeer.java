@@ -90,15 +90,9 @@ final class ProbedPeer {
 
     List<Complaint> complaints(UUID self) {
         List<Complaint> found = new ArrayList<>();
-        if (port.silent.isPresent()) {
-            found.add(new Complaint(self, id, Degradation.UNREACHABLE, port.silent.isPersistent()));
-        }
-        if (bus.silent.isPresent()) {
-            found.add(new Complaint(self, id, Degradation.EVENT_BUS_BLOCKED, bus.silent.isPersistent()));
-        }
-        if (slow.isPresent()) {
-            found.add(new Complaint(self, id, Degradation.SLOW_RESPONSES, slow.isPersistent()));
-        }
+        port.silent.report(self, id, Degradation.UNREACHABLE, found);
+        bus.silent.report(self, id, Degradation.EVENT_BUS_BLOCKED, found);
+        slow.report(self, id, Degradation.SLOW_RESPONSES, found);
         return found;
     }
 }

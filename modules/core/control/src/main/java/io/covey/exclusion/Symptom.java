@@ -1,5 +1,9 @@
 package io.covey.exclusion;
 
+import io.covey.exclusion.HealthReport.Complaint;
+import java.util.List;
+import java.util.UUID;
+
 /** Smooths the samples of one check, taken once per tick, so that neither a hiccup nor a brief recovery counts. */
 public final class Symptom {
     /** An episode begins with a bad sample, and ends after this many good ones in a row. */
@@ -51,6 +55,13 @@ public final class Symptom {
     /** Returns whether the node cannot be relied on to replace another. */
     boolean isPresent() {
         return persistent || badAmong(WINDOW_SAMPLES) >= PRESENT_SAMPLES;
+    }
+
+    /** Adds the complaint that this symptom amounts to, if it is present. */
+    void report(UUID observer, UUID about, Degradation cause, List<Complaint> complaints) {
+        if (isPresent()) {
+            complaints.add(new Complaint(observer, about, cause, persistent));
+        }
     }
 
     /** Returns whether the episode has lasted long enough for an exclusion. */

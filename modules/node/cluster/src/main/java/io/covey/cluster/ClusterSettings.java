@@ -396,6 +396,11 @@ public record ClusterSettings(
         return Math.max(members.minimum, count / 2 + 1);
     }
 
+    /** Returns how many nodes a cluster of this size needs to serve: an owner also rejects batches without its backups. */
+    public int nodesNeededOf(int count) {
+        return Math.max(quorumOf(count), buckets.backupsRequired() + 1);
+    }
+
     private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);

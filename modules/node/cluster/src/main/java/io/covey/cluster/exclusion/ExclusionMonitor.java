@@ -175,9 +175,12 @@ public final class ExclusionMonitor {
                     !member.isLiteMember()));
         }
         int size = memberVitals.clusterSize();
-        int nodesMin = Math.max(settings.quorumOf(size), settings.buckets().backupsRequired() + 1);
         return new MemberList(
-                self.getUuid(), entries, size, nodesMin, settings.buckets().partitionCount());
+                self.getUuid(),
+                entries,
+                size,
+                settings.nodesNeededOf(size),
+                settings.buckets().partitionCount());
     }
 
     private void receive(byte[] probe, Consumer<byte[]> respond) {

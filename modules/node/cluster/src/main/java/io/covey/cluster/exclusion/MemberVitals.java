@@ -102,15 +102,13 @@ public final class MemberVitals {
         }
     }
 
-    private CompletableFuture<Boolean> check(int partition) {
-        return host.chunkExchange().onReplica(partition, replica -> {
-            boolean complete = replica != null && host.spill().hasStored(partition, replica.bucket());
+    private CompletableFuture<Void> check(int partition) {
+        return host.chunkExchange().isComplete(partition).thenAccept(complete -> {
             if (complete) {
                 completeAtMillis.put(partition, ExclusionMonitor.nowMillis());
             } else {
                 completeAtMillis.remove(partition);
             }
-            return complete;
         });
     }
 }

@@ -36,8 +36,7 @@ public final class ZoneMonitor {
         boolean hasZones = nodeZones.stream().anyMatch(zone -> !zone.isEmpty());
         int size = Math.max(
                 serving.size(), agreedSize > 0 ? agreedSize : settings.members().expected());
-        // An owner rejects batches while a backup is missing, so the replication factor is a second minimum.
-        int needed = Math.max(settings.quorumOf(size), settings.buckets().backupsRequired() + 1);
+        int needed = settings.nodesNeededOf(size);
         status = ZoneStatus.of(settings.zone(), nodeZones, hasZones ? replicaZones() : List.of(), needed);
     }
 

@@ -191,9 +191,13 @@ public final class ChunkExchange implements SpillHost {
 
     /** Responds with whether this member has a replica of the partition with all its chunks. */
     void reportCompleteness(int partition, Consumer<Object> respond) {
-        var unused = onReplica(
-                        partition, replica -> replica != null && host.spill().hasStored(partition, replica.bucket()))
+        var unused = isComplete(partition)
                 .whenComplete((complete, failure) -> respond.accept(failure == null ? complete : failure.toString()));
+    }
+
+    /** Checks on the partition's thread whether this node has the bucket and all its queued messages. */
+    public CompletableFuture<Boolean> isComplete(int partition) {
+        return onReplica(partition, replica -> replica != null && host.spill().hasStored(partition, replica.bucket()));
     }
 
     /** Responds with chunks from this member's disk. */

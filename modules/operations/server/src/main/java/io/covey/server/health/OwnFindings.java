@@ -72,7 +72,7 @@ public final class OwnFindings {
                 .forEach(node ->
                         found.add(FindingKind.NODE_REJOINING.of(node, node + " is rejoining after its exclusion")));
         status.degraded().stream().map(OwnFindings::of).forEach(found::add);
-        addStalls(found);
+        addStalls(status, found);
         if (meters.sum(Metric.STORAGE_FULL) > 0 && status.own() == null) {
             found.add(FindingKind.STORAGE_FULL.of(
                     name,
@@ -103,7 +103,7 @@ public final class OwnFindings {
         return new ExclusionStatus(null, List.of(), List.of(new Suspect(self, true, Suspect.Obstacle.STANDALONE)));
     }
 
-    private void addStalls(List<HealthFinding> found) {
+    private void addStalls(ExclusionStatus status, List<HealthFinding> found) {
         for (DiskActivity.Kind kind : DiskActivity.Kind.values()) {
             long millis = work.diskMillis(kind);
             if (work.overdueMillis(kind) >= STALLED_MILLIS) {
@@ -117,7 +117,7 @@ public final class OwnFindings {
             }
         }
         long millis = Math.max(work.batchMillis(), work.taskMillis());
-        if (millis >= STALLED_MILLIS && exclusionStatus().own() == null) {
+        if (millis >= STALLED_MILLIS && status.own() == null) {
             found.add(FindingKind.CLIENTS_STALLED.of(
                     name, "client requests on " + name + " have been pending for " + millis / 1_000 + " s"));
         }

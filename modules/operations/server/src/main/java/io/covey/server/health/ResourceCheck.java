@@ -27,8 +27,7 @@ final class ResourceCheck {
     private final Backend backend;
     private final long reserveBytes;
     private final long syncMillisMax;
-    private int checksSinceSaturated;
-    private volatile boolean saturated;
+    private volatile int checksSinceSaturated;
     private volatile long storedBytes;
     private volatile long freeBytes;
     private volatile @Nullable Degradation testResult;
@@ -42,9 +41,8 @@ final class ResourceCheck {
 
     /** @param isExcluded whether the node has no work that would show whether its disk has recovered */
     void run(boolean isExcluded) {
-        checksSinceSaturated =
-                system.getCpuLoad() >= SATURATED_LOAD ? 0 : Math.min(checksSinceSaturated + 1, SATURATED_CHECKS);
-        saturated = checksSinceSaturated < SATURATED_CHECKS;
+        int checks = Math.min(checksSinceSaturated + 1, SATURATED_CHECKS);
+        checksSinceSaturated = system.getCpuLoad() >= SATURATED_LOAD ? 0 : checks;
         DiskJournal journal = backend.journal();
         QueueSpill spill = backend.spill();
         if (journal != null && spill != null) {
@@ -95,7 +93,7 @@ final class ResourceCheck {
 
     /** Returns whether the machine, or the container's limit, has had no spare CPU time in the last seconds. */
     boolean isSaturated() {
-        return saturated;
+        return checksSinceSaturated < SATURATED_CHECKS;
     }
 
     long storedBytes() {
