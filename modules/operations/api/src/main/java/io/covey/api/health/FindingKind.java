@@ -34,7 +34,7 @@ public enum FindingKind {
     NEEDS_RESERVE(WARNING, "Add memory or a node, or delete sessions."),
     PUBLISHES_REJECTED(CRITICAL, "Free space where another finding shows a full node or queue."),
     SILENT_CONSUMERS(WARNING, "See `covey explain`."),
-    MESSAGES_EVICTED(WARNING, "Delete abandoned sessions, or raise the limit that the log names with reason=evicted."),
+    MESSAGES_EVICTED(WARNING, "Delete abandoned sessions, or raise the limit that the log names for these drops."),
     MESSAGES_DROPPED(WARNING, "The node's log names the clients and the limit."),
     ZONE_HOLDS_DATA(WARNING, "Spread the nodes evenly over at least three zones."),
     ZONE_HOLDS_QUORUM(WARNING, "Spread the nodes evenly over at least three zones."),

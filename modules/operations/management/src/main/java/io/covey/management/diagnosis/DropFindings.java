@@ -75,7 +75,7 @@ public final class DropFindings {
             case ABSENT_SESSION ->
                 new Cause(
                         "they were evicted from offline sessions to free space",
-                        "Delete abandoned sessions, or raise the limit that the log names with reason=evicted");
+                        "Delete abandoned sessions, or raise the limit that the log names for these drops");
             case EXPIRED ->
                 new Cause(
                         "they expired before they could be sent",

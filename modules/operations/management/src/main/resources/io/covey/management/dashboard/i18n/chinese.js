@@ -1155,7 +1155,7 @@ const messages = {
   'dropCause.invalid': '消息未通过校验，且无法通知发布者',
   'dropCause.tenant_quota': '其租户已达到配额',
   'dropRemedy.queue_full': '让丢弃了消息的客户端更快地消费，或提高日志中指出的限制，例如 mqtt.queue.messages',
-  'dropRemedy.absent_session': '删除废弃的会话，或提高日志中 reason=evicted 所指出的限制',
+  'dropRemedy.absent_session': '删除废弃的会话，或提高日志中指出的限制',
   'dropRemedy.expired': '提高消息过期间隔或日志中指出的限制，或让客户端更频繁地连接',
   'dropRemedy.slow_reader': '使用 QoS 1 订阅和发布，或让客户端读取得更快',
   'dropRemedy.too_large': '提高客户端的该限制，或发布更小的消息',

@@ -1156,7 +1156,7 @@ const messages = {
   'dropCause.invalid': 'a validation rejected them, and the publisher could not be notified',
   'dropCause.tenant_quota': 'their tenant had reached a quota',
   'dropRemedy.queue_full': 'Make the clients with dropped messages consume faster, or raise the limit that the log names, such as mqtt.queue.messages',
-  'dropRemedy.absent_session': 'Delete abandoned sessions, or raise the limit that the log names with reason=evicted',
+  'dropRemedy.absent_session': 'Delete abandoned sessions, or raise the limit that the log names for these drops',
   'dropRemedy.expired': 'Raise the Message Expiry Interval or the limit that the log names, or make the clients connect more often',
   'dropRemedy.slow_reader': 'Subscribe and publish at QoS 1, or make the client read faster',
   'dropRemedy.too_large': 'Raise that limit in the client, or publish smaller messages',
