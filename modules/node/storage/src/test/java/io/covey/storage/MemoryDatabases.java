@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * The chunk databases of a {@link MemoryDisk}, guarded by its lock. Each step of a write is durable by itself, so a
@@ -24,6 +25,7 @@ public final class MemoryDatabases implements ChunkDatabases {
     private final MemoryDisk disk;
     private final Map<String, Contents> contents = new TreeMap<>();
     private volatile Fault fault = Fault.NONE;
+    private volatile Consumer<String> onOperation = name -> {};
 
     public enum Fault {
         NONE,
@@ -45,6 +47,11 @@ public final class MemoryDatabases implements ChunkDatabases {
 
     MemoryDatabases(MemoryDisk disk) {
         this.disk = disk;
+    }
+
+    /** Sets a task that runs inside each read, write and compaction, and receives its name. */
+    public void onOperation(Consumer<String> task) {
+        onOperation = task;
     }
 
     public void inject(Fault next) {
@@ -134,6 +141,7 @@ public final class MemoryDatabases implements ChunkDatabases {
             if (!writable || closed) {
                 throw new AssertionError("the database must be reopened before it is written");
             }
+            onOperation.accept("write");
             writable = false;
             for (ChunkRange range : deleted) {
                 step(STEP_BYTES, () -> endingIn(range).clear());
@@ -158,6 +166,7 @@ public final class MemoryDatabases implements ChunkDatabases {
         @Override
         public List<Chunk> read(ChunkRange range, long bytesMax) throws IOException {
             checkOpen();
+            onOperation.accept("read");
             synchronized (disk) {
                 return endingIn(new ChunkRange(range.run(), range.from(), Long.MAX_VALUE)).entrySet().stream()
                         .limit(1)
@@ -193,7 +202,9 @@ public final class MemoryDatabases implements ChunkDatabases {
         }
 
         @Override
-        public void compact(long targetBytes, long spaceBytes) {}
+        public void compact(long targetBytes, long spaceBytes) {
+            onOperation.accept("compact");
+        }
 
         @Override
         public void close() {

@@ -1,6 +1,7 @@
 package io.covey.storage;
 
 import io.covey.storage.disk.Disk;
+import io.covey.storage.disk.DiskActivity;
 import io.covey.storage.rocksdb.ChunkDatabases;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class MemoryDisk implements Disk {
     private volatile boolean outOfDescriptors;
     private volatile Runnable onSync = () -> {};
     private volatile Runnable onUsable = () -> {};
+    private final DiskActivity activity = new DiskActivity();
     private long written;
     private String boot = "first";
     private int syncsToFail;
@@ -200,6 +202,11 @@ public final class MemoryDisk implements Disk {
     /** Counts bytes of a chunk database towards a crash and a full disk. */
     void charge(int bytes) throws IOException {
         append(new File(), new byte[bytes], 0, bytes);
+    }
+
+    @Override
+    public DiskActivity activity() {
+        return activity;
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.covey.storage.chunk;
 
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkRange;
+import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.storage.FileNames;
 import io.covey.storage.StorageDamage;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.disk.DiskActivity;
 import io.covey.storage.disk.DiskReserve;
 import io.covey.storage.disk.NioDisk;
+import io.covey.storage.rocksdb.ChunkDatabase;
 import io.covey.storage.rocksdb.ChunkDatabases;
 import io.covey.storage.rocksdb.RocksChunkDatabase;
 import io.covey.storage.rocksdb.RocksDatabases;
@@ -17,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -196,15 +199,48 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     /** Runs a write of about this size, with space from the reserve if the device is full. */
     void withSpace(long bytes, DiskReserve.RetryableWrite write) throws IOException {
         DiskReserve space = reserve;
+        if (space == null) {
+            write.run();
+        } else {
+            space.lend(bytes, write);
+        }
+    }
+
+    /** Runs a write of chunks as a measured disk operation. A compaction is none: it takes minutes on a healthy disk. */
+    void spill(long bytes, DiskReserve.RetryableWrite write) throws IOException {
         DiskActivity.Pending pending = activity.begin(DiskActivity.Kind.SPILL, bytes);
         try {
-            if (space == null) {
-                write.run();
-            } else {
-                space.lend(bytes, write);
-            }
+            withSpace(bytes, write);
         } finally {
             pending.end();
+        }
+    }
+
+    /** Reads from a database as a measured disk operation. */
+    List<Chunk> read(@Nullable ChunkDatabase from, ChunkRange range, long bytesMax) throws IOException {
+        DiskActivity.Pending pending = activity.begin(DiskActivity.Kind.READ, 0);
+        try {
+            return from == null ? List.of() : from.read(range, bytesMax);
+        } finally {
+            pending.end();
+        }
+    }
+
+    /** Reads a stored chunk and tests a separate volume, so that the caller can time the disk of an idle node. Blocks. */
+    public void probe() throws IOException {
+        databases.probeOwnVolume();
+        // A random choice makes it less likely that the chunk is in the page cache.
+        int first = ThreadLocalRandom.current().nextInt(partitions.length);
+        List<ChunkRange> stored = List.of();
+        for (int i = 0; i < partitions.length && stored.isEmpty(); i++) {
+            int partition = (first + i) % partitions.length;
+            stored = partitions[partition].unreferenced(new ChunkRanges()).first(1);
+            try {
+                var unused = fetch(partition, stored, 1);
+            } catch (IOException failure) {
+                // Unlike a slow read, a failed one delays no client, because other nodes supply the chunk.
+                LOG.debug("the test read of queue files failed; partition={}", partition, failure);
+            }
         }
     }
 
@@ -239,7 +275,6 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
     public List<Chunk> fetch(int partition, List<ChunkRange> ranges, long bytesMax) throws IOException {
         List<Chunk> found = new ArrayList<>();
         long bytes = 0;
-        DiskActivity.Pending pending = activity.begin(DiskActivity.Kind.READ, 0);
         try {
             for (ChunkRange range : ranges) {
                 for (long position = range.from(); position < range.to() && bytes < bytesMax; ) {
@@ -253,8 +288,6 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
             }
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
-        } finally {
-            pending.end();
         }
         return found;
     }

@@ -243,7 +243,7 @@ public final class PartitionChunks implements ChunkSource {
 
     private List<Chunk> readWritten(ChunkRange range, long bytesMax) {
         try {
-            List<Chunk> chunks = readFrom(database, range, bytesMax);
+            List<Chunk> chunks = store.read(database, range, bytesMax);
             if (!chunks.isEmpty()) {
                 return chunks;
             }
@@ -275,22 +275,17 @@ public final class PartitionChunks implements ChunkSource {
         if (current == null) {
             throw new IOException("the queue files of partition " + partition + " are not open");
         }
-        List<Chunk> chunks = current.read(range, bytesMax);
+        List<Chunk> chunks = store.read(current, range, bytesMax);
         if (chunks.isEmpty()) {
             throw new CorruptFileException("the index has " + range + ", but the files do not");
         }
         return chunks;
     }
 
-    private static List<Chunk> readFrom(@Nullable ChunkDatabase from, ChunkRange range, long bytesMax)
-            throws IOException {
-        return from == null ? List.of() : from.read(range, bytesMax);
-    }
-
     private List<Chunk> readDamaged(ChunkRange range, long bytesMax) {
         for (Damaged each : damaged) {
             try {
-                List<Chunk> chunks = readFrom(each.database, range, bytesMax);
+                List<Chunk> chunks = store.read(each.database, range, bytesMax);
                 if (!chunks.isEmpty()) {
                     return chunks;
                 }
@@ -334,7 +329,7 @@ public final class PartitionChunks implements ChunkSource {
             delete(name);
         } else {
             long bytes = ChunkStore.sizeOf(write.added());
-            store.withSpace(bytes, () -> openForWriting().write(write.deleted(), write.added(), write.index()));
+            store.spill(bytes, () -> openForWriting().write(write.deleted(), write.added(), write.index()));
         }
         inventory.written(write);
         deletingWrites.addAndGet(write.deleted().isEmpty() ? 0 : 1);

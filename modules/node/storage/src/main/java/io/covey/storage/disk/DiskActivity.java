@@ -36,11 +36,13 @@ public final class DiskActivity {
     /** An operation that has begun. Its caller must end it, also after a failure. */
     public final class Pending {
         private final Kind kind;
+        private final long bytes;
         private final long beganNanos = System.nanoTime();
         private final long unsyncedBefore = unsyncedBytes.get();
 
-        private Pending(Kind kind) {
+        private Pending(Kind kind, long bytes) {
             this.kind = kind;
+            this.bytes = bytes;
         }
 
         public void end() {
@@ -55,7 +57,7 @@ public final class DiskActivity {
     /** Records the start of an operation that writes this many bytes. */
     public Pending begin(Kind kind, long bytes) {
         unsyncedBytes.addAndGet(bytes);
-        Pending operation = new Pending(kind);
+        Pending operation = new Pending(kind, bytes);
         pending.add(operation);
         return operation;
     }
@@ -72,8 +74,11 @@ public final class DiskActivity {
 
     /** Returns {@link #oldestMillis}, less the time that a slow device needs for the data that is not synced yet. */
     public long overdueMillis(Kind kind) {
-        return Math.max(
-                0, oldestMillis(kind) - Math.min(unsyncedBytes.get() / BYTES_PER_MILLI_MIN, ALLOWANCE_MILLIS_MAX));
+        // A sync of the log resets the unsynced bytes, although a large write to another file may still run.
+        long bytes = Math.max(
+                unsyncedBytes.get(),
+                pending.stream().mapToLong(operation -> operation.bytes).sum());
+        return Math.max(0, oldestMillis(kind) - Math.min(bytes / BYTES_PER_MILLI_MIN, ALLOWANCE_MILLIS_MAX));
     }
 
     /** Returns the longest duration among the operations that are pending, or have ended since the last call. */

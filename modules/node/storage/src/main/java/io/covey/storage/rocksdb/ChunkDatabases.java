@@ -46,6 +46,9 @@ public interface ChunkDatabases {
         return false;
     }
 
+    /** Writes and syncs a temporary file if the databases have their own volume. */
+    default void probeOwnVolume() throws IOException {}
+
     /** Opens a database. Creates it if it is missing, unless it is opened read-only. */
     ChunkDatabase open(String name, boolean readOnly) throws IOException;
 

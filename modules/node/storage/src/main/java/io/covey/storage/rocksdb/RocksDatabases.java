@@ -7,9 +7,12 @@ import io.covey.storage.PrivateFiles;
 import io.covey.storage.rocksdb.RocksChunkDatabase.Mode;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -50,6 +53,21 @@ public final class RocksDatabases implements ChunkDatabases {
         return Files.isDirectory(directory)
                 && !Files.getFileStore(directory)
                         .equals(Files.getFileStore(directory.resolveSibling(FileNames.IDENTITY)));
+    }
+
+    @Override
+    public void probeOwnVolume() throws IOException {
+        if (hasOwnVolume()) {
+            String name = LIBRARY_PREFIX + "probe"; // a start deletes what a crash has left under this prefix
+            Path file = Files.createDirectories(directory.resolve(name), PrivateFiles.directory())
+                    .resolve("data");
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.allocate(1));
+                channel.force(false);
+            } finally {
+                delete(name);
+            }
+        }
     }
 
     private static List<File> filesIn(Path path) throws IOException {

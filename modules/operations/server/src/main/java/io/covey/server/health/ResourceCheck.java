@@ -6,6 +6,7 @@ import io.covey.local.QueueSpill;
 import io.covey.server.backend.Backend;
 import io.covey.storage.FileNames;
 import io.covey.storage.StorageStatistics;
+import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.log.DiskJournal;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class ResourceCheck {
         DiskJournal journal = backend.journal();
         QueueSpill spill = backend.spill();
         if (journal != null && spill != null) {
-            testResult = isExcluded ? test(journal.disk()) : null;
+            testResult = isExcluded ? test(journal.disk(), journal.chunks()) : null;
             StorageStatistics log = journal.statistics();
             storedBytes =
                     log.logBytes() + log.snapshotBytes() + spill.statistics().fileBytes();
@@ -54,7 +55,7 @@ final class ResourceCheck {
         }
     }
 
-    private @Nullable Degradation test(Disk disk) {
+    private @Nullable Degradation test(Disk disk, ChunkStore chunks) {
         long began = System.nanoTime();
         testBeganNanos = began;
         try {
@@ -65,6 +66,7 @@ final class ResourceCheck {
                 file.force();
             }
             disk.delete(TEST_FILE);
+            chunks.probe();
             return writeMillis > WRITE_MILLIS_MAX || millisSince(began) > syncMillisMax
                     ? Degradation.DISK_STALLED
                     : null;
