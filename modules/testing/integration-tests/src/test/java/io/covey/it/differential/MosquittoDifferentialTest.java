@@ -88,6 +88,12 @@ class MosquittoDifferentialTest {
     }
 
     @Test
+    @Tag("search")
+    void largeMessagesFillTheWindowOfASlowReader() {
+        check(994_358_630);
+    }
+
+    @Test
     void aFailureShrinksToItsCause() {
         Script shrunk = ScriptGenerator.generate(1).shrink(script -> script.steps().stream()
                 .flatMap(step -> step.actions().stream())

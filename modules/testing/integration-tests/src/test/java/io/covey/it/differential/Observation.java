@@ -28,13 +28,15 @@ final class Observation {
      * Adds the packets of one client.
      *
      * @param window the client's Receive Maximum. In both brokers, QoS 0 overtakes the messages that wait for it
+     * @param windowBytes Covey's limit on the size of that window
      */
-    void add(String client, List<ControlPacket> packets, int window) {
+    void add(String client, List<ControlPacket> packets, int window, long windowBytes) {
         // Half, because acknowledgements of the previous step may still occupy the window.
         boolean backlog = packets.stream()
-                        .filter(packet -> packet instanceof Publish publish && publish.packetId() != 0)
-                        .count()
-                > window / 2;
+                                .filter(packet -> packet instanceof Publish publish && publish.packetId() != 0)
+                                .count()
+                        > window / 2
+                || inFlightBytes(packets) > windowBytes;
         for (ControlPacket packet : packets) {
             if (packet instanceof Publish publish) {
                 String topic = publish.topic().substring(publish.topic().indexOf('/') + 1);
@@ -53,6 +55,14 @@ final class Observation {
                 add(client + " rejections", packet.toString());
             }
         }
+    }
+
+    /** Returns the most payload that these packets can have had in flight. */
+    static long inFlightBytes(List<ControlPacket> packets) {
+        return packets.stream()
+                .mapToLong(packet ->
+                        packet instanceof Publish publish && publish.packetId() != 0 ? publish.payload().length : 0)
+                .sum();
     }
 
     private static String describe(Publish publish) {

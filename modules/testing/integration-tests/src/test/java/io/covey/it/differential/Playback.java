@@ -3,6 +3,7 @@ package io.covey.it.differential;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.batch.DeliveryBudget;
 import io.covey.it.NodeProcess;
 import io.covey.it.Waiting;
 import io.covey.it.differential.Script.Action;
@@ -46,6 +47,9 @@ final class Playback implements AutoCloseable {
     /** Covey's default for mqtt.max-inflight. */
     private static final int MQTT_3_WINDOW = 128;
 
+    /** An eighth of the default memory limit of a test node. */
+    private static final DeliveryBudget BUDGET = new DeliveryBudget(32 << 20, 0);
+
     private static final AtomicInteger PLAYBACKS = new AtomicInteger();
 
     private final String prefix = "p" + PLAYBACKS.incrementAndGet();
@@ -60,7 +64,11 @@ final class Playback implements AutoCloseable {
     private int published;
     private int lastPacketId;
 
-    private record Online(PipeliningClient client, Options options) {}
+    private record Online(PipeliningClient client, Options options) {
+        boolean isPersistent() {
+            return options.session() != SessionKind.TRANSIENT;
+        }
+    }
 
     /** @param nodes Covey's nodes, whose metrics must match what was sent; none for Mosquitto */
     Playback(List<Integer> ports, List<NodeProcess> nodes, Duration timeout) {
@@ -272,12 +280,17 @@ final class Playback implements AutoCloseable {
             await("PINGRESP", () -> reading.stream().allMatch(PipeliningClient::isIdle));
             quietRounds = receivedPackets() == before ? quietRounds + 1 : 0;
         }
+        long inFlightBytes = online.values().stream()
+                .filter(Online::isPersistent)
+                .mapToLong(each -> Observation.inFlightBytes(each.client.received))
+                .sum();
         Observation observation = new Observation();
         online.forEach((number, each) -> {
             observation.add(
                     "client " + number,
                     each.client.received,
-                    each.client.version.isV5() ? each.options.receiveMaximum() : MQTT_3_WINDOW);
+                    each.client.version.isV5() ? each.options.receiveMaximum() : MQTT_3_WINDOW,
+                    each.isPersistent() ? BUDGET.sessionBytesMax(inFlightBytes, false) : Long.MAX_VALUE);
             each.client.received.clear();
         });
         return observation;
