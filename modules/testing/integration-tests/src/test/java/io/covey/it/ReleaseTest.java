@@ -166,7 +166,8 @@ class ReleaseTest {
                 .flatMap(line -> Stream.of(line.substring(2).split("   ")[0].split(", ")))
                 .toList();
         try (Stream<Path> jars = Files.list(LIBRARIES)) {
-            assertThat(jars.map(jar -> jar.getFileName().toString()).filter(jar -> !jar.startsWith("covey-")))
+            assertThat(jars.map(jar -> jar.getFileName().toString())
+                            .filter(jar -> !jar.startsWith("covey-") && !jar.equals("classes.jsa")))
                     .isNotEmpty()
                     .allMatch(jar -> named.stream().anyMatch(name -> jar.startsWith(name + "-")));
         }
