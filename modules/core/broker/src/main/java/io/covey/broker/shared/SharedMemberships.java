@@ -258,5 +258,11 @@ public final class SharedMemberships {
             }
         }
         subscribed = Map.of();
+        // The socket can linger for seconds. The messages may spill meanwhile, and then no longer count as memory.
+        active = List.of();
+        loans = null;
+        if (due != null) {
+            due.clear();
+        }
     }
 }

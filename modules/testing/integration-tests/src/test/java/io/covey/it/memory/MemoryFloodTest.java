@@ -98,6 +98,8 @@ class MemoryFloodTest {
                 if (loads.stream()
                         .anyMatch(load -> load.flood == Flood.STALLED_SESSIONS || load.flood == Flood.STALLED_GROUPS)) {
                     node.awaitSpill();
+                    // The sockets of disconnected consumers are still open now, and must hold no messages.
+                    node.checkMemory(flooder + ", after the spill");
                 }
                 node.checkHealthyClients();
             }
