@@ -10,6 +10,7 @@ import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
+import io.covey.storage.format.HeapSize;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -237,7 +238,7 @@ public final class BucketMemoryTracker {
             return pressure(partition, bytes(), 0, freed);
         }
         List<byte[]> distinct = carried.stream().distinct().toList();
-        long added = distinct.stream().mapToLong(SharedPayloads::heapBytes).sum();
+        long added = distinct.stream().mapToLong(HeapSize::of).sum();
         return pressure(partition, bytes.get() + payloads.bytesExcept(distinct), added, freed);
     }
 

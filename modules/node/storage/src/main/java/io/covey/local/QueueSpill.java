@@ -98,7 +98,7 @@ public final class QueueSpill implements AutoCloseable {
         budget = new DiskBudget(limit, host::layout);
         share = new ReplicaShare(partitionCount, host, load);
         load.reportTo(share);
-        load.measureChunks(store::unwrittenBytes);
+        load.measureChunks(store::unwrittenHeapBytes);
         maintenance = new SpillMaintenance(host, partitions, policy, loader, budget, load, share);
         copier = new ChunkCopier(store, partitions, reader, settings, limit, host);
         reclaimer = new SpaceReclaimer(store, partitions, settings.maintenanceMillis());

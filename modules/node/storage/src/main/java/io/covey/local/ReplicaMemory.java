@@ -4,6 +4,7 @@ import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.memory.StoredMemory;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.storage.format.HeapSize;
 import java.util.function.LongSupplier;
 
 /** Presents the node's replicas to its account, and derives what they may accept from it. Thread-safe. */
@@ -106,6 +107,6 @@ final class ReplicaMemory implements StoredMemory {
 
     @Override
     public long heapBytes(byte[] payload) {
-        return SharedPayloads.heapBytes(payload);
+        return HeapSize.of(payload);
     }
 }

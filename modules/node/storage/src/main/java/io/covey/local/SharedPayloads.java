@@ -1,10 +1,9 @@
 package io.covey.local;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.memory.PayloadAccount;
 import io.covey.bucket.memory.PayloadCounts;
-import java.lang.management.ManagementFactory;
+import io.covey.storage.format.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * buckets hold it. Thread-safe.
  */
 final class SharedPayloads {
-    private static final int ARRAY_HEADER_BYTES = 16;
 
     private final PayloadCounts buckets = new PayloadCounts();
     private final AtomicReferenceArray<@Nullable Account> accounts;
@@ -37,7 +35,7 @@ final class SharedPayloads {
         public void add(byte[] payload) {
             synchronized (buckets) {
                 if (!closed && held.add(payload) && buckets.add(payload)) {
-                    bytes = bytes + heapBytes(payload);
+                    bytes = bytes + HeapSize.of(payload);
                 }
             }
         }
@@ -46,7 +44,7 @@ final class SharedPayloads {
         public void remove(byte[] payload) {
             synchronized (buckets) {
                 if (!closed && held.remove(payload) && buckets.remove(payload)) {
-                    bytes = bytes - heapBytes(payload);
+                    bytes = bytes - HeapSize.of(payload);
                 }
             }
         }
@@ -103,33 +101,8 @@ final class SharedPayloads {
             return bytes
                     - payloads.stream()
                             .filter(buckets::contains)
-                            .mapToLong(SharedPayloads::heapBytes)
+                            .mapToLong(HeapSize::of)
                             .sum();
         }
-    }
-
-    /**
-     * Returns the heap that a payload takes. G1 gives whole regions to an array of half a region or more, up to twice
-     * its length.
-     */
-    static long heapBytes(byte[] payload) {
-        return heapBytes(payload.length, G1Regions.BYTES);
-    }
-
-    static long heapBytes(int length, long regionBytes) {
-        long size = (long) length + ARRAY_HEADER_BYTES;
-        return regionBytes == 0 || size < regionBytes / 2
-                ? length
-                : (size + regionBytes - 1) / regionBytes * regionBytes;
-    }
-
-    /**
-     * A lazy holder, initialized by the first large payload because loading the management beans slows down startup.
-     */
-    private static final class G1Regions {
-        /** The size of G1's regions; 0 with another collector. */
-        static final long BYTES = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                .getVMOption("G1HeapRegionSize")
-                .getValue());
     }
 }

@@ -14,6 +14,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
+import io.covey.storage.format.HeapSize;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -74,9 +75,9 @@ class SharedPayloadsTest {
 
     @Test
     void aHumongousArrayCountsInWholeRegions() {
-        assertThat(SharedPayloads.heapBytes(500_000, 1 << 20)).isEqualTo(500_000);
-        assertThat(SharedPayloads.heapBytes(600_000, 1 << 20)).isEqualTo(1 << 20);
-        assertThat(SharedPayloads.heapBytes(1 << 20, 1 << 20)).isEqualTo(2 << 20);
-        assertThat(SharedPayloads.heapBytes(600_000, 0)).isEqualTo(600_000);
+        assertThat(HeapSize.of(500_000, 1 << 20)).isEqualTo(500_000);
+        assertThat(HeapSize.of(600_000, 1 << 20)).isEqualTo(1 << 20);
+        assertThat(HeapSize.of(1 << 20, 1 << 20)).isEqualTo(2 << 20);
+        assertThat(HeapSize.of(600_000, 0)).isEqualTo(600_000);
     }
 }

@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.ChunkRanges;
 import io.covey.bucket.chunk.RunId;
+import io.covey.storage.format.HeapSize;
 import io.covey.storage.rocksdb.ChunkDatabase;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ final class ChunkInventory {
     private ChunkRanges held = new ChunkRanges();
     private long sharedBytes;
     private volatile long unwrittenBytes;
+    private volatile long unwrittenHeapBytes;
 
     /** The number of changes so far, and how many of them are on disk. */
     private long changes;
@@ -60,11 +62,18 @@ final class ChunkInventory {
                 held.add(chunk.range());
                 sharedBytes += chunk.range().run().isShared() ? chunk.bytes().length : 0;
                 Chunk replaced = unwritten.put(Key.of(chunk), chunk);
-                unwrittenBytes =
-                        unwrittenBytes + chunk.bytes().length - (replaced == null ? 0 : replaced.bytes().length);
+                count(chunk, 1);
+                if (replaced != null) {
+                    count(replaced, -1);
+                }
                 changes++;
             }
         }
+    }
+
+    private synchronized void count(Chunk chunk, long sign) {
+        unwrittenBytes += sign * chunk.bytes().length;
+        unwrittenHeapBytes += sign * HeapSize.of(chunk.bytes());
     }
 
     synchronized void addSpilled(List<Chunk> chunks) {
@@ -124,6 +133,7 @@ final class ChunkInventory {
         kept.sort(Comparator.comparing(chunk -> !chunk.range().run().isShared()));
         unwritten.clear();
         unwrittenBytes = 0;
+        unwrittenHeapBytes = 0;
         deletions.clear();
         restore(ChunkDatabase.Index.empty());
         addCopies(kept);
@@ -151,7 +161,7 @@ final class ChunkInventory {
         deletions.subList(0, write.deleted.size()).clear();
         for (Chunk chunk : write.taken) {
             if (unwritten.remove(Key.of(chunk), chunk)) {
-                unwrittenBytes = unwrittenBytes - chunk.bytes().length;
+                count(chunk, -1);
             }
         }
         writtenChanges = write.changes;
@@ -195,6 +205,10 @@ final class ChunkInventory {
 
     long unwrittenBytes() {
         return unwrittenBytes;
+    }
+
+    long unwrittenHeapBytes() {
+        return unwrittenHeapBytes;
     }
 
     synchronized long changes() {

@@ -271,6 +271,15 @@ public final class ChunkStore implements ChunkSupplier, AutoCloseable {
         return bytes;
     }
 
+    /** Returns the heap that the unwritten chunks take, which is up to twice {@link #unwrittenBytes}. */
+    public long unwrittenHeapBytes() {
+        long bytes = 0;
+        for (PartitionChunks partition : partitions) {
+            bytes += partition.inventory().unwrittenHeapBytes();
+        }
+        return bytes;
+    }
+
     @Override
     public List<Chunk> fetch(int partition, List<ChunkRange> ranges, long bytesMax) throws IOException {
         List<Chunk> found = new ArrayList<>();
