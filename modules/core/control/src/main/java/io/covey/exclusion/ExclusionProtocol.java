@@ -55,6 +55,7 @@ public final class ExclusionProtocol {
     private final ExclusionHistory history = new ExclusionHistory();
     private final Symptom stalled = Symptom.ofStall();
     private final Symptom starved = Symptom.ofStall();
+    private final SinglePause pause = new SinglePause();
     private Degradation stallCause = Degradation.THREAD_BLOCKED;
     private MemberList view;
     private Vitals vitals = Vitals.STARTING;
@@ -85,7 +86,7 @@ public final class ExclusionProtocol {
         tickMillis = nowMillis;
         view = members;
         vitals = measured;
-        List<Complaint> found = sampleSelf(pausedMillis);
+        List<Complaint> found = sampleSelf(pause.sample(nowMillis, pausedMillis) ? 0 : pausedMillis);
         found.addAll(samplePeers(nowMillis, pausedMillis));
         complaints = List.copyOf(found);
         reviewProbations(nowMillis);

@@ -23,6 +23,7 @@ final class ProbedPeer {
     private final RoundTrips port;
     private final RoundTrips bus;
     private final Symptom slow = Symptom.ofDelay();
+    private final SinglePause pause = new SinglePause();
     private long fastestMillis = ExclusionProtocol.TICK_MILLIS;
     private @Nullable HealthReport report;
     private long reportMillis;
@@ -76,6 +77,18 @@ final class ProbedPeer {
         slow.sample((!port.onTime || isBusLate) && pausedMillis == 0 && loaded.isEmpty());
         port.sample(nowMillis, pausedMillis, loaded.contains(Route.CLUSTER_PORT));
         bus.sample(nowMillis, pausedMillis, !hasBus || loaded.contains(Route.EVENT_BUS));
+        excusePause(nowMillis);
+    }
+
+    /** Counts a single pause only as silence, and only while it lasts. */
+    private void excusePause(long nowMillis) {
+        boolean wasPaused = pause.isExcused();
+        if (pause.sample(nowMillis, nowMillis - port.heardMillis)) {
+            slow.reset();
+        } else if (wasPaused) {
+            port.silent.reset();
+            bus.silent.reset();
+        }
     }
 
     boolean hasResponded() {

@@ -39,13 +39,18 @@ public final class Symptom {
     public void sample(boolean bad) {
         history = history << 1 | (bad ? 1 : 0);
         if (badAmong(RECOVERY_SAMPLES) == 0) {
-            history = 0;
-            length = 0;
-            persistent = false;
+            reset();
         } else {
             length = Math.min(length + 1, WINDOW_SAMPLES);
             persistent |= bad && length == WINDOW_SAMPLES && badAmong(WINDOW_SAMPLES) >= badSamplesMin;
         }
+    }
+
+    /** Ends the episode. */
+    void reset() {
+        history = 0;
+        length = 0;
+        persistent = false;
     }
 
     private int badAmong(int newest) {

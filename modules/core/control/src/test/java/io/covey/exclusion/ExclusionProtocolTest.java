@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks [safe exclusion] and the decision time of [degraded progress]. */
 class ExclusionProtocolTest {
@@ -77,6 +78,32 @@ class ExclusionProtocolTest {
             cluster.run(4);
         }
         assertThat(cluster.exclusions).isEmpty();
+    }
+
+    @Test
+    void aNodeThatResumesAfterOnePauseStays() {
+        for (int seed = 0; seed < 40; seed++) {
+            cluster = new ProbingCluster(3, seed);
+            node(1).pause(3_500 + 40L * seed);
+            // It is slow while it catches up.
+            degrade(1, Degradation.SLOW_RESPONSES);
+            degrade(1, Degradation.CPU_STARVED);
+            cluster.run(7);
+            heal();
+            cluster.run(20);
+
+            assertThat(cluster.exclusions).as("seed %d", seed).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void aNodeThatPausesRepeatedlyIsExcluded(int periodSeconds) {
+        for (int second = 0; second + periodSeconds <= 15; second += periodSeconds) {
+            node(1).pause(periodSeconds * 900L);
+            cluster.run(periodSeconds);
+        }
+        assertThat(cluster.exclusions).hasSize(1);
     }
 
     @Test

@@ -73,6 +73,7 @@ final class ProbingCluster {
         private final int index;
         private final ExclusionProtocol protocol;
         private UUID id;
+        private long resumeMillis;
 
         TestNode(int index, int size) {
             this.index = index;
@@ -95,6 +96,21 @@ final class ProbingCluster {
             members.remove(this);
         }
 
+        /** Stops the process. It handles its timer and the waiting probes when it resumes. */
+        void pause(long millis) {
+            resumeMillis = now + millis;
+        }
+
+        private void runAfter(long millis, Runnable task) {
+            after(millis, () -> {
+                if (now < resumeMillis) {
+                    after(resumeMillis - now, task);
+                } else {
+                    task.run();
+                }
+            });
+        }
+
         private void tick() {
             if (killed) {
                 return;
@@ -106,7 +122,7 @@ final class ProbingCluster {
             }
             protocol.tick(
                     now, view(), new Vitals(fault, Set.copyOf(flags), diskMillis, storedBytes, freeBytes, complete));
-            after(ExclusionProtocol.TICK_MILLIS, this::tick);
+            runAfter(ExclusionProtocol.TICK_MILLIS, this::tick);
         }
 
         private Optional<DegradedNode> exclusionOf(UUID node) {
@@ -120,7 +136,7 @@ final class ProbingCluster {
         public void send(HealthProbe probe) {
             TestNode target = nodes.get((int) probe.to().getLeastSignificantBits());
             byte[] bytes = ProbeCodec.write(probe, new ByteWriter(64)).toByteArray();
-            after(1 + network.delayMillis(index, target.index, probe.route()), () -> {
+            target.runAfter(1 + network.delayMillis(index, target.index, probe.route()), () -> {
                 HealthProbe response = target.protocol.receive(ProbeCodec.read(new ByteReader(bytes)), now);
                 if (response != null && !target.killed) {
                     target.send(response);
