@@ -8,6 +8,7 @@ import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
@@ -42,6 +43,9 @@ public final class ConnectionSubscriptions {
 
     /** Null unless live messages wait for retained ones. */
     private @Nullable HeldLiveMessages held;
+
+    /** The time of the last UNSUBSCRIBE that may have left messages waiting for this client. */
+    private long unsubscribedMillis = Long.MIN_VALUE;
 
     public ConnectionSubscriptions(
             SubscribingClient connection,
@@ -131,6 +135,7 @@ public final class ConnectionSubscriptions {
             connection.session().lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> table.remove(connection, filter));
+                    noteBacklog(changed.existed());
                     unsubscribed(packetId, changed.existed());
                 } else {
                     connection.session().superseded();
@@ -141,7 +146,16 @@ public final class ConnectionSubscriptions {
         }
         List<Boolean> existed = new ArrayList<>(filters.size());
         filters.forEach(filter -> existed.add(table.remove(connection, filter)));
+        noteBacklog(existed);
         loop.atEndOfTurn(() -> unsubscribed(packetId, existed));
+    }
+
+    private void noteBacklog(List<Boolean> existed) {
+        if (existed.contains(true)
+                && connection.session().isOpen()
+                && (connection.persistent() || !connection.canSendNow(QoS.AT_LEAST_ONCE))) {
+            unsubscribedMillis = factory.nowMillis();
+        }
     }
 
     /** Removes subscriptions that could not be completed. */
@@ -254,17 +268,33 @@ public final class ConnectionSubscriptions {
      * not have received this or a newer value meanwhile.
      *
      * @param since the value of {@link #arrivals} when the SUBSCRIBE began
+     * @param existed whether the subscription has replaced one with the same filter
      */
-    boolean wantsRetained(Message message, Subscription subscription, long since) {
-        return (newer == null || !newer.isOutdated(message))
-                && table.subscription(connection, subscription.filter()) != null
-                && copies().wants(message, subscription, since);
+    boolean wantsRetained(Message message, Subscription subscription, long since, boolean existed) {
+        if ((newer != null && newer.isOutdated(message))
+                || table.subscription(connection, subscription.filter()) == null) {
+            return false;
+        }
+        if (existed || mayBeInBacklog(message)) { // [MQTT-3.8.4-4] the client is owed both copies
+            if (copies != null) {
+                copies.sendsAnyway(message);
+            }
+            return true;
+        }
+        return copies().wants(message, subscription, since);
+    }
+
+    /** Returns whether a subscription that has since been removed may have queued this message. */
+    private boolean mayBeInBacklog(Message message) {
+        return message.publishedAtMillis() <= unsubscribedMillis || connection.mayHaveHad(message);
     }
 
     /** Records retained messages that a new subscription skips because of its Retain Handling. */
     void passOver(List<Message> messages, Subscription subscription) {
         if (connection.session().isOpen()) {
-            messages.forEach(message -> copies().skip(message, subscription));
+            messages.stream()
+                    .filter(message -> !mayBeInBacklog(message))
+                    .forEach(message -> copies().skip(message, subscription));
         }
     }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prevents a client from receiving a retained message twice around a SUBSCRIBE. A message published at about that time
  * may both arrive live and be found by the retained read. Messages are compared by topic, timestamp and payload. If
- * older live messages on the topic follow the one that was read, it is sent again in its place after them. Confined to
- * the shard's event loop.
+ * older live messages on the topic follow the one that was read, it is sent again in its place after them. A live copy
+ * that an earlier subscription has caused is no duplicate. Confined to the shard's event loop.
  */
 final class RetainedDeduplicator {
     /** How many live messages and how many read messages are tracked. Beyond that, a duplicate is possible. */
@@ -148,6 +148,14 @@ final class RetainedDeduplicator {
             now.wanted = true;
         }
         return true;
+    }
+
+    /** Records that a message from a read is sent in addition to any live copy. */
+    void sendsAnyway(Message message) {
+        FoundMessage known = found(message);
+        if (known != null) {
+            known.due++;
+        }
     }
 
     /** Records a message that was read for a new subscription that skips retained messages. */

@@ -12,6 +12,7 @@ import io.covey.routing.Subscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -48,6 +49,9 @@ final class RetainedSearch {
 
     /** Subscriptions that want retained messages. Those before {@code planned} have been or are being read. */
     private final List<Subscription> toRead = new ArrayList<>();
+
+    /** The filters that the session had before this SUBSCRIBE. */
+    private final Set<String> replaced = new HashSet<>(0);
 
     private int planned;
 
@@ -134,6 +138,9 @@ final class RetainedSearch {
             Subscription subscription = subscriptions.get(i);
             boolean wanted = subscription.retainHandling() == 0 // [MQTT-3.3.1-9] [MQTT-3.8.4-4] [MQTT311-3.3.1-6]
                     || subscription.retainHandling() == 1 && !existed.get(i); // [MQTT-3.3.1-10]
+            if (wanted && existed.get(i)) {
+                replaced.add(subscription.filter());
+            }
             // [MQTT-3.3.1-11] where it is 2: SubscribeFlow.passesOver
             // A Shared Subscription gets none [MQTT 5.0, 4.8.2]
             if (wanted && SystemTopics.areAllOf(subscription.filter())) {
@@ -147,6 +154,11 @@ final class RetainedSearch {
                 toRead.add(subscription);
             }
         }
+    }
+
+    /** Returns whether a subscription that gets retained messages has replaced one with the same filter. */
+    boolean hasReplaced(Subscription subscription) {
+        return replaced.contains(subscription.filter());
     }
 
     /** Returns whether there is another read. Must not be called before all nodes know the routes. */

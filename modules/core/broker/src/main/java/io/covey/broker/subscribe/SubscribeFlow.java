@@ -280,7 +280,7 @@ final class SubscribeFlow {
             if (next.qos() == QoS.AT_MOST_ONCE
                     || !fitsQueue(items.size(), bytes + next.message().sizeBytes())) {
                 search.add(next);
-            } else if (owner.wantsRetained(next.message(), next.subscription(), arrivalsBefore)) {
+            } else if (isWanted(next)) {
                 // unlessOutdated: the queue may hold a newer value that this shard has not seen.
                 items.add(new Command.EnqueueRetained.Item(
                         next.message(), next.qos(), true, next.subscriptionIds(), true)); // [MQTT-3.3.1-8]
@@ -290,6 +290,11 @@ final class SubscribeFlow {
             }
         }
         return items;
+    }
+
+    private boolean isWanted(FoundMessage found) {
+        return owner.wantsRetained(
+                found.message(), found.subscription(), arrivalsBefore, search.hasReplaced(found.subscription()));
     }
 
     /**
@@ -373,7 +378,7 @@ final class SubscribeFlow {
                 return;
             }
             search.take();
-            if (owner.wantsRetained(next.message(), next.subscription(), arrivalsBefore)) {
+            if (isWanted(next)) {
                 // [MQTT-3.3.1-8] [MQTT311-3.3.1-8]
                 connection.deliverRetained(new Delivery(next.message(), next.qos(), true, next.subscriptionIds()));
             }

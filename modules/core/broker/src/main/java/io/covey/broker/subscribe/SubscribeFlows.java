@@ -61,6 +61,11 @@ public final class SubscribeFlows {
                 wanted);
     }
 
+    /** Returns a time no earlier than the timestamp of any message that has arrived at this shard. */
+    long nowMillis() {
+        return clock.notBeforeArrivedMillis();
+    }
+
     RetainedDeduplicator deduplicator(Receiver connection) {
         return new RetainedDeduplicator(connection, clock, wheel, table);
     }

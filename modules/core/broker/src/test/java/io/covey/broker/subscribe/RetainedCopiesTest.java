@@ -176,6 +176,56 @@ class RetainedCopiesTest {
         assertThat(cluster.buckets.commands(Command.EnqueueRetained.class)).hasSize(1);
     }
 
+    /** How a client gives up the subscription that has queued its backlog, before it subscribes again. */
+    enum Renewal {
+        SUBSCRIBE_AGAIN,
+        UNSUBSCRIBE_FIRST,
+        RESUME,
+        UNSUBSCRIBE_AND_RESUME
+    }
+
+    static Stream<Arguments> renewals() {
+        return Stream.of(Renewal.values()).flatMap(renewal -> Stream.of(QoS.values())
+                .flatMap(qos -> Stream.of(0, 2).map(retainHandling -> Arguments.of(renewal, qos, retainHandling))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("renewals") // [MQTT-3.8.4-4]
+    void aBacklogKeepsItsCopyAndTheSubscribeGetsItsOwn(Renewal renewal, QoS qos, int retainHandling) {
+        TestClient client = slowClient();
+        client.subscribe("a/b", QoS.AT_LEAST_ONCE);
+        TestClient publisher = node.client().connect("publisher", true, 0);
+        publisher.publish("a/b", "in flight", QoS.AT_LEAST_ONCE);
+        publisher.publish("a/b", "v", QoS.AT_LEAST_ONCE, true);
+        pass(15_000);
+        if (renewal == Renewal.UNSUBSCRIBE_FIRST || renewal == Renewal.UNSUBSCRIBE_AND_RESUME) {
+            client.unsubscribe("a/b");
+        }
+        if (renewal == Renewal.RESUME || renewal == Renewal.UNSUBSCRIBE_AND_RESUME) {
+            client.breakConnection();
+            pass(5_000);
+            client = slowClient();
+        }
+
+        client.subscribe("a/b", qos, retainHandling);
+        client.acknowledges = true;
+        client.acknowledgeAll();
+        pass(100);
+
+        List<Got> copies = client.all(Got.class).stream()
+                .filter(got -> got.payload().equals("v"))
+                .toList();
+        assertThat(copies).filteredOn(got -> !got.retain()).extracting(Got::qos).containsExactly(QoS.AT_LEAST_ONCE);
+        assertThat(copies).filteredOn(Got::retain).hasSize(retainHandling == 0 ? 1 : 0);
+    }
+
+    private TestClient slowClient() {
+        TestClient client = other.client();
+        client.receiveMaximum = 1;
+        client.acknowledges = false;
+        return client.connect("c", false, 600);
+    }
+
     @Test
     void aMessageThatSeveralFaultsHaveDelayedComesOnce() {
         TestClient neighbour = neighbour();
