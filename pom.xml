@@ -67,6 +67,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.1</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <scram.version>3.2</scram.version>
