@@ -10,6 +10,7 @@ import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.batch.DeliveryBudget;
+import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.batch.Spill;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkSource;
@@ -51,6 +52,12 @@ public final class TestBuckets {
     public final List<Submission> submissions = new ArrayList<>();
     /** Decides about each submission; null lets it pass. */
     public Script script = submission -> Fault.NONE;
+
+    /** The limits that replace those of the constructor, or null. */
+    public @Nullable BucketLimits limits;
+
+    /** The memory pressure of the owners. */
+    public MemoryPressure pressure = MemoryPressure.ALL;
 
     /** The owners' decision for each batch. */
     public @Nullable Spill spill;
@@ -173,13 +180,14 @@ public final class TestBuckets {
                 ApplyContext.STANDALONE_TERM,
                 true,
                 members::contains,
-                time.loop().clusterMillis());
-        BatchOutcome outcome = owners.get(submission.partition)
-                .apply(
-                        submission.batch,
-                        standing.with(spill)
-                                .withFormat(outdated.contains(submission.partition) ? FormatVersion.OLDEST : format)
-                                .withDelivery(delivery));
+                time.loop().clusterMillis(),
+                pressure,
+                null,
+                spill,
+                limits,
+                delivery,
+                outdated.contains(submission.partition) ? FormatVersion.OLDEST : format);
+        BatchOutcome outcome = owners.get(submission.partition).apply(submission.batch, standing);
         chunks.get(submission.partition).addAll(owner(submission.partition).takeChunks());
         if (outcome instanceof BatchOutcome.Applied applied
                 && !backups.get(submission.partition).replicate(submission.batch, applied.step())) {
