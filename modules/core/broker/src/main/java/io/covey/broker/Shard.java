@@ -217,7 +217,7 @@ final class Shard implements ShardLifecycle {
         this.reconciler = new Reconciler(
                 self, loop, status, lanes, registry, settings.maintenance().reconcileMillis());
         this.retainedReads = new RetainedReads(loop, lanes, new RetainedLocator(loop, status, state, lanes));
-        this.retainedWrites = new RetainedWrites(status, lanes, tenants);
+        this.retainedWrites = new RetainedWrites(status, lanes, tenants, events);
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);

@@ -67,6 +67,11 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                         reason,
                         "They were delivered, but not retained; delete retained messages, or raise mqtt.memory-limit,"
                                 + " or mqtt.retained.* if set");
+            case RETAINED_DELETED ->
+                withoutLimit(
+                        reason,
+                        "These retained messages were outdated by updates that did not fit; delete other retained"
+                                + " messages, or raise mqtt.memory-limit, mqtt.retained.bytes or the tenant's quota");
             case UNREADABLE ->
                 withoutLimit(reason, "No replica had them, and storage.recovery=salvage is set; check the disks");
             case BUCKET_FULL -> new DropExplanation(reason, BUCKET, value, RAISE);

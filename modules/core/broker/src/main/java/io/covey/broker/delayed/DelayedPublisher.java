@@ -12,6 +12,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
@@ -151,6 +152,9 @@ public final class DelayedPublisher {
         private final Runnable done;
         private boolean attempted;
 
+        /** Whether the retries have ended, so that one more write either stores the message or deletes the old value. */
+        private boolean lastWrite;
+
         DueMessage(DeduplicationId origin, OutboxEffect.PublishDelayed effect, Runnable done) {
             this.effect = effect;
             this.done = done;
@@ -168,12 +172,17 @@ public final class DelayedPublisher {
         }
 
         @Override
+        public OnRejection onRetainedRejection(Publication unused) {
+            return lastWrite ? OnRejection.DELETE_OLD : OnRejection.KEEP_OLD;
+        }
+
+        @Override
         public void retained(Publication stored) {
             Tracer tracer = tracing.get();
             if (tracer != null) {
                 tracer.retained(stored.publisher, stored.message, stored.rejection());
             }
-            if (retryIfRejected()) {
+            if (retryIfRejected(!lastWrite)) {
                 stored.retainAgain();
             } else {
                 dispatch(stored.publisher);
@@ -191,14 +200,14 @@ public final class DelayedPublisher {
 
         @Override
         public void finished(Publication confirmed) {
-            if (!retryIfRejected()) {
+            if (!retryIfRejected(false)) {
                 // The client's next messages may be published by another shard, which bypasses this one's channels.
                 fanOut.whenReceived(() -> loop.atEndOfTurn(done));
             }
         }
 
         /** Schedules another attempt after a rejection, or reports the loss. Returns whether an attempt follows. */
-        private boolean retryIfRejected() {
+        private boolean retryIfRejected(boolean keptOldValue) {
             QuotaReason rejection = publication.rejection();
             if (rejection == null) {
                 return false;
@@ -213,6 +222,11 @@ public final class DelayedPublisher {
             long retryUntilMillis = full ? message.expiresAtMillis() : effect.dueMillis() + 1_000L * retrySeconds;
             if (message.qos() != QoS.AT_MOST_ONCE && clock.nowMillis() < retryUntilMillis) {
                 pause(publication.publisher, enqueue(this), REJECTED_RETRY_MICROS);
+                return true;
+            }
+            if (keptOldValue) {
+                lastWrite = true;
+                pause(publication.publisher, enqueue(this), 0);
                 return true;
             }
             events.dropped(DropReason.DELAYED_REJECTED, 1);

@@ -13,6 +13,7 @@ import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
@@ -91,7 +92,8 @@ public final class FanOut {
     public void retain(Publication publication) {
         if (!publication.retaining) {
             publication.retaining = true;
-            retained.store(publication.message, publication.origin, publication); // [MQTT-3.3.1-5]
+            OnRejection onRejection = publication.owner.onRetainedRejection(publication);
+            retained.store(publication.message, publication.origin, onRejection, publication); // [MQTT-3.3.1-5]
         }
     }
 

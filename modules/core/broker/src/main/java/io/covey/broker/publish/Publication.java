@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.broker.spi.TenantTraffic;
 import io.covey.broker.tenant.LocalTenant;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
@@ -117,6 +118,11 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
         /** The topic's bucket has stored or rejected the retained message. */
         void retained(Publication publication);
+
+        /** Returns what happens to the topic's old retained value if a limit rejects this one. */
+        default OnRejection onRetainedRejection(Publication publication) {
+            return OnRejection.KEEP_OLD;
+        }
 
         /** A bucket has queued the message. */
         void appended(Publication publication, Result.Appended appended);

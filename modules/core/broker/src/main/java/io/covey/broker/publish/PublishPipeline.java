@@ -13,6 +13,7 @@ import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
@@ -533,6 +534,16 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
         publication.resent = number.repeated();
         clock.nowMillis();
         session.settle();
+    }
+
+    @Override
+    public OnRejection onRetainedRejection(Publication publication) {
+        if (publication.message.qos() == QoS.AT_MOST_ONCE && !wire.source().isApi()) {
+            return OnRejection.DELETE_OLD;
+        }
+        return !publication.deferrable && connection.continuesWithoutRetaining()
+                ? OnRejection.DELETE_OLD_AT_RETAINED_LIMIT
+                : OnRejection.KEEP_OLD;
     }
 
     @Override

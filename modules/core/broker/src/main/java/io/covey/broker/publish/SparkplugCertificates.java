@@ -8,6 +8,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -78,7 +79,7 @@ public final class SparkplugCertificates {
             return;
         }
         birth.outstanding++;
-        retained.store(publication.message, null, result -> {
+        retained.store(publication.message, null, OnRejection.DELETE_OLD, result -> {
             countRejected(result.refused(), certificate);
             fanOut.start(publication, clock.nowMillis());
             birth.confirmed(null); // its subscribers have it, so it must not be rejected now

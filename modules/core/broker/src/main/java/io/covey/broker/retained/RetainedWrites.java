@@ -3,12 +3,17 @@ package io.covey.broker.retained;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.DropReason;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -30,6 +35,7 @@ public final class RetainedWrites {
     private final ShardStatus status;
     private final Lanes lanes;
     private final ShardTenants tenants;
+    private final BrokerEvents events;
     private final Partition[] partitions;
 
     private record Held(Result.RetainedStored result, Consumer<? super Result.RetainedStored> handler) {}
@@ -85,7 +91,8 @@ public final class RetainedWrites {
         }
     }
 
-    public RetainedWrites(ShardStatus status, Lanes lanes, ShardTenants tenants) {
+    public RetainedWrites(ShardStatus status, Lanes lanes, ShardTenants tenants, BrokerEvents events) {
+        this.events = events;
         this.tenants = tenants;
         this.status = status;
         this.lanes = lanes;
@@ -95,14 +102,23 @@ public final class RetainedWrites {
 
     /** Stores or deletes a retained message. The results of one partition arrive in order. */
     public void store(
-            Message message, @Nullable DeduplicationId origin, Consumer<? super Result.RetainedStored> handler) {
+            Message message,
+            @Nullable DeduplicationId origin,
+            OnRejection onRejection,
+            Consumer<? super Result.RetainedStored> handler) {
         Partition partition = partitions[lanes.partitionOfTopic(message.topic())];
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
-        partition.lane.submit(new Command.StoreRetained(message.withTracking(false), origin, atQuota), true, result -> {
+        OnRejection supported = status.hasFormat(FormatVersion.RETAINED_UPDATES) ? onRejection : OnRejection.KEEP_OLD;
+        Command store = new Command.StoreRetained(message.withTracking(false), origin, atQuota, supported);
+        partition.lane.submit(store, true, result -> {
             Result.RetainedStored stored = (Result.RetainedStored) result;
             if (tenant != null && stored.refused() == QuotaReason.TENANT) {
                 tenant.enforce(TenantResource.RETAINED_BYTES);
+            }
+            if (stored.deletedOld()) {
+                events.dropped(DropReason.RETAINED_DELETED, 1);
+                events.lost(DropReport.of("$retained", DropReport.Cause.RETAINED_DELETED, 0, message));
             }
             partition.stored(stored, handler);
         });

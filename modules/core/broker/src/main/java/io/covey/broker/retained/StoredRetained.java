@@ -1,6 +1,7 @@
 package io.covey.broker.retained;
 
 import io.covey.broker.lane.Lanes;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.function.Consumer;
@@ -40,6 +41,6 @@ public final class StoredRetained implements RetainedMessages {
 
     @Override
     public void store(Message message, Consumer<Boolean> done) {
-        writes.store(message, null, stored -> done.accept(stored.refused() == null));
+        writes.store(message, null, OnRejection.KEEP_OLD, stored -> done.accept(stored.refused() == null));
     }
 }

@@ -31,6 +31,8 @@ public enum DropReason {
     NODE_FULL,
     /** A retained will, or a retained QoS 0 message, that exceeded the retained message limits. */
     RETAINED_FULL,
+    /** A retained message was deleted, because a limit rejected its update and the publisher was not notified. */
+    RETAINED_DELETED,
     /** A node's disk is full. */
     STORAGE_FULL,
     /** A will that exceeded the limit of pending wills. */

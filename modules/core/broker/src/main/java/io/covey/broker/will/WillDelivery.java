@@ -8,6 +8,7 @@ import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
@@ -127,6 +128,11 @@ public final class WillDelivery {
                             Identity.decode(sender.identity()),
                             sender.peerAddress(),
                             List.of());
+        }
+
+        @Override
+        public OnRejection onRetainedRejection(Publication publication) {
+            return OnRejection.DELETE_OLD;
         }
 
         @Override

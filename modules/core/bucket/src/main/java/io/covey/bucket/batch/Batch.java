@@ -89,6 +89,9 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                 format = Math.max(format, FormatVersion.RETAINED_SHAPES);
             } else if (command instanceof Command.PrepareSession) {
                 format = Math.max(format, FormatVersion.PREPARED_SESSIONS);
+            } else if (command instanceof Command.StoreRetained store
+                    && store.onRejection() != Command.StoreRetained.OnRejection.KEEP_OLD) {
+                format = Math.max(format, FormatVersion.RETAINED_UPDATES);
             }
         }
         return format;

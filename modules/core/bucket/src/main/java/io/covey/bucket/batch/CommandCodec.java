@@ -2,6 +2,7 @@ package io.covey.bucket.batch;
 
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.DeclarationCommand;
 import io.covey.bucket.command.DeduplicationId;
@@ -146,9 +147,7 @@ public final class CommandCodec {
             case RECEIVE_QOS2 -> new Command.ReceiveQos2(in.string(), in.varLong(), in.varInt());
             case RELEASE_QOS2 -> new Command.ReleaseQos2(in.string(), in.varLong(), in.varInt());
             case ADVANCE_WATERMARK -> new Command.AdvanceWatermark(in.string(), in.varLong(), in.varLong());
-            case STORE_RETAINED ->
-                new Command.StoreRetained(
-                        Message.read(in), DeduplicationId.read(in), tag == CommandType.STORE_AT_QUOTA_TAG);
+            case STORE_RETAINED -> readStoreRetained(in, tag);
             case READ_RETAINED -> new Command.ReadRetained(in.string(), in.string());
             case READ_ROUTES -> new Command.ReadRoutes();
             case READ_ROUTE_PAGE -> new MaintenanceCommand.ReadRoutePage(RouteRequest.read(in));
@@ -319,7 +318,17 @@ public final class CommandCodec {
     private static ByteWriter writeStoreRetained(ByteWriter out, Command.StoreRetained retain) {
         retain.message().write(out);
         DeduplicationId.write(retain.origin(), out);
-        return out;
+        return retain.onRejection() == OnRejection.KEEP_OLD
+                ? out
+                : out.bool(retain.atQuota()).u8(retain.onRejection().ordinal());
+    }
+
+    private static Command readStoreRetained(ByteReader in, int tag) {
+        Message message = Message.read(in);
+        DeduplicationId origin = DeduplicationId.read(in);
+        return tag == CommandType.STORE_OR_DELETE_TAG
+                ? new Command.StoreRetained(message, origin, in.bool(), OnRejection.values()[in.u8()])
+                : new Command.StoreRetained(message, origin, tag == CommandType.STORE_AT_QUOTA_TAG);
     }
 
     private static ByteWriter writeReadRetained(ByteWriter out, Command.ReadRetained read) {
@@ -356,6 +365,9 @@ public final class CommandCodec {
         if (command instanceof Command.Subscribe subscribe
                 && subscribe.subscriptions().stream().anyMatch(Subscription::hasBrokerOptions)) {
             return CommandType.SUBSCRIBE_WITH_COPIES_TAG;
+        }
+        if (command instanceof Command.StoreRetained retain && retain.onRejection() != OnRejection.KEEP_OLD) {
+            return CommandType.STORE_OR_DELETE_TAG;
         }
         if (command instanceof Command.StoreRetained retain && retain.atQuota()) {
             return CommandType.STORE_AT_QUOTA_TAG;

@@ -98,6 +98,9 @@ public final class ResultCodec {
         if (result instanceof Result.TenantUsages usages && !usages.shared().isEmpty()) {
             return ResultType.USAGES_WITH_SHARED_TAG;
         }
+        if (result instanceof Result.RetainedStored stored && stored.deletedOld()) {
+            return ResultType.DELETED_OLD_TAG;
+        }
         if (result instanceof Result.RetainedStored stored && stored.shapesVersion() != 0) {
             return ResultType.STORED_WITH_SHAPES_TAG;
         }
@@ -129,7 +132,8 @@ public final class ResultCodec {
                 new Result.RetainedStored(
                         in.varLong(),
                         QuotaReason.read(in),
-                        tag == ResultType.STORED_WITH_SHAPES_TAG ? in.varLong() : 0);
+                        tag == ResultType.RETAINED_STORED.tag() ? 0 : in.varLong(),
+                        tag == ResultType.DELETED_OLD_TAG);
             case RETAINED_PAGE -> readPage(in);
             case ROUTE_PAGE -> new Result.RoutesRead(RoutePage.read(in));
             case ROUTE_LIST -> new Result.RouteList(in.varLong(), ListCodec.read(in, ByteReader::string));
@@ -251,7 +255,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeRetainedStored(ByteWriter out, Result.RetainedStored stored) {
         QuotaReason.write(stored.refused(), out.varLong(stored.version()));
-        return stored.shapesVersion() == 0 ? out : out.varLong(stored.shapesVersion());
+        return stored.shapesVersion() == 0 && !stored.deletedOld() ? out : out.varLong(stored.shapesVersion());
     }
 
     private static ByteWriter writeRouteList(ByteWriter out, Result.RouteList routes) {

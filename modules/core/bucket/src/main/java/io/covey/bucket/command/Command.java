@@ -1,6 +1,7 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
@@ -475,8 +476,38 @@ public sealed interface Command {
         }
     }
 
-    /** Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6]. */
-    record StoreRetained(Message message, @Nullable DeduplicationId origin, boolean atQuota) implements Command {
+    /**
+     * Stores a retained message, or deletes it if the payload is empty [MQTT-3.3.1-6].
+     *
+     * @param atQuota whether the topic's tenant has reached its quota of retained bytes
+     */
+    record StoreRetained(Message message, @Nullable DeduplicationId origin, boolean atQuota, OnRejection onRejection)
+            implements Command {
+        /**
+         * What happens to the topic's old value if a limit rejects the message. Deleting needs
+         * {@code FormatVersion.RETAINED_UPDATES}. The ordinals are serialized, so do not reorder the constants.
+         */
+        public enum OnRejection {
+            /** The publisher is notified, or the message is retried. */
+            KEEP_OLD,
+            /** The publisher continues at the limits of retained messages, and is notified of any other rejection. */
+            DELETE_OLD_AT_RETAINED_LIMIT,
+            /** The publisher is never notified, and nothing retries the message. */
+            DELETE_OLD;
+
+            /** Returns whether a rejection for this reason deletes the old value. */
+            public boolean deletesAt(QuotaReason reason) {
+                return this == DELETE_OLD
+                        || (this == DELETE_OLD_AT_RETAINED_LIMIT
+                                && (reason == QuotaReason.RETAINED_BYTES || reason == QuotaReason.RETAINED_MESSAGES));
+            }
+        }
+
+        /** Creates a command whose rejection keeps the old value. */
+        public StoreRetained(Message message, @Nullable DeduplicationId origin, boolean atQuota) {
+            this(message, origin, atQuota, OnRejection.KEEP_OLD);
+        }
+
         /** Creates the command for a topic whose tenant, if any, is below its quota of retained bytes. */
         public StoreRetained(Message message, @Nullable DeduplicationId origin) {
             this(message, origin, false);

@@ -110,6 +110,9 @@ public enum CommandType {
     /** The tag of a {@link #STORE_RETAINED} command whose tenant is at its quota. */
     public static final int STORE_AT_QUOTA_TAG = 119;
 
+    /** The tag of a {@link #STORE_RETAINED} command whose rejection may delete the old value. */
+    public static final int STORE_OR_DELETE_TAG = 120;
+
     private static final @Nullable CommandType[] BY_TAG = new CommandType[256];
 
     static {
@@ -123,6 +126,7 @@ public enum CommandType {
         register(SUBSCRIBE_WITH_COPIES_TAG, SUBSCRIBE);
         register(JOIN_WITH_POLICY_TAG, JOIN);
         register(STORE_AT_QUOTA_TAG, STORE_RETAINED);
+        register(STORE_OR_DELETE_TAG, STORE_RETAINED);
         register(ORDERED_TRANSFER_TAG, TRANSFER_TO_SESSION);
         register(PROGRESS_WITH_EPOCH_TAG, REPORT_PROGRESS);
     }

@@ -377,8 +377,15 @@ public sealed interface Result {
      *
      * @param shapesVersion how often the route with the bucket's topic shapes has changed. A SUBSCRIBE may miss the
      *     message until all nodes know that route
+     * @param deletedOld whether the rejection has deleted the topic's old value
      */
-    record RetainedStored(long version, @Nullable QuotaReason refused, long shapesVersion) implements Result {
+    record RetainedStored(long version, @Nullable QuotaReason refused, long shapesVersion, boolean deletedOld)
+            implements Result {
+        /** Creates the result of a command that has not deleted an old value for a rejection. */
+        public RetainedStored(long version, @Nullable QuotaReason refused, long shapesVersion) {
+            this(version, refused, shapesVersion, false);
+        }
+
         /** Creates the result of a bucket that has never published its topic shapes. */
         public RetainedStored(long version, @Nullable QuotaReason refused) {
             this(version, refused, 0);

@@ -58,6 +58,9 @@ public enum ResultType {
     /** The tag of a {@link #RETAINED_STORED} that has a shapes version. */
     public static final int STORED_WITH_SHAPES_TAG = 22;
 
+    /** The tag of a {@link #RETAINED_STORED} result whose rejection has deleted the old value. */
+    public static final int DELETED_OLD_TAG = 25;
+
     /** The tag of a {@link #RECONCILED} that lists waiting sessions. */
     public static final int RECONCILED_WITH_WAITS_TAG = 24;
 
@@ -72,6 +75,7 @@ public enum ResultType {
         }
         register(USAGES_WITH_SHARED_TAG, TENANT_USAGES);
         register(STORED_WITH_SHAPES_TAG, RETAINED_STORED);
+        register(DELETED_OLD_TAG, RETAINED_STORED);
         register(RECONCILED_WITH_WAITS_TAG, RECONCILED);
     }
 

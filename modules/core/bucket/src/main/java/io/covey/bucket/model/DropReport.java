@@ -78,7 +78,9 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** The dead letters of a declared group were at their limit of bytes, and MQTT forbids another delivery. */
         DEAD_LETTERS_FULL,
         /** The message of an MQTT 3 client was delivered, but not retained. The receiver is its publisher. */
-        RETAINED_FULL;
+        RETAINED_FULL,
+        /** A retained message was deleted, because its update was rejected without notice. The receiver is $retained. */
+        RETAINED_DELETED;
 
         /** Returns the {@code reason} in log lines and in client events. */
         public String reason() {

@@ -144,6 +144,9 @@ public final class FormatVersion {
     /** A queue that has overflowed while its broadcasts were on disk drops the oldest before it dispatches any. */
     public static final int DROPS_BEFORE_DISPATCH = 14;
 
+    /** Small updates of retained messages may use a reserve, and a rejected update can delete the old value. */
+    public static final int RETAINED_UPDATES = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

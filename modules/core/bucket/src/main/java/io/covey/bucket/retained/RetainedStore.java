@@ -57,6 +57,9 @@ public final class RetainedStore {
     /** An update may grow by this much beyond the share, so that a flood does not stop the devices' status updates. */
     private static final int UPDATE_GROWTH_BYTES_MAX = 1 << 10;
 
+    /** Such updates may exceed {@link BucketLimits#retainedBytesMax} by this fraction, which new topics cannot use. */
+    private static final int UPDATE_RESERVE_DIVISOR = 16;
+
     private final MemoryAccount memoryAccount;
     private final DeduplicationTable origins;
     private final RetainedIndex index;
@@ -84,13 +87,12 @@ public final class RetainedStore {
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
-        QuotaReason quotaReason = added > 0 ? quotaReason(message.topic(), present == null, added) : null;
+        QuotaReason quotaReason = added > 0 ? quotaReason(message, present == null, added) : null;
         if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
             quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
         }
         if (quotaReason != null) {
-            memoryAccount.countRejected();
-            return new Result.RetainedStored(version, quotaReason, shapes.version());
+            return reject(retain, present, quotaReason, nowMillis);
         }
         if (origin != null) {
             origins.record(origin, nowMillis);
@@ -111,6 +113,23 @@ public final class RetainedStore {
         return new Result.RetainedStored(version, null, shapes.version());
     }
 
+    /** Rejects a message. If its publisher continues unaware, the old value must not pass for the current one. */
+    private Result reject(
+            Command.StoreRetained retain, @Nullable RetainedValue present, QuotaReason reason, long nowMillis) {
+        memoryAccount.countRejected();
+        boolean isFinal = retain.onRejection().deletesAt(reason);
+        DeduplicationId origin = retain.origin();
+        if (isFinal && origin != null) {
+            origins.record(origin, nowMillis); // a duplicate must not delete a later value
+        }
+        if (!isFinal || present == null) {
+            return new Result.RetainedStored(version, reason, shapes.version());
+        }
+        version++;
+        remove(present); // [MQTT-3.3.1-5]
+        return new Result.RetainedStored(version, reason, shapes.version(), true);
+    }
+
     /** Applies {@link MaintenanceCommand.IndexRetained}. */
     public Result indexShapes() {
         shapes.indexSlice();
@@ -118,7 +137,8 @@ public final class RetainedStore {
     }
 
     /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
-    private @Nullable QuotaReason quotaReason(String topic, boolean newTopic, long added) {
+    private @Nullable QuotaReason quotaReason(Message message, boolean newTopic, long added) {
+        String topic = message.topic();
         if (RetainedKind.of(topic)
                 == RetainedKind.ADMIN_RECORD) { // an operator must be able to ban the client that has filled the bucket
             if (!admin.hasCapacity(topic, added)) {
@@ -133,11 +153,19 @@ public final class RetainedStore {
         if (newTopic && FairShare.charged(index.size(), small) >= limits.retainedMessagesMax()) {
             return QuotaReason.RETAINED_MESSAGES;
         }
-        boolean overShare = !limits.admits(MemoryShare.RETAINED, !newTopic && added <= UPDATE_GROWTH_BYTES_MAX)
+        boolean smallGrowth = !newTopic && added <= UPDATE_GROWTH_BYTES_MAX;
+        boolean overShare = !limits.admits(MemoryShare.RETAINED, smallGrowth)
                 && !memoryAccount.admitsStored(MemoryShare.RETAINED, topic, added, bytes - admin.bytes());
-        return overShare || FairShare.charged(bytes + added, small) > limits.retainedBytesMax()
-                ? QuotaReason.RETAINED_BYTES
-                : memoryAccount.checkMessageQuota(added);
+        boolean preferred = smallGrowth && memoryAccount.hasFormat(FormatVersion.RETAINED_UPDATES);
+        long reserve = preferred ? limits.retainedBytesMax() / UPDATE_RESERVE_DIVISOR : 0;
+        if (overShare || FairShare.charged(bytes + added, small) - reserve > limits.retainedBytesMax()) {
+            return QuotaReason.RETAINED_BYTES;
+        }
+        QuotaReason full = memoryAccount.checkMessageQuota(added);
+        // The size is checked, and not the growth, so that repeated updates cannot fill the sessions' reserve.
+        return full != null && preferred && message.sizeBytes() <= UPDATE_GROWTH_BYTES_MAX
+                ? memoryAccount.checkSessionQuota(added)
+                : full;
     }
 
     public Result read(Command.ReadRetained read, long nowMillis) {

@@ -371,13 +371,13 @@ class BatchCodecTest {
     @Test
     void anUnknownCommandOrResultIsRefusedByName() {
         byte[] batch = bytes(new Batch(TestBucket.SHARD_A, 1, 1, List.of(new Command.Tick())));
-        batch[batch.length - 1] = 120;
+        batch[batch.length - 1] = 127;
         assertThatThrownBy(() -> BatchCodec.readBatch(new ByteReader(batch)))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessageContaining("a command");
 
         byte[] result = bytes(result(new Result.Done()));
-        result[2] = 120;
+        result[2] = 127;
         assertThatThrownBy(() -> BatchCodec.readResult(new ByteReader(result)))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessageContaining("a result");

@@ -164,7 +164,7 @@ class LimitsTest {
         assertThat(retain(bucket, "a", "x".repeat(2_000))).isNull();
 
         assertThat(retain(bucket, "b", "x".repeat(2_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
-        assertThat(retain(bucket, "a", "x".repeat(2_900))).isEqualTo(QuotaReason.RETAINED_BYTES);
+        assertThat(retain(bucket, "a", "x".repeat(3_000))).isEqualTo(QuotaReason.RETAINED_BYTES);
         assertThat(retain(bucket, "a", "x".repeat(10))).isNull();
         assertThat(retain(bucket, "b", "x".repeat(2_000))).isNull();
         assertThat(bucket.owner.statistics().retained().bytes()).isBetween(2_010L, 3_000L);

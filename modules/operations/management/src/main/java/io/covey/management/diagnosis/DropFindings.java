@@ -110,6 +110,10 @@ public final class DropFindings {
                 new Cause(
                         "the limits of retained messages were reached",
                         "Delete stale retained messages, or raise the limit that the log names");
+            case RETAINED_DELETED ->
+                new Cause(
+                        "outdated retained messages were deleted, because their updates did not fit",
+                        "Delete unused retained messages, or raise a limit that the log names");
             case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
             case SESSION_CLOSED ->
                 new Cause(
