@@ -11,15 +11,18 @@ import io.covey.targets.QueueIdentity;
 import io.covey.targets.SinkRecord;
 import io.covey.targets.WriteResult;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Republishes rows unchanged below {@link #PREFIX}. {@link Republisher} rejects a topic with {@code $}, but only that
+ * Republishes rows unchanged and retained below {@link #PREFIX}. {@link Republisher} rejects a topic with {@code $}, but only that
  * hides the messages from the simulation's own subscribers of {@code #}.
+ *
+ * @param newest receives the message with the highest position on each topic. Each queue has its own topics
  */
-record SimulatedRelay(int maxBatchRecords) implements Destination {
+record SimulatedRelay(int maxBatchRecords, Map<String, SinkPort.Republished> newest) implements Destination {
     static final String PREFIX = "$relay/";
 
     @Override
@@ -39,12 +42,11 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
             public CompletionStage<WriteResult> write(List<QueuedRow> rows) {
                 CompletableFuture<WriteResult> result = new CompletableFuture<>();
                 long nowMillis = port.loop().clusterMillis();
-                port.republish(
-                        queue.id(),
-                        rows.stream()
-                                .map(row -> convert(queue.sink(), row, nowMillis))
-                                .toList(),
-                        new Completion(result));
+                List<SinkPort.Republished> messages =
+                        rows.stream().map(row -> convert(queue, row, nowMillis)).toList();
+                messages.forEach(each -> newest.merge(
+                        each.input().message().topic(), each, (a, b) -> a.position() > b.position() ? a : b));
+                port.republish(queue.id(), messages, new Completion(result));
                 return result;
             }
 
@@ -55,18 +57,18 @@ record SimulatedRelay(int maxBatchRecords) implements Destination {
         };
     }
 
-    private static SinkPort.Republished convert(String sink, QueuedRow row, long nowMillis) {
+    private static SinkPort.Republished convert(QueueIdentity queue, QueuedRow row, long nowMillis) {
         SinkRecord record = row.record();
         Message message = new Message(
-                PREFIX + record.topic(),
+                PREFIX + queue.id() + "/" + record.topic(),
                 record.row().body(),
                 QoS.AT_LEAST_ONCE,
-                false,
+                true,
                 Properties.EMPTY,
                 nowMillis,
                 Message.NEVER);
-        List<String> through =
-                Stream.concat(row.republishedBy().stream(), Stream.of(sink)).toList();
+        List<String> through = Stream.concat(row.republishedBy().stream(), Stream.of(queue.sink()))
+                .toList();
         return new SinkPort.Republished(
                 record.position(), new SinkInput(message, record.clientId(), Identity.NONE, "", through));
     }

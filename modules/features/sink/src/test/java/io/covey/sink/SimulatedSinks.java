@@ -1,6 +1,9 @@
 package io.covey.sink;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.covey.broker.Node;
+import io.covey.broker.sink.SinkPort;
 import io.covey.bucket.command.Command;
 import io.covey.deadletter.DeadLetter;
 import io.covey.deadletter.DeadLetterMonitor;
@@ -8,6 +11,7 @@ import io.covey.deadletter.DeadLetterQueue;
 import io.covey.deadletter.ReplayResult;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.rules.Rule;
+import io.covey.testkit.check.FinalRetainedValues;
 import io.covey.testkit.scenario.SimulationAddOn;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,12 +31,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds a sink of each {@link Kind} to the cluster simulation, and pauses them on single nodes now and then. At
  * the end, it repairs the targets and replays the dead letters. Every accepted message must then have arrived, in its
- * publisher's order, and once where that is promised.
+ * publisher's order, and once where that is promised. The republish sink must have retained its last messages.
  */
 final class SimulatedSinks implements SimulationAddOn {
     private final UnaryOperator<Command> bug;
     private final List<Checked> checked = new ArrayList<>();
     private final List<Sinks> serving = new ArrayList<>();
+    private final FinalRetainedValues retained = new FinalRetainedValues(SimulatedRelay.PREFIX + "#");
+    private @Nullable Node newestNode;
     private @Nullable World world;
     private final List<DeadLetter> listed = new ArrayList<>();
     private long replayed;
@@ -66,6 +72,7 @@ final class SimulatedSinks implements SimulationAddOn {
         private final List<String> filters;
         private final Kind kind;
         private final SimulatedTarget target;
+        private final Map<String, SinkPort.Republished> newestRelayed = new HashMap<>();
         private boolean repaired;
         private CompletableFuture<?> replay = CompletableFuture.completedFuture(0L);
 
@@ -103,7 +110,11 @@ final class SimulatedSinks implements SimulationAddOn {
             List<String> looping =
                     Stream.concat(filters.stream(), Stream.of(relayed)).toList();
             return Stream.of(
-                    settings(name + "-relay", looping, new SimulatedRelay(target.maxBatchRecords()), paused),
+                    settings(
+                            name + "-relay",
+                            looping,
+                            new SimulatedRelay(target.maxBatchRecords(), newestRelayed),
+                            paused),
                     settings(name, List.of(relayed), external, paused));
         }
 
@@ -214,6 +225,7 @@ final class SimulatedSinks implements SimulationAddOn {
             public void serving() {
                 sinks.serve();
                 serving.add(sinks);
+                newestNode = node;
                 pauseSometimes(sinks);
             }
 
@@ -267,7 +279,16 @@ final class SimulatedSinks implements SimulationAddOn {
                         + missing.subList(0, Math.min(3, missing.size())) + " " + backlog + ";");
             }
         }
-        return unsettled.toString();
+        return unsettled.isEmpty() ? checkRetained() : unsettled.toString();
+    }
+
+    private String checkRetained() {
+        Map<String, String> expected = new HashMap<>();
+        for (Checked sink : checked) {
+            sink.newestRelayed.forEach((topic, last) ->
+                    expected.put(topic, new String(last.input().message().payload(), UTF_8)));
+        }
+        return retained.poll(Objects.requireNonNull(newestNode), expected);
     }
 
     private void clearDeadLetters(Checked sink, SinkStatus.Backlog backlog) {

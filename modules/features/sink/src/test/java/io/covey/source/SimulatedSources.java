@@ -20,6 +20,7 @@ import io.covey.targets.SinkRecord;
 import io.covey.targets.SinkTarget;
 import io.covey.targets.SinkWriter;
 import io.covey.targets.WriteResult;
+import io.covey.testkit.check.FinalRetainedValues;
 import io.covey.testkit.scenario.SimulationAddOn;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,11 +41,14 @@ import org.jspecify.annotations.Nullable;
  * Adds a source to the cluster simulation. Its messages go to the queues of a sink, which are persistent sessions that
  * no limit of the scenario trims. At the end, the dead letters are replayed through a repaired rule, and a partition is
  * rewound. Each message must have been queued once and in order, and once more after the rewind.
+ * The last message of each partition must be retained.
  */
 final class SimulatedSources implements SimulationAddOn {
 
     /** Each record has two rows. Until the repair, the rule fails on offsets that end in 7. */
     private static final String RULE = "FOREACH ['a', 'b'] AS part DO part, payload AS id FROM \"commands\"";
+
+    private static final String TOPICS = "$tenants/fleet/commands/";
 
     private static final String FAILING = " WHERE NOT regex_match(payload, '7$') OR 1 / 0 = 1";
 
@@ -52,6 +56,8 @@ final class SimulatedSources implements SimulationAddOn {
     private final List<Sources> serving = new ArrayList<>();
     private final RecordingTarget target = new RecordingTarget();
 
+    private final FinalRetainedValues retained = new FinalRetainedValues(TOPICS + "#");
+    private @Nullable Node newestNode;
     private @Nullable World world;
     private @Nullable SimulatedLog log;
     private CompletableFuture<?> replay = CompletableFuture.completedFuture(null);
@@ -135,7 +141,7 @@ final class SimulatedSources implements SimulationAddOn {
             SimulatedLog.Partition partition =
                     log().partitions.get(world().random().nextInt(SimulatedLog.PARTITIONS));
             for (int i = world().random().nextInt(1, 8); i > 0; i--) {
-                partition.append("device", offset -> partition.index + "-" + offset);
+                partition.append("device" + partition.index, offset -> partition.index + "-" + offset);
             }
             world().after(world().random().nextLong(1_000, 400_000), this::produce);
         }
@@ -149,7 +155,7 @@ final class SimulatedSources implements SimulationAddOn {
                 Template.parse("commands/${key}"),
                 Template.parse("${part} ${id}"),
                 QoS.AT_LEAST_ONCE,
-                false,
+                true,
                 Duration.ZERO);
         return List.of(new SourceSettings(
                 "commands",
@@ -195,6 +201,7 @@ final class SimulatedSources implements SimulationAddOn {
                 sinks.serve();
                 sources.serve(node);
                 serving.add(sources);
+                newestNode = node;
             }
 
             @Override
@@ -224,7 +231,7 @@ final class SimulatedSources implements SimulationAddOn {
         if (storedBeforeRewind >= 0) {
             return target.stored.size() - storedBeforeRewind < rewoundMessages().size()
                     ? "the rewind lacks messages;"
-                    : "";
+                    : checkRetained();
         }
         Sources newest = serving.get(serving.size() - 1);
         Set<String> stored = new HashSet<>(target.stored);
@@ -243,6 +250,12 @@ final class SimulatedSources implements SimulationAddOn {
                     .thenAccept(result -> replayed += result.replayed());
         }
         return "the source lacks " + missing.size() + " " + missing.subList(0, Math.min(3, missing.size())) + ";";
+    }
+
+    private String checkRetained() {
+        Map<String, String> expected = new HashMap<>();
+        target.stored.forEach(message -> expected.put(TOPICS + "device" + message.split("[ -]", -1)[1], message));
+        return retained.poll(Objects.requireNonNull(newestNode), expected);
     }
 
     /** Waits until any duplicates have arrived, so that they cannot pass for the rewound messages. */
