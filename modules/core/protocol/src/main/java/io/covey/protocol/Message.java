@@ -39,6 +39,7 @@ public final class Message {
     private final Properties properties;
     private final long publishedAtMillis;
     private final long expiresAtMillis;
+    private final int sizeBytes;
 
     /**
      * A lazy cache of encoded PUBLISH headers, by protocol version and presence of a Packet Identifier. Null until
@@ -88,6 +89,7 @@ public final class Message {
         this.properties = properties;
         this.publishedAtMillis = publishedAtMillis;
         this.expiresAtMillis = expiresAtMillis;
+        this.sizeBytes = 96 + 2 * topic.length() + payload.length + properties.sizeBytes();
     }
 
     public String topic() {
@@ -187,7 +189,7 @@ public final class Message {
 
     /** Returns the estimated heap size of the message in bytes, for quotas. */
     public int sizeBytes() {
-        return 96 + 2 * topic.length() + payload.length + properties.sizeBytes();
+        return sizeBytes;
     }
 
     /**
