@@ -49,8 +49,8 @@ public final class ByteWriter {
 
     /** Ensures capacity for {@code extra} more bytes. */
     public void ensure(int extra) {
-        int needed = Math.addExact(size, extra);
-        if (needed > bytes.length) {
+        if (extra > bytes.length - size) {
+            int needed = Math.addExact(size, extra);
             bytes = Arrays.copyOf(bytes, (int) Math.max(Math.min(2L * bytes.length, ARRAY_LENGTH_MAX), needed));
         }
     }

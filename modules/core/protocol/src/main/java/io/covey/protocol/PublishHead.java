@@ -1,5 +1,7 @@
 package io.covey.protocol;
 
+import java.nio.charset.StandardCharsets;
+
 /**
  * The encoded bytes of a PUBLISH before its payload: fixed header, Topic Name, Packet Identifier and properties.
  *
@@ -29,16 +31,15 @@ public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
         boolean v5 = version.isV5();
         boolean expires = v5 && message.expiresAtMillis() != Message.NEVER;
         int propertyBytes = v5 ? propertyBytes(message, expires, topicAlias, subscriptionIds) : 0;
-        String topic = v5 && topicAlias < 0 ? "" : message.topic();
-        int topicBytes = Utf8.length(topic);
+        byte[] topic = (v5 && topicAlias < 0 ? "" : message.topic()).getBytes(StandardCharsets.UTF_8);
         int bodyBytes = 2
-                + topicBytes
+                + topic.length
                 + (withPacketId ? 2 : 0)
                 + (v5 ? ByteWriter.varIntSize(propertyBytes) + propertyBytes : 0);
         int remainingLength = RemainingLength.check((long) bodyBytes + message.payload().length);
 
         ByteWriter out = new ByteWriter(1 + ByteWriter.varIntSize(remainingLength) + bodyBytes);
-        out.u8(PacketType.PUBLISH.value() << 4).varInt(remainingLength).mqttString(topic);
+        out.u8(PacketType.PUBLISH.value() << 4).varInt(remainingLength).mqttBinary(topic);
         int packetIdOffset = withPacketId ? out.size() : -1;
         if (withPacketId) {
             out.u16(0);

@@ -9,6 +9,9 @@ public final class Utf8 {
 
     private static final int ILL_FORMED = 0;
 
+    /** The JDK decodes ill-formed bytes to this character, which a valid string may also contain. */
+    private static final int REPLACEMENT = 0xFFFD;
+
     private Utf8() {}
 
     /**
@@ -70,14 +73,12 @@ public final class Utf8 {
      * @throws ProtocolViolation if the bytes are not well formed or contain U+0000
      */
     public static String decode(byte[] bytes) {
-        for (byte b : bytes) {
-            if (b <= 0) {
-                checkWellFormed(bytes);
-                // A byte order mark is a character like any other and stays [MQTT-1.5.4-3].
-                return new String(bytes, StandardCharsets.UTF_8);
-            }
+        // A byte order mark is a character like any other and stays [MQTT-1.5.4-3].
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) >= 0 || text.indexOf(0) >= 0) {
+            checkWellFormed(bytes);
         }
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+        return text;
     }
 
     private static void checkWellFormed(byte[] bytes) {

@@ -203,8 +203,11 @@ public final class Namespace {
 
     /** Returns whether MQTT can express the scoped forms of a topic and its Response Topic, for a backend. */
     public boolean fits(String topic, Properties properties) {
-        String response = isTenant() ? properties.string(Property.RESPONSE_TOPIC) : null;
-        return !isTenant() || (fits(topic) && (response == null || fits(response)));
+        if (!isTenant()) {
+            return true;
+        }
+        String response = properties.string(Property.RESPONSE_TOPIC);
+        return fits(topic) && (response == null || fits(response));
     }
 
     private boolean fits(String topic) {

@@ -24,12 +24,7 @@ public final class TopicFilters {
 
     /** Returns whether the topic has a {@code +} or {@code #} anywhere. */
     public static boolean hasWildcard(String topic) {
-        for (int i = 0; i < topic.length(); i++) {
-            if (isWildcard(topic.charAt(i))) {
-                return true;
-            }
-        }
-        return false;
+        return topic.indexOf('+') >= 0 || topic.indexOf('#') >= 0;
     }
 
     /** Returns whether this is a valid Topic Filter, of a Shared Subscription or not. */
@@ -114,10 +109,8 @@ public final class TopicFilters {
     /** Returns how many levels a Topic Name or Topic Filter has: one more than its slashes. */
     public static int levels(String topic) {
         int levels = 1;
-        for (int i = 0; i < topic.length(); i++) {
-            if (topic.charAt(i) == '/') {
-                levels++;
-            }
+        for (int slash = topic.indexOf('/'); slash >= 0; slash = topic.indexOf('/', slash + 1)) {
+            levels++;
         }
         return levels;
     }
@@ -150,9 +143,8 @@ public final class TopicFilters {
                 return true;
             }
             if (c == '+') {
-                while (n < nameEnd && name.charAt(n) != '/') {
-                    n++;
-                }
+                int slash = name.indexOf('/', n);
+                n = slash < 0 ? nameEnd : slash;
             } else if (n < nameEnd && name.charAt(n) == c) {
                 n++;
             } else {
