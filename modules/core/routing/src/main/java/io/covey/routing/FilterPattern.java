@@ -62,14 +62,18 @@ public record FilterPattern(int levels, int plusLevels, boolean hasRest) {
 
     private static long absorb(long seed, String text, int from, int to) {
         long hash = seed;
-        long word = 0;
-        for (int i = from; i < to; i++) {
-            word = (word << Character.SIZE) | text.charAt(i);
-            if (((i - from) & 3) == 3) {
-                hash = ShardRoute.mix(hash ^ word) + seed;
-                word = 0;
-            }
+        int i = from;
+        for (; i + 3 < to; i += 4) {
+            long word = (long) text.charAt(i) << 48
+                    | (long) text.charAt(i + 1) << 32
+                    | (long) text.charAt(i + 2) << 16
+                    | text.charAt(i + 3);
+            hash = ShardRoute.mix(hash ^ word) + seed;
         }
-        return ShardRoute.mix(hash ^ word) + LENGTH_FACTOR * (to - from + 1);
+        long rest = 0;
+        for (; i < to; i++) {
+            rest = (rest << Character.SIZE) | text.charAt(i);
+        }
+        return ShardRoute.mix(hash ^ rest) + LENGTH_FACTOR * (to - from + 1);
     }
 }
