@@ -21,6 +21,10 @@ final class PendingPublishes {
     private int[] sizes = NO_PUBLISHES;
     private @Nullable ReasonCode[] outcomes = NO_OUTCOMES;
     private long firstToken = 1;
+
+    /** The index of {@link #firstToken}. */
+    private int first;
+
     private int size;
     private long bytes;
 
@@ -45,8 +49,9 @@ final class PendingPublishes {
             grow();
         }
         long token = firstToken + size;
-        publishes[index(token)] = qos.value() << QOS_SHIFT | packetId;
-        sizes[index(token)] = publishBytes;
+        int index = index(token);
+        publishes[index] = qos.value() << QOS_SHIFT | packetId;
+        sizes[index] = publishBytes;
         bytes += publishBytes;
         size++;
         return token;
@@ -54,10 +59,11 @@ final class PendingPublishes {
 
     /** Records the outcome of a pending publish. */
     void complete(long token, ReasonCode reason) {
-        if (token < firstToken || token >= firstToken + size || outcomes[index(token)] != null) {
+        int index = index(token);
+        if (token < firstToken || token >= firstToken + size || outcomes[index] != null) {
             throw new IllegalArgumentException("no pending publish has the token " + token);
         }
-        outcomes[index(token)] = reason;
+        outcomes[index] = reason;
     }
 
     /** Returns the token of the oldest publish. */
@@ -68,24 +74,24 @@ final class PendingPublishes {
     /** Returns the outcome of the oldest publish, or null if it is still being processed or there is none. */
     @Nullable
     ReasonCode oldestOutcome() {
-        return size == 0 ? null : outcomes[index(firstToken)];
+        return size == 0 ? null : outcomes[first];
     }
 
     /** Returns the Packet Identifier of the oldest publish. */
     int oldestPacketId() {
-        return publishes[index(firstToken)] & ID_MASK;
+        return publishes[first] & ID_MASK;
     }
 
     /** Returns the QoS of the oldest publish. */
     QoS oldestQos() {
-        return QoS.of(publishes[index(firstToken)] >>> QOS_SHIFT);
+        return QoS.of(publishes[first] >>> QOS_SHIFT);
     }
 
     /** Removes the oldest publish. */
     void removeOldest() {
-        outcomes[index(firstToken)] = null;
-        bytes -= sizes[index(firstToken)];
-        firstToken++;
+        outcomes[first] = null;
+        bytes -= sizes[first];
+        first = index(++firstToken);
         size--;
     }
 
@@ -102,6 +108,7 @@ final class PendingPublishes {
         sizes = new int[capacity];
         outcomes = Arrays.copyOf(oldOutcomes, capacity);
         Arrays.fill(outcomes, null);
+        first = index(firstToken);
         for (long token = firstToken; token < firstToken + size; token++) {
             int from = (int) token & oldPublishes.length - 1;
             publishes[index(token)] = oldPublishes[from];
