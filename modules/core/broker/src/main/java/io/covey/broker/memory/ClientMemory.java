@@ -168,26 +168,35 @@ public final class ClientMemory {
     /** Charges or releases a pending publish. While the shard has too many, a client with several must finish them first. */
     public void countIncoming(Message message, boolean pending) {
         long bytes = (long) message.sizeBytes() + PUBLICATION_BYTES;
-        incomingBytes += pending ? bytes : -bytes;
-        shard.addIncoming(pending ? bytes : -bytes);
-        boolean notable = incomingBytes >= NOTABLE_BYTES;
-        watchIf(notable);
-        if (paused != (notable && (paused || shard.isIncomingFull()))) {
-            paused = !paused;
-            client.pauseForMemory(paused);
+        long added = pending ? bytes : -bytes;
+        incomingBytes += added;
+        shard.addIncoming(added);
+        if (incomingBytes >= NOTABLE_BYTES) {
+            watchIf(true);
+            if (!paused && shard.isIncomingFull()) {
+                pause(true);
+            }
+        } else if (paused) {
+            pause(false);
         }
+    }
+
+    private void pause(boolean now) {
+        paused = now;
+        client.pauseForMemory(now);
     }
 
     /** Records that a PUBLISH was sent. */
     public void sent(Delivery delivery) {
-        if (Namespace.isScoped(delivery.message().topic())) {
-            shard.countSent(client.clientId(), delivery.message());
+        Message message = delivery.message();
+        if (Namespace.isScoped(message.topic())) {
+            shard.countSent(client.clientId(), message);
         }
         if (unacknowledgedBytes == 0) {
             progressMillis = shard.nowMillis();
         }
         if (delivery.qos() != QoS.AT_MOST_ONCE) {
-            unacknowledgedBytes += 1L + delivery.message().payload().length;
+            unacknowledgedBytes += 1L + message.payload().length;
             watchIf(true);
         }
     }
