@@ -23,7 +23,7 @@ class BytecodeBudgetTest {
     private static final ClassLoader LOADER = new CountingClassLoader();
 
     @ParameterizedTest
-    @ValueSource(strings = {"qos0", "qos1", "persistent", "retained", "fan-in", "fan-out", "connect"})
+    @ValueSource(strings = {"qos0", "qos1", "persistent", "retained", "retained-new", "fan-in", "fan-out", "connect"})
     void staysWithinItsBudget(String workload) throws Exception {
         Map<String, Double> byMethod = run(workload);
         Map<String, Double> byClass = byClass(byMethod);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -13,6 +14,7 @@ import java.util.function.IntFunction;
  */
 public final class Workloads implements Function<String, Map<String, Double>> {
     private static final int CLIENTS = 500;
+    private static final int SITES = 10;
     private static final int WARM_UP_ROUNDS = 2;
     private static final int ROUNDS = 10;
 
@@ -27,6 +29,7 @@ public final class Workloads implements Function<String, Map<String, Double>> {
                 case "qos1" -> pairs(node, 1, false);
                 case "persistent" -> pairs(node, 1, true);
                 case "retained" -> retained(node);
+                case "retained-new" -> retainedNew(node);
                 case "fan-in" -> fanIn(node);
                 case "fan-out" -> fanOut(node);
                 case "connect" -> connect(node);
@@ -48,6 +51,17 @@ public final class Workloads implements Function<String, Map<String, Double>> {
         Map<String, Double> cost = publish(node, 1, true);
         MeasuredClient reader = subscribers(node, 1, false, i -> "site/#", 0).get(0);
         expect("retained messages", reader.deliveries, CLIENTS);
+        return cost;
+    }
+
+    /** Measures a QoS 1 message that is the first retained message of its topic, and has no subscriber. */
+    private static Map<String, Double> retainedNew(MeasuredNode node) {
+        List<MeasuredClient> publishers = clients(node, "publisher-", CLIENTS, false);
+        AtomicInteger topics = new AtomicInteger();
+        Map<String, Double> cost = measure(
+                node, () -> publishers.forEach(client -> client.publish(topic(topics.getAndIncrement()), 1, true)));
+        MeasuredClient reader = subscribers(node, 1, false, i -> "site/0/#", 0).get(0);
+        expect("retained messages", reader.deliveries, topics.get() / SITES);
         return cost;
     }
 
@@ -128,7 +142,7 @@ public final class Workloads implements Function<String, Map<String, Double>> {
     }
 
     private static String topic(int device) {
-        return "site/" + device % 10 + "/device-" + device + "/state";
+        return "site/" + device % SITES + "/device-" + device + "/state";
     }
 
     private static void expect(String what, int actual, int expected) {
