@@ -7,10 +7,12 @@ import io.covey.broker.rejection.Row.Retain;
 import io.covey.broker.rejection.Row.Tenancy;
 import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.model.DropReport;
 import io.covey.protocol.QoS;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NullMarked
 class RejectionTest {
+    private static final String DELETED = DropReport.Cause.RETAINED_DELETED.reason();
+    private static final Set<Obstacle> OF_RETAINED_SIZE = Set.of(
+            Obstacle.BUCKET, Obstacle.NODE, Obstacle.RETAINED_BYTES, Obstacle.RETAINED_EVICT, Obstacle.TENANT_RETAINED);
     private static final Map<String, String> GROUPS = Map.of(
             "QOS0", "V3_QOS0 V5_QOS0",
             "V3", "V3_QOS1 V3_QOS2",
@@ -130,8 +135,9 @@ class RejectionTest {
         checkPublisher(expected, seen, context);
         assertThat(seen.retained()).as(context + "retained value").isIn(retainedValues(expected));
         checkMetrics(expected, seen, context);
+        checkDeletions(expected, seen, context);
         if (!expected.logged.equals("?")) {
-            assertThat(seen.logged())
+            assertThat(without(seen.logged(), DELETED))
                     .as(context + "log")
                     .isEqualTo(
                             expected.logged.isEmpty()
@@ -194,14 +200,34 @@ class RejectionTest {
         if (expected.fate == Fate.REJECTED) {
             return List.of(previous);
         }
-        boolean accepted = expected.fate == Fate.NOT_STORED && row.sender().source == MessageSource.CLIENT;
-        return accepted ? List.of(Row.DELETION) : List.of(previous, Row.DELETION);
+        return deletesOldValue(expected) ? List.of(Row.DELETION) : List.of(previous, Row.DELETION);
+    }
+
+    /** Returns whether the retained store rejects an update without the publisher's knowledge. */
+    private static boolean deletesOldValue(Case expected) {
+        return expected.row.retain() != Retain.OFF
+                && OF_RETAINED_SIZE.contains(expected.row.obstacle())
+                && (expected.fate == Fate.DROPPED || expected.fate == Fate.NOT_STORED);
+    }
+
+    private static void checkDeletions(Case expected, Observed seen, String context) {
+        int counted = seen.dropped().getOrDefault(DropReason.RETAINED_DELETED, 0);
+        assertThat(counted > 0).as(context + "deleted old values").isEqualTo(deletesOldValue(expected));
+        assertThat(seen.logged().getOrDefault(DELETED, 0L))
+                .as(context + "logged deletions")
+                .isEqualTo(counted);
+    }
+
+    private static <K, V> Map<K, V> without(Map<K, V> counts, K reason) {
+        Map<K, V> rest = new HashMap<>(counts);
+        rest.remove(reason);
+        return rest;
     }
 
     private static void checkMetrics(Case expected, Observed seen, String context) {
         Row row = expected.row;
         Sender sender = row.sender();
-        assertThat(seen.dropped())
+        assertThat(without(seen.dropped(), DropReason.RETAINED_DELETED))
                 .as(context + "dropped messages")
                 .isEqualTo(
                         expected.counted.isEmpty()

@@ -87,7 +87,7 @@ public final class RetainedStore {
         }
         boolean stores = message.payload().length > 0;
         long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
-        QuotaReason quotaReason = added > 0 ? quotaReason(message, present == null, added) : null;
+        QuotaReason quotaReason = added > 0 ? quotaReason(retain, present == null, added) : null;
         if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
             quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
         }
@@ -137,7 +137,8 @@ public final class RetainedStore {
     }
 
     /** Returns the quota that {@code added} more bytes of retained messages would exceed, or null if they fit. */
-    private @Nullable QuotaReason quotaReason(Message message, boolean newTopic, long added) {
+    private @Nullable QuotaReason quotaReason(Command.StoreRetained retain, boolean newTopic, long added) {
+        Message message = retain.message();
         String topic = message.topic();
         if (RetainedKind.of(topic)
                 == RetainedKind.ADMIN_RECORD) { // an operator must be able to ban the client that has filled the bucket
@@ -162,8 +163,11 @@ public final class RetainedStore {
             return QuotaReason.RETAINED_BYTES;
         }
         QuotaReason full = memoryAccount.checkMessageQuota(added);
-        // The size is checked, and not the growth, so that repeated updates cannot fill the sessions' reserve.
-        return full != null && preferred && message.sizeBytes() <= UPDATE_GROWTH_BYTES_MAX
+        // The sessions' reserve only averts a deletion. Checking the size keeps repeated growth from filling it.
+        return full != null
+                        && preferred
+                        && retain.onRejection().deletesAt(full)
+                        && message.sizeBytes() <= UPDATE_GROWTH_BYTES_MAX
                 ? memoryAccount.checkSessionQuota(added)
                 : full;
     }

@@ -83,6 +83,15 @@ class RetainedUpdatesTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"BUCKET", "NODE"})
+    void aPublisherThatSeesTheRejectionDoesNotUseTheReserveOfSessions(Limit limit) {
+        fill(limit);
+
+        assertThat(store("switch", "OFF", OnRejection.KEEP_OLD, null).refused()).isEqualTo(limit.reason);
+        assertThat(values()).containsExactly("ON");
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"RETAINED_BYTES", "BUCKET", "NODE"})
     void format13HasNoReserveForUpdates(Limit limit) {
         bucket.format = FormatVersion.RETAINED_UPDATES - 1;
