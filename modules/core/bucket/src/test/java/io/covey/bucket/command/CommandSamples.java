@@ -1,0 +1,221 @@
+package io.covey.bucket.command;
+
+import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.RunFront;
+import io.covey.bucket.chunk.RunId;
+import io.covey.bucket.chunk.RunSize;
+import io.covey.bucket.chunk.SpilledEntry;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.model.DelayedKey;
+import io.covey.bucket.model.DelayedMessage;
+import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.Will;
+import io.covey.bucket.model.event.ClientEvent;
+import io.covey.protocol.QoS;
+import io.covey.routing.RouteRequest;
+import io.covey.routing.Subscription;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** A sample of every command, and of each variant that a later format version has added. */
+@NullMarked
+final class CommandSamples extends Samples<Command> {
+    private static final SessionFilter FILTER =
+            new SessionFilter("c*", List.of(), SessionFilter.ConnectionState.AWAY, true, false, 301);
+    private static final SessionSelection SELECTION = new SessionSelection("c*", true, -1);
+
+    CommandSamples(String payload) {
+        super(payload);
+        sessions();
+        messages();
+        events();
+        members();
+        groups();
+        maintenance();
+        queries();
+    }
+
+    private void sessions() {
+        Will will = new Will(message, 301, 302);
+        Will withSender = new Will(message, 301, -1, new Will.Sender("u", "peer", "subject"));
+        QueueLimits defaults = QueueLimits.BUCKET_DEFAULTS;
+        add(new Command.OpenSession("c", SHARD, true, 303, 304, null, -1));
+        add("will", new Command.OpenSession("c", SHARD, false, 303, 304, will, LONG));
+        add("sender", new Command.OpenSession("c", SHARD, false, 303, 304, withSender, LONG));
+        add("limits", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS));
+        add("user", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, "u"));
+        add("client", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, defaults, null, CLIENT));
+        add("both", new Command.OpenSession("c", SHARD, true, 303, 304, null, 0, LIMITS, "u", CLIENT));
+        add(new Command.CloseSession("c", 301, -1, true, 302));
+        add("reason", new Command.CloseSession("c", 301, 302, false, -1, "r"));
+        add(new Command.CompleteTakeover("c", 301));
+        add(new Command.PrepareSession("c", 301, "u", SUBSCRIPTIONS));
+        add(new Command.Subscribe("c", 301, SUBSCRIPTIONS));
+        Subscription separate = new Subscription("a", QoS.AT_LEAST_ONCE, false, true, 1, 0, true, true);
+        add("options", new Command.Subscribe("c", 301, List.of(SUBSCRIPTIONS.get(0), separate)));
+        add(new Command.Unsubscribe("c", 301, List.of("a", "b")));
+        add(new Command.ReadRoutes());
+        add(new Command.Reconcile(List.of(new Command.Reconcile.ConnectionProgress("c", 301, 302))));
+        add(new Command.Tick());
+        add(new Command.NodeDeparted(-301));
+        add(new Command.ReadNodes());
+        add(new Command.FinishOutbox(new long[] {301, LONG}));
+        add(new Command.DescribeSession("c"));
+    }
+
+    private void messages() {
+        add(new Command.Append(message, "p", null));
+        add("fenced", new Command.Append(message.withTracking(true), "p", ORIGIN, List.of(GROUP), 301));
+        add(new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row("$sink/a/0", message)), ORIGIN));
+        add(new Command.ChoosePaths("q", true, List.of(Optional.empty(), Optional.of(ORIGIN))));
+        add(new Command.EnqueueRetained(
+                "c",
+                301,
+                List.of(
+                        new Command.EnqueueRetained.Item(message, QoS.AT_LEAST_ONCE, true, new int[] {302}),
+                        new Command.EnqueueRetained.Item(message, QoS.EXACTLY_ONCE, false, new int[0], true))));
+        add(new Command.Acknowledge("c", 301, new long[] {303, 302}, new long[] {LONG}));
+        add(new Command.Fetch("c", 301, 302));
+        add(new Command.ReceiveQos2("c", 301, 302));
+        add(new Command.ReleaseQos2("c", 301, 302));
+        add(new Command.AdvanceWatermark("c:p", 301, 302));
+        add(new Command.StoreRetained(message, ORIGIN));
+        add("quota", new Command.StoreRetained(message, null, true));
+        add("delete", new Command.StoreRetained(message, null, true, OnRejection.DELETE_OLD));
+        add("limit", new Command.StoreRetained(message, ORIGIN, false, OnRejection.DELETE_OLD_AT_RETAINED_LIMIT));
+        add(new Command.ReadRetained("a/#", "a/b"));
+        add(new DelayedCommand.Store(new DelayedMessage("c", "u", "peer", message), 301, 302, ORIGIN));
+        add(new DelayedCommand.Cancel(new DelayedKey(301, 302)));
+        add(new DelayedCommand.CancelMatching(new DelayedQuery("a/#", "c")));
+    }
+
+    private void events() {
+        add(new EventCommand.RecordEvents(301, "n"));
+        add(new EventCommand.IdentifyClient("c", 301, CLIENT));
+        add(new EventCommand.ReportOutcome("c", OUTCOME, ORIGIN));
+        add(new EventCommand.ReleaseUnacknowledged("c", 301, 302, "r"));
+        for (ClientEvent.Detail detail : List.of(
+                new ClientEvent.Connected(true),
+                new ClientEvent.Disconnected("r"),
+                new ClientEvent.Subscribed("a", QoS.AT_LEAST_ONCE),
+                new ClientEvent.Unsubscribed("a", QoS.EXACTLY_ONCE),
+                new ClientEvent.Expired(302, 303),
+                new ClientEvent.Dropped("r", "t", 302),
+                new ClientEvent.Unrouted(message, 302),
+                OUTCOME)) {
+            add(detail.getClass().getSimpleName(), new EventCommand.ReportEvent("c", 301, detail));
+        }
+    }
+
+    private void members() {
+        add(new SharedCommand.Join(GROUP, "c", 301, 302, SHARD, true, QoS.AT_LEAST_ONCE, 303, -1));
+        add(
+                "policy",
+                new SharedCommand.Join(GROUP, "c", 301, 302, SHARD, false, QoS.EXACTLY_ONCE, 303, 304, POLICY, 305));
+        add(new SharedCommand.Leave(GROUP, "c", 301, 302));
+        add(new SharedCommand.MemberOffline(GROUP, "c", 301));
+        add(new SharedCommand.ReportProgress(GROUP, "c", 301, 302));
+        add("epoch", new SharedCommand.ReportProgress(GROUP, "c", 301, 302, 303));
+        add(new SharedCommand.SettleOffers(GROUP, "c", 301, new long[] {302}, new long[] {303, 304}));
+        add(new SharedCommand.TransferToSession(GROUP, "c", 301, message, ORIGIN));
+        add("ordered", new SharedCommand.TransferToSession(GROUP, "c", 301, message, ORIGIN, 302));
+        add(new SharedCommand.DeclineTransfer(301, true, -1));
+        add(new SharedCommand.ReturnToGroup(GROUP, "c", 301, List.of(message, message), true, ORIGIN));
+    }
+
+    private void groups() {
+        add(new GroupCommand.Append(QUEUE, 301, message, "p", null));
+        add("fenced", new GroupCommand.Append(QUEUE, 301, message, "p", ORIGIN, 302));
+        add(new GroupCommand.Attach(QUEUE, new GroupCommand.Attachment(SHARD, 301, "c", 302, 303, true), 304, 305));
+        add(settle(new long[0], List.of()));
+        add("overdue", settle(new long[] {312}, List.of()));
+        add("failed", settle(new long[0], List.of(new LoanReport.Failure(313, GroupDeadLetter.Cause.TIMEOUT, true))));
+        add(
+                "suspect",
+                settle(new long[0], List.of(new LoanReport.Failure(313, GroupDeadLetter.Cause.STOPPED, false, 2))));
+        add(new GroupCommand.Update(new GroupUpdate.Configure(QUEUE, LAYOUT, POLICY, true, SIZE, null), 301));
+        add(
+                "declared",
+                new GroupCommand.Update(
+                        new GroupUpdate.Configure(QUEUE, LAYOUT, POLICY, false, SIZE, DECLARATION), 301));
+        add("delete", new GroupCommand.Update(new GroupUpdate.Delete(QUEUE), 301));
+        add("size", new GroupCommand.Update(new GroupUpdate.Size(QUEUE, LAYOUT, SIZE), 301));
+        add(
+                "unlock",
+                new GroupCommand.Update(
+                        new GroupUpdate.Unlock(QUEUE, List.of(new GroupUpdate.EndedSession("c", 302))), 301));
+        GroupDeadLetter letter = new GroupDeadLetter(301, GroupDeadLetter.Cause.REJECTED, message);
+        add(new DeclarationCommand.Declare(GROUP, DECLARATION, 301));
+        add(new DeclarationCommand.Undeclare(GROUP, true));
+        add(new DeclarationCommand.StoreDeadLetter(new OutboxEffect.StoreDeadLetter(QUEUE, letter, 302, true), ORIGIN));
+        add(new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(letter, letter)));
+    }
+
+    private static Command settle(long[] overdue, List<LoanReport.Failure> failed) {
+        LoanReport report = new LoanReport(
+                301,
+                302,
+                LoanReport.BUSY,
+                303,
+                new long[] {304},
+                new long[] {305},
+                new long[] {306},
+                overdue,
+                new LoanReport.Recall(307, new long[] {308}, 309, true, List.of("t"), 310),
+                failed,
+                failed.isEmpty() ? List.of() : List.of(new LoanReport.Unacknowledged(311, "r")));
+        return new GroupCommand.Settle(QUEUE, SHARD, List.of(report));
+    }
+
+    private void maintenance() {
+        add(new MaintenanceCommand.EvictMessages(301));
+        add(new MaintenanceCommand.EnforceLimits(301));
+        add(new MaintenanceCommand.DeleteSessions(SELECTION));
+        add(new MaintenanceCommand.PurgeQueue("c", List.of(-301L, 302L)));
+        add(new MaintenanceCommand.LoadSpilled(List.of(new QueuePart(
+                QUEUE,
+                new RunId(-301, 302),
+                303,
+                List.of(new QueuePart.Drop(QueuePart.Reason.EVICTED, 304, "t", 305, List.of(OUTCOME.message()))),
+                List.of(new SpilledEntry(message, 14, new int[] {306}, 307)),
+                new RunSize(308, 309, 310),
+                new RunFront(311, 312, 313),
+                true,
+                tenantSizes()))));
+        add(new MaintenanceCommand.PinQueue("c"));
+        add(new MaintenanceCommand.IndexRetained());
+        add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
+        add(new MaintenanceCommand.DeleteTenant("acme"));
+    }
+
+    private void queries() {
+        add(new MaintenanceCommand.ListSessions(SELECTION, MaintenanceCommand.SortOrder.QUEUE, 302));
+        add(new MaintenanceCommand.FindSubscriptions("t", 301));
+        add(new MaintenanceCommand.FindSessions(FILTER.restrictedTo(List.of("c")), "a", 302));
+        add(new MaintenanceCommand.FindRetained(List.of(new Command.ReadRetained("a/#", "a/b"))));
+        add(new MaintenanceCommand.ReadQueue("c", true, 301));
+        add(new MaintenanceCommand.ReadRoutePage(new RouteRequest(301, 302, true, 303, 304, 305)));
+        add(new MaintenanceCommand.ReadAdminChanges(301));
+        add(new MaintenanceCommand.ReadWills(301, 302));
+        add(new MaintenanceCommand.ListPendingSessions(SHARD));
+        add(new MaintenanceCommand.ListSinkQueues());
+        add(new MaintenanceCommand.ReadTenants(-301));
+        RankedQuery<?> sessions = new RankedQuery.Sessions(FILTER, RankedQuery.SessionKey.DROPPED, true);
+        for (RankedQuery<?> query : List.of(
+                sessions,
+                new RankedQuery.Selected(SELECTION, MaintenanceCommand.SortOrder.QUEUE),
+                new RankedQuery.Subscriptions("a", "c"),
+                new RankedQuery.Groups("g"),
+                new RankedQuery.OldestRetained("a/#", "b", 301),
+                new RankedQuery.RetainedLevel("a/", "b"),
+                new GroupQueuesQuery(GROUP, "t"),
+                new DeclaredGroupsQuery(),
+                new DelayedQuery("a/#", "c"))) {
+            add(query.getClass().getSimpleName(), new MaintenanceCommand.Rank(query, 302));
+        }
+        MaintenanceCommand.Rank rank = new MaintenanceCommand.Rank(sessions, 302);
+        add(new MaintenanceCommand.RankSlice(rank, true, "a", null));
+        add("bound", new MaintenanceCommand.RankSlice(rank, false, "a", SESSION));
+    }
+}
