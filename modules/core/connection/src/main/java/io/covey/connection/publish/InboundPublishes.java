@@ -304,10 +304,12 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             int packetId = pending.oldestPacketId();
             QoS qos = pending.oldestQos();
             pending.removeOldest();
-            String detail = outcome.isError() ? takeReasonString(done) : "";
-            boolean mayClose = qos != QoS.AT_MOST_ONCE || outcome == ReasonCode.PAYLOAD_FORMAT_INVALID;
-            if (mayClose && !parameters.isV5() && !isAcknowledgedBeforeV5(outcome)) {
-                return outcome; // [MQTT311-4.8.0-2]
+            String detail = "";
+            if (outcome.isError()) {
+                detail = takeReasonString(done);
+                if (closesConnection(qos, outcome)) {
+                    return outcome; // [MQTT311-4.8.0-2]
+                }
             }
             switch (qos) {
                 case AT_MOST_ONCE -> publishes.completedAtQos0(outcome, detail);
@@ -321,6 +323,12 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         return null;
     }
 
+    private boolean closesConnection(QoS qos, ReasonCode rejection) {
+        return (qos != QoS.AT_MOST_ONCE || rejection == ReasonCode.PAYLOAD_FORMAT_INVALID)
+                && !parameters.isV5()
+                && !isAcknowledgedBeforeV5(rejection);
+    }
+
     private void acknowledge(int packetId, ReasonCode outcome, String detail) {
         if (parameters.isV5()) {
             packetIds.remove(packetId);
@@ -329,7 +337,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void sendPubAck(int packetId, ReasonCode reason, String detail) {
-        if (parameters.isV5() && !detail.isEmpty()) { // [MQTT-3.4.2-2]
+        if (!detail.isEmpty() && parameters.isV5()) { // [MQTT-3.4.2-2]
             output.send(output.withReasonString(detail, properties -> new PubAck(packetId, reason, properties)));
         } else if (parameters.isV5()) {
             output.send(new PubAck(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.2-4]
@@ -352,7 +360,7 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void sendPubRec(int packetId, ReasonCode reason, String detail) {
-        if (parameters.isV5() && !detail.isEmpty()) { // [MQTT-3.5.2-2]
+        if (!detail.isEmpty() && parameters.isV5()) { // [MQTT-3.5.2-2]
             output.send(output.withReasonString(detail, properties -> new PubRec(packetId, reason, properties)));
         } else if (parameters.isV5()) {
             output.send(new PubRec(packetId, reason, Properties.EMPTY)); // [MQTT-4.3.3-8]
@@ -449,14 +457,15 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
     }
 
     private void holdWhenFull() {
-        if (pendingCount() >= settings.inFlight().pendingMax()
-                || pending.bytes() >= settings.inFlight().pendingBytesMax()) {
+        SessionSettings.InFlight limits = settings.inFlight();
+        if (pendingCount() >= limits.pendingMax() || pending.bytes() >= limits.pendingBytesMax()) {
             gate.hold(ReadingGate.PUBLISHES);
         }
     }
 
     private void releaseWhenDrained() {
-        if (pendingCount() <= settings.inFlight().pendingMax() / 2
+        if (gate.isHeldFor(ReadingGate.PUBLISHES)
+                && pendingCount() <= settings.inFlight().pendingMax() / 2
                 && pending.bytes() <= settings.inFlight().pendingBytesMax() / 2) {
             gate.release(ReadingGate.PUBLISHES);
         }

@@ -58,6 +58,9 @@ public final class MessageConverter {
     }
 
     private static Properties forwarded(Properties properties) {
+        if (properties.isEmpty()) {
+            return properties;
+        }
         List<Properties.Entry> entries = properties.entries();
         int count = 0;
         for (int i = 0; i < entries.size(); i++) {

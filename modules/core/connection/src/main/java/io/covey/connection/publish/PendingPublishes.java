@@ -21,6 +21,7 @@ final class PendingPublishes {
     private int[] sizes = NO_PUBLISHES;
     private @Nullable ReasonCode[] outcomes = NO_OUTCOMES;
     private long firstToken = 1;
+    private long newestToken;
 
     /** The index of {@link #firstToken}. */
     private int first;
@@ -40,7 +41,7 @@ final class PendingPublishes {
 
     /** Returns the token of the newest publish, or 0 if there has been none. */
     long newestToken() {
-        return firstToken + size - 1;
+        return newestToken;
     }
 
     /** Adds a publish and returns its token. */
@@ -48,7 +49,7 @@ final class PendingPublishes {
         if (size == publishes.length) {
             grow();
         }
-        long token = firstToken + size;
+        long token = ++newestToken;
         int index = index(token);
         publishes[index] = qos.value() << QOS_SHIFT | packetId;
         sizes[index] = publishBytes;
@@ -60,7 +61,7 @@ final class PendingPublishes {
     /** Records the outcome of a pending publish. */
     void complete(long token, ReasonCode reason) {
         int index = index(token);
-        if (token < firstToken || token >= firstToken + size || outcomes[index] != null) {
+        if (token < firstToken || token > newestToken || outcomes[index] != null) {
             throw new IllegalArgumentException("no pending publish has the token " + token);
         }
         outcomes[index] = reason;
@@ -109,7 +110,7 @@ final class PendingPublishes {
         outcomes = Arrays.copyOf(oldOutcomes, capacity);
         Arrays.fill(outcomes, null);
         first = index(firstToken);
-        for (long token = firstToken; token < firstToken + size; token++) {
+        for (long token = firstToken; token <= newestToken; token++) {
             int from = (int) token & oldPublishes.length - 1;
             publishes[index(token)] = oldPublishes[from];
             sizes[index(token)] = oldSizes[from];

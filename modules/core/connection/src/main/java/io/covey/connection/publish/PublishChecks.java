@@ -82,7 +82,10 @@ public final class PublishChecks {
     /** Returns an accepted message with the topic under which the broker routes it. */
     Message scoped(Message message) {
         Namespace namespace = permissions.namespace();
-        if (!namespace.isTenant() || message.properties().contains(Property.RESPONSE_TOPIC)) {
+        if (!namespace.isTenant()) {
+            return message;
+        }
+        if (message.properties().contains(Property.RESPONSE_TOPIC)) {
             return namespace.message(message);
         }
         if (message.topic().equals(localTopic)) {
@@ -180,8 +183,8 @@ public final class PublishChecks {
     }
 
     private static @Nullable ReasonCode rejection(Properties properties, byte[] payload, SessionSettings settings) {
-        boolean checked = settings.packets().payloadFormatChecked()
-                && !properties.isEmpty()
+        boolean checked = !properties.isEmpty()
+                && settings.packets().payloadFormatChecked()
                 && properties.number(Property.PAYLOAD_FORMAT_INDICATOR, 0) == 1;
         return checked && !Utf8.isWellFormed(payload) ? ReasonCode.PAYLOAD_FORMAT_INVALID : null;
     }

@@ -49,6 +49,11 @@ public final class ReadingGate {
         }
     }
 
+    /** Returns whether this reason not to read is set. */
+    public boolean isHeldFor(int reason) {
+        return (reasons & reason) != 0;
+    }
+
     /** Returns whether reading is paused because the broker is slow, in which case the keep-alive must not expire. */
     public boolean isHeldByBroker() {
         return inputClosed || (reasons & ~OUTPUT) != 0;

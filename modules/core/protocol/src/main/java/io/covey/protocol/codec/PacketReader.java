@@ -83,7 +83,7 @@ final class PacketReader {
 
     /** Rejects a Remaining Length that is not minimally encoded, which only MQTT 5.0 forbids. */
     void checkLength(ProtocolVersion version) {
-        if (version.isV5() && !lengthIsMinimal) {
+        if (!lengthIsMinimal && version.isV5()) {
             throw ProtocolViolation.malformed(
                     "MQTT-1.5.5-1", "Remaining Length is not minimally encoded"); // [MQTT-1.5.5-1]
         }
