@@ -188,17 +188,18 @@ public final class ClientMemory {
 
     /** Records that a PUBLISH was sent. */
     public void sent(Delivery delivery) {
-        Message message = delivery.message();
-        if (Namespace.isScoped(message.topic())) {
-            shard.countSent(client.clientId(), message);
-        }
         if (unacknowledgedBytes == 0) {
             progressMillis = shard.nowMillis();
         }
         if (delivery.qos() != QoS.AT_MOST_ONCE) {
-            unacknowledgedBytes += 1L + message.payload().length;
+            unacknowledgedBytes += 1L + delivery.message().payload().length;
             watchIf(true);
         }
+    }
+
+    /** Adds a sent message to the traffic of the client's tenant. */
+    public void countForTenant(Message message) {
+        shard.countSent(client.clientId(), message);
     }
 
     /** Records a PUBACK or PUBREC. */

@@ -13,6 +13,7 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.connection.spi.PacketOutput;
 import io.covey.protocol.Delivery;
+import io.covey.protocol.Message;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.topic.Namespace;
 import java.util.List;
@@ -64,8 +65,9 @@ public final class WireOutput implements PacketOutput {
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
         if (!closed) {
-            if (!SystemTopics.isOne(delivery.message().topic())) { // $SYS messages do not count as traffic
-                events.publishSent(delivery.qos(), delivery.message().payload().length);
+            Message message = delivery.message();
+            if (!SystemTopics.isOne(message.topic())) { // $SYS messages do not count as traffic
+                events.publishSent(delivery.qos(), message.payload().length);
             }
             Tracer tracer = client.tracer();
             if (tracer != null) {
@@ -73,6 +75,9 @@ public final class WireOutput implements PacketOutput {
             }
             publishesSent++;
             memory.sent(delivery);
+            if (hasTenant) {
+                memory.countForTenant(message);
+            }
             wire.sendPublish(hasTenant ? local(delivery) : delivery, packetId, dup, topicAlias);
         }
         progress.sent(delivery, dup);
