@@ -223,7 +223,7 @@ public final class Bucket {
         List<Result> results = null;
         for (int i = 0; i < batch.commands().size(); i++) {
             Command command = batch.commands().get(i);
-            if (Batch.isQuery(command)) {
+            if (command.isQuery()) {
                 results = results == null ? new ArrayList<>(cached.results()) : results;
                 // Later batches may be unconfirmed. If a failover discarded them, their route versions would be reused.
                 boolean mayShowLater = command instanceof MaintenanceCommand.ReadRoutePage

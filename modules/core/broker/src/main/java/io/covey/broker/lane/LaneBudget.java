@@ -1,7 +1,6 @@
 package io.covey.broker.lane;
 
 import io.covey.broker.runtime.BackPressureSource;
-import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.memory.PayloadCounts;
 import io.covey.protocol.Message;
@@ -25,7 +24,7 @@ final class LaneBudget implements BackPressureSource {
     void addWaiting(Command command, long bytes) {
         waitingBytes += bytes;
         if (bytes >= Message.LARGE_PAYLOAD_BYTES) {
-            for (byte[] payload : Batch.largePayloads(command)) {
+            for (byte[] payload : command.addLargePayloads(List.of())) {
                 waitingBytes -= waitingPayloads.add(payload) ? 0 : payload.length;
             }
         }
@@ -35,7 +34,7 @@ final class LaneBudget implements BackPressureSource {
     void removeWaiting(Command command, long bytes) {
         waitingBytes -= bytes;
         if (bytes >= Message.LARGE_PAYLOAD_BYTES) {
-            for (byte[] payload : Batch.largePayloads(command)) {
+            for (byte[] payload : command.addLargePayloads(List.of())) {
                 waitingBytes += waitingPayloads.remove(payload) ? 0 : payload.length;
             }
         }

@@ -1,5 +1,6 @@
 package io.covey.bucket.batch;
 
+import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -31,7 +32,7 @@ public final class BatchCodec {
         out.u8(FORMAT);
         batch.sender().write(out);
         out.varLong(batch.sequence()).varLong(batch.timeMillis());
-        ListCodec.write(batch.commands(), CommandCodec::write, out);
+        ListCodec.write(batch.commands(), CommandType::write, out);
     }
 
     /**
@@ -62,7 +63,7 @@ public final class BatchCodec {
                 ShardAddress.read(in),
                 in.varLong(),
                 in.varLong(),
-                ListCodec.read(in, reader -> CommandCodec.read(reader, format)));
+                ListCodec.read(in, reader -> CommandType.read(reader, format)));
     }
 
     public static void write(BatchResult result, ByteWriter out) {

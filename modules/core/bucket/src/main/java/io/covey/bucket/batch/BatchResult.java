@@ -1,6 +1,5 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
@@ -18,9 +17,6 @@ import java.util.List;
  * @param loans notifications that the sender must forward to the shards of group members. They are not cached
  */
 public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox, List<LoanGrant> loans) {
-    /** The result of the no-op that {@link Batch#forLog} substitutes for a query. */
-    static final Result NO_SESSION = new Result.SessionDescribed(null);
-
     /** Creates a result without loans. */
     public BatchResult(List<Result> results, RouteDelta routes, List<OutboxEntry> outbox) {
         this(results, routes, outbox, List.of());
@@ -68,48 +64,6 @@ public record BatchResult(List<Result> results, RouteDelta routes, List<OutboxEn
     }
 
     private static Result forRetryCache(Result result) {
-        return switch (result.type()) {
-            case SESSION_LIST,
-                    ROUTE_PAGE,
-                    SUBSCRIPTION_LIST,
-                    QUEUE_CONTENTS,
-                    QUEUE_ON_DISK,
-                    RETAINED_PAGES,
-                    PENDING_SESSIONS,
-                    WILL_PAGE,
-                    SINK_QUEUE_LIST,
-                    RANKED,
-                    RANKED_SLICE,
-                    TENANT_USAGES,
-                    ADMIN_CHANGES -> NO_SESSION;
-            case MESSAGES_DROPPED, SESSIONS_DELETED -> EmptyResults.DONE;
-            case DONE,
-                    FENCED,
-                    QUOTA_EXCEEDED,
-                    SESSION_OPENED,
-                    SESSION_PREPARED,
-                    SESSION_CLOSED,
-                    SUBSCRIPTIONS_CHANGED,
-                    APPENDED,
-                    DISPATCHED,
-                    QOS2_RECEIVED,
-                    QOS2_RELEASED,
-                    RETAINED_STORED,
-                    RETAINED_PAGE,
-                    ROUTE_LIST,
-                    RECONCILED,
-                    TICK_RESULT,
-                    SESSION_DESCRIBED,
-                    CONNECTED_ELSEWHERE,
-                    NODE_LIST,
-                    BOUND_TO_OTHER_USER,
-                    QUEUES_LOADED,
-                    SINKS_APPENDED,
-                    PATHS_CHOSEN,
-                    DELAYED_CANCELLED,
-                    REDIRECTED,
-                    SETTLED,
-                    TRANSFER_RESULT -> result;
-        };
+        return result instanceof Result.MaintenanceResult maintenance ? maintenance.placeholder() : result;
     }
 }

@@ -2,6 +2,7 @@ package io.covey.bucket.batch;
 
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.OutboxEntry;
+import io.covey.bucket.command.RankedCodec;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.ResultType;
 import io.covey.bucket.model.DeliveryWait;
@@ -84,8 +85,8 @@ public final class ResultCodec {
             case RETAINED_PAGES -> writeRetainedPages(out, (Result.RetainedPages) result);
             case QUEUES_LOADED -> writeQueuesLoaded(out, (Result.QueuesLoaded) result);
             case DELAYED_CANCELLED -> out.varInt(((Result.DelayedCancelled) result).messages());
-            case RANKED -> RankedCodec.writeRanked(out, (Result.Ranked) result);
-            case RANKED_SLICE -> RankedCodec.writeRankedSlice(out, (Result.RankedSlice) result);
+            case RANKED -> writeRanked(out, (Result.Ranked) result);
+            case RANKED_SLICE -> writeRankedSlice(out, (Result.RankedSlice) result);
             case QUEUE_ON_DISK -> out;
             case ADMIN_CHANGES -> writeAdminChanges(out, (Result.AdminChanges) result);
             case SINKS_APPENDED -> SinkCodec.writeAppended(out, (Result.SinksAppended) result);
@@ -155,15 +156,16 @@ public final class ResultCodec {
             case SETTLED -> new Result.Settled(ListCodec.read(in, ResultCodec::readOutcome));
             case TRANSFER_RESULT -> readTransferResult(in);
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
-            case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, ResultCodec::readLine));
+            case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
             case RETAINED_PAGES -> new Result.RetainedPages(ListCodec.read(in, ResultCodec::readPage));
             case QUEUES_LOADED -> new Result.QueuesLoaded(ListCodec.read(in, ResultCodec::readConsumer));
             case DELAYED_CANCELLED -> new Result.DelayedCancelled(in.varInt());
-            case RANKED -> RankedCodec.readRanked(in);
-            case RANKED_SLICE -> RankedCodec.readRankedSlice(in);
+            case RANKED -> new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
+            case RANKED_SLICE ->
+                new Result.RankedSlice(in.varInt(), ListCodec.read(in, RankedCodec::readItem), in.bool(), in.string());
             case QUEUE_ON_DISK -> new Result.QueueOnDisk();
             case ADMIN_CHANGES ->
                 new Result.AdminChanges(ListCodec.read(in, Message::read), in.varLong(), in.bool(), in.varInt());
@@ -171,6 +173,16 @@ public final class ResultCodec {
             case PATHS_CHOSEN -> SinkCodec.readChosen(in);
             case SINK_QUEUE_LIST -> SinkCodec.readList(in);
         };
+    }
+
+    private static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {
+        ListCodec.write(ranked.first(), RankedCodec::writeItem, out.varInt(ranked.total()));
+        return out;
+    }
+
+    private static ByteWriter writeRankedSlice(ByteWriter out, Result.RankedSlice slice) {
+        ListCodec.write(slice.first(), RankedCodec::writeItem, out.varInt(slice.total()));
+        return out.bool(slice.more()).string(slice.after());
     }
 
     private static ByteWriter writeQueuesLoaded(ByteWriter out, Result.QueuesLoaded loaded) {
@@ -360,7 +372,7 @@ public final class ResultCodec {
 
     private static ByteWriter writeSessionList(ByteWriter out, Result.SessionList sessions) {
         out.varInt(sessions.selected());
-        ListCodec.write(sessions.first(), ResultCodec::writeLine, out);
+        ListCodec.write(sessions.first(), (to, session) -> session.write(to), out);
         return out;
     }
 
@@ -370,23 +382,12 @@ public final class ResultCodec {
 
     private static ByteWriter writeSubscriptionList(ByteWriter out, Result.SubscriptionList receivers) {
         out.varInt(receivers.selected());
-        ListCodec.write(receivers.first(), ResultCodec::writeMatch, out);
+        ListCodec.write(receivers.first(), (to, match) -> match.write(to), out);
         return out;
     }
 
-    static void writeMatch(ByteWriter out, Result.MatchingSubscription match) {
-        out.string(match.clientId())
-                .bool(match.connected())
-                .string(match.filter())
-                .u8(match.qos());
-    }
-
-    static Result.MatchingSubscription readMatch(ByteReader in) {
-        return new Result.MatchingSubscription(in.string(), in.bool(), in.string(), in.u8());
-    }
-
     private static Result readSubscriptionList(ByteReader in) {
-        return new Result.SubscriptionList(in.varInt(), ListCodec.read(in, ResultCodec::readMatch));
+        return new Result.SubscriptionList(in.varInt(), ListCodec.read(in, Result.MatchingSubscription::read));
     }
 
     private static ByteWriter writeQueueContents(ByteWriter out, Result.QueueContents queue) {
@@ -418,22 +419,6 @@ public final class ResultCodec {
 
     private static Result.RetainedPage readPage(ByteReader in) {
         return new Result.RetainedPage(ListCodec.read(in, Message::read), in.bool(), in.string());
-    }
-
-    static void writeLine(ByteWriter out, Result.SessionSummary line) {
-        out.string(line.clientId())
-                .bool(line.connected())
-                .i64(line.disconnectedAtMillis())
-                .varLong(line.expirySeconds())
-                .varInt(line.subscriptions())
-                .varInt(line.queueMessages())
-                .varLong(line.queueBytes())
-                .varLong(line.droppedByQueueLimit());
-    }
-
-    static Result.SessionSummary readLine(ByteReader in) {
-        return new Result.SessionSummary(
-                in.string(), in.bool(), in.i64(), in.varLong(), in.varInt(), in.varInt(), in.varLong(), in.varLong());
     }
 
     private static ByteWriter writeOpened(ByteWriter out, Result.SessionOpened opened) {

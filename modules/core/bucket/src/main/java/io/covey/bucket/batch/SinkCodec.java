@@ -1,32 +1,16 @@
 package io.covey.bucket.batch;
 
-import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.tenant.DeferralPath;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
-import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
-import java.util.Optional;
 
-/** Serializes the fields of the commands and results of {@code SinkQueues}. The callers handle the tags. */
+/** Serializes the fields of the results of {@code SinkQueues}. {@link ResultCodec} handles the tags. */
 final class SinkCodec {
     private SinkCodec() {}
-
-    static ByteWriter writeAppend(ByteWriter out, Command.AppendToSinks append) {
-        ListCodec.write(append.rows(), (to, row) -> row.message().write(to.string(row.queue())), out);
-        DeduplicationId.write(append.origin(), out);
-        return out;
-    }
-
-    static Command readAppend(ByteReader in) {
-        return new Command.AppendToSinks(
-                ListCodec.read(in, from -> new Command.AppendToSinks.Row(from.string(), Message.read(from))),
-                DeduplicationId.read(in));
-    }
 
     static ByteWriter writeAppended(ByteWriter out, Result.SinksAppended appended) {
         ListCodec.write(appended.dispatched(), SinkCodec::writeDispatch, out.varLong(appended.timeMillis()));
@@ -66,17 +50,6 @@ final class SinkCodec {
     private static Result.SinkQueueList.Queue readQueue(ByteReader in) {
         return new Result.SinkQueueList.Queue(
                 in.string(), in.string(), in.varLong(), in.bool(), in.varLong(), in.varInt(), in.varLong(), in.i64());
-    }
-
-    static ByteWriter writeChoose(ByteWriter out, Command.ChoosePaths choose) {
-        out.string(choose.queue()).bool(choose.defers());
-        ListCodec.write(choose.origins(), (to, origin) -> DeduplicationId.write(origin.orElse(null), to), out);
-        return out;
-    }
-
-    static Command readChoose(ByteReader in) {
-        return new Command.ChoosePaths(
-                in.string(), in.bool(), ListCodec.read(in, from -> Optional.ofNullable(DeduplicationId.read(from))));
     }
 
     static ByteWriter writeChosen(ByteWriter out, Result.PathsChosen chosen) {

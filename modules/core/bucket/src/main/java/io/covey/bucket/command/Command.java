@@ -1,11 +1,15 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.tenant.DeferralFence;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
@@ -28,6 +32,37 @@ public sealed interface Command {
 
     /** Returns the type of this command, for exhaustive switches. */
     CommandType type();
+
+    /** Returns the oldest tag that can represent this command, so that older releases can read it where possible. */
+    default int tag() {
+        return type().tag();
+    }
+
+    /** Writes the fields that follow the {@link #tag}. The record's static {@code read} is the inverse. */
+    void write(ByteWriter out);
+
+    /**
+     * Returns the {@link FormatVersion} to which this command raises its bucket, because the sender may learn of a new
+     * version before the bucket's owner does.
+     */
+    default int formatMin() {
+        return FormatVersion.OLDEST;
+    }
+
+    /** Returns whether this is a read-only query, which backups skip and the write-ahead log omits. */
+    default boolean isQuery() {
+        return false;
+    }
+
+    /** Returns whether this command queues a published message. */
+    default boolean isAppend() {
+        return false;
+    }
+
+    /** Adds the large payloads of this command's messages to a list, as {@link Message#addIfLarge} does. */
+    default List<byte[]> addLargePayloads(List<byte[]> found) {
+        return found;
+    }
 
     /** Returns the estimated heap size of this command, which shards use to bound their queues and batches. */
     default long sizeBytes() {
@@ -146,6 +181,54 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.OPEN_SESSION;
         }
+
+        @Override
+        public int tag() {
+            if (client != null) {
+                return CommandType.OPEN_WITH_CLIENT_TAG;
+            }
+            if (user != null) {
+                return CommandType.OPEN_WITH_USER_TAG;
+            }
+            return queue.equals(QueueLimits.BUCKET_DEFAULTS) ? type().tag() : CommandType.OPEN_WITH_QUEUE_LIMITS_TAG;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            owner.write(out.string(clientId));
+            out.bool(cleanStart).varLong(expirySeconds).varInt(receiveMaximum).bool(will != null);
+            if (will != null) {
+                will.write(out);
+            }
+            out.i64(ticket);
+            if (tag() != type().tag()) {
+                queue.write(out);
+            }
+            if (client != null) {
+                out.bool(user != null);
+            }
+            if (user != null) {
+                out.string(user);
+            }
+            if (client != null) {
+                client.write(out);
+            }
+        }
+
+        static OpenSession read(ByteReader in, int tag, int format) {
+            boolean withClient = tag == CommandType.OPEN_WITH_CLIENT_TAG;
+            return new OpenSession(
+                    in.string(),
+                    ShardAddress.read(in),
+                    in.bool(),
+                    in.varLong(),
+                    in.varInt(),
+                    in.bool() ? Will.read(in) : null,
+                    format < 3 ? IMMEDIATE : in.i64(),
+                    tag == CommandType.OPEN_SESSION.tag() ? QueueLimits.BUCKET_DEFAULTS : QueueLimits.read(in),
+                    tag == CommandType.OPEN_WITH_USER_TAG || (withClient && in.bool()) ? in.string() : null,
+                    withClient ? ClientDetails.read(in) : null);
+        }
     }
 
     /**
@@ -181,6 +264,33 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.CLOSE_SESSION;
         }
+
+        @Override
+        public int tag() {
+            return reason == null ? type().tag() : CommandType.CLOSE_WITH_REASON_TAG;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId)
+                    .varLong(epoch)
+                    .i64(expirySeconds)
+                    .bool(publishWill)
+                    .i64(lastSentSequence);
+            if (reason != null) {
+                out.string(reason);
+            }
+        }
+
+        static CloseSession read(ByteReader in, int tag) {
+            return new CloseSession(
+                    in.string(),
+                    in.varLong(),
+                    in.i64(),
+                    in.bool(),
+                    in.i64(),
+                    tag == CommandType.CLOSE_WITH_REASON_TAG ? in.string() : null);
+        }
     }
 
     /**
@@ -190,6 +300,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.COMPLETE_TAKEOVER;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+        }
+
+        static CompleteTakeover read(ByteReader in) {
+            return new CompleteTakeover(in.string(), in.varLong());
         }
     }
 
@@ -226,6 +345,21 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.PREPARE_SESSION;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.PREPARED_SESSIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(expirySeconds).string(user);
+            ListCodec.write(subscriptions, (to, each) -> each.write(to), out);
+        }
+
+        static PrepareSession read(ByteReader in) {
+            return new PrepareSession(in.string(), in.varLong(), in.string(), ListCodec.read(in, Subscription::read));
         }
     }
 
@@ -272,6 +406,23 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.SUBSCRIBE;
         }
+
+        @Override
+        public int tag() {
+            return subscriptions.stream().anyMatch(Subscription::hasBrokerOptions)
+                    ? CommandType.SUBSCRIBE_WITH_COPIES_TAG
+                    : type().tag();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+            ListCodec.write(subscriptions, (to, each) -> each.write(to), out);
+        }
+
+        static Subscribe read(ByteReader in) {
+            return new Subscribe(in.string(), in.varLong(), ListCodec.read(in, Subscription::read));
+        }
     }
 
     /** Removes subscriptions of a persistent session. */
@@ -288,6 +439,16 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.UNSUBSCRIBE;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+            ListCodec.write(filters, ByteWriter::string, out);
+        }
+
+        static Unsubscribe read(ByteReader in) {
+            return new Unsubscribe(in.string(), in.varLong(), ListCodec.read(in, ByteReader::string));
         }
     }
 
@@ -329,6 +490,32 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.APPEND;
         }
+
+        @Override
+        public boolean isAppend() {
+            return true;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return message.addIfLarge(found);
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            message.write(out);
+            DeferralFence.write(fence, out.string(publisher));
+            DeduplicationId.write(origin, out);
+            ListCodec.write(shared, ByteWriter::string, out);
+        }
+
+        static Append read(ByteReader in) {
+            Message message = Message.read(in);
+            String publisher = in.string();
+            int fence = DeferralFence.read(in);
+            return new Append(
+                    message, publisher, DeduplicationId.read(in), ListCodec.read(in, ByteReader::string), fence);
+        }
     }
 
     /**
@@ -359,6 +546,31 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.APPEND_TO_SINKS;
         }
+
+        @Override
+        public boolean isAppend() {
+            return true;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (Row row : rows) {
+                all = row.message.addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(rows, (to, row) -> row.message.write(to.string(row.queue)), out);
+            DeduplicationId.write(origin, out);
+        }
+
+        static AppendToSinks read(ByteReader in) {
+            return new AppendToSinks(
+                    ListCodec.read(in, from -> new Row(from.string(), Message.read(from))), DeduplicationId.read(in));
+        }
     }
 
     /**
@@ -377,6 +589,19 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.CHOOSE_PATHS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(queue).bool(defers);
+            ListCodec.write(origins, (to, origin) -> DeduplicationId.write(origin.orElse(null), to), out);
+        }
+
+        static ChoosePaths read(ByteReader in) {
+            return new ChoosePaths(
+                    in.string(),
+                    in.bool(),
+                    ListCodec.read(in, from -> Optional.ofNullable(DeduplicationId.read(from))));
         }
     }
 
@@ -400,6 +625,18 @@ public sealed interface Command {
             public Item(Message message, QoS qos, boolean retain, int[] subscriptionIds) {
                 this(message, qos, retain, subscriptionIds, false);
             }
+
+            private void write(ByteWriter out) {
+                message.write(out);
+                out.u8(qos.value() | (retain ? 4 : 0) | (unlessOutdated ? 8 : 0));
+                ListCodec.writeInts(subscriptionIds, out);
+            }
+
+            private static Item read(ByteReader in) {
+                Message message = Message.read(in);
+                int flags = in.u8();
+                return new Item(message, QoS.of(flags & 3), (flags & 4) != 0, ListCodec.readInts(in), (flags & 8) != 0);
+            }
         }
 
         @Override
@@ -415,6 +652,25 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.ENQUEUE_RETAINED;
         }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (Item item : items) {
+                all = item.message.addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+            ListCodec.write(items, (to, each) -> each.write(to), out);
+        }
+
+        static EnqueueRetained read(ByteReader in) {
+            return new EnqueueRetained(in.string(), in.varLong(), ListCodec.read(in, Item::read));
+        }
     }
 
     /**
@@ -429,6 +685,17 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.ACKNOWLEDGE;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+            ListCodec.writeLongs(released, out);
+            ListCodec.writeLongs(received, out);
+        }
+
+        static Acknowledge read(ByteReader in) {
+            return new Acknowledge(in.string(), in.varLong(), ListCodec.readLongs(in), ListCodec.readLongs(in));
+        }
     }
 
     /**
@@ -439,6 +706,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.FETCH;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch).varLong(fromSequence);
+        }
+
+        static Fetch read(ByteReader in) {
+            return new Fetch(in.string(), in.varLong(), in.varLong());
         }
     }
 
@@ -455,6 +731,15 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.RECEIVE_QOS2;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch).varInt(packetId);
+        }
+
+        static ReceiveQos2 read(ByteReader in) {
+            return new ReceiveQos2(in.string(), in.varLong(), in.varInt());
+        }
     }
 
     /** Releases the Packet Identifier of an incoming QoS 2 PUBLISH after its PUBREL. */
@@ -462,6 +747,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.RELEASE_QOS2;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch).varInt(packetId);
+        }
+
+        static ReleaseQos2 read(ByteReader in) {
+            return new ReleaseQos2(in.string(), in.varLong(), in.varInt());
         }
     }
 
@@ -473,6 +767,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.ADVANCE_WATERMARK;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(source).varLong(incarnation).varLong(floor);
+        }
+
+        static AdvanceWatermark read(ByteReader in) {
+            return new AdvanceWatermark(in.string(), in.varLong(), in.varLong());
         }
     }
 
@@ -494,6 +797,8 @@ public sealed interface Command {
             DELETE_OLD_AT_RETAINED_LIMIT,
             /** The publisher is never notified, and nothing retries the message. */
             DELETE_OLD;
+
+            private static final OnRejection[] ALL = values();
 
             /** Returns whether a rejection for this reason deletes the old value. */
             public boolean deletesAt(QuotaReason reason) {
@@ -522,6 +827,41 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.STORE_RETAINED;
         }
+
+        @Override
+        public int tag() {
+            if (onRejection != OnRejection.KEEP_OLD) {
+                return CommandType.STORE_OR_DELETE_TAG;
+            }
+            return atQuota ? CommandType.STORE_AT_QUOTA_TAG : type().tag();
+        }
+
+        @Override
+        public int formatMin() {
+            return onRejection == OnRejection.KEEP_OLD ? FormatVersion.OLDEST : FormatVersion.RETAINED_UPDATES;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return message.addIfLarge(found);
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            message.write(out);
+            DeduplicationId.write(origin, out);
+            if (onRejection != OnRejection.KEEP_OLD) {
+                out.bool(atQuota).u8(onRejection.ordinal());
+            }
+        }
+
+        static StoreRetained read(ByteReader in, int tag) {
+            Message message = Message.read(in);
+            DeduplicationId origin = DeduplicationId.read(in);
+            return tag == CommandType.STORE_OR_DELETE_TAG
+                    ? new StoreRetained(message, origin, in.bool(), OnRejection.ALL[in.u8()])
+                    : new StoreRetained(message, origin, tag == CommandType.STORE_AT_QUOTA_TAG);
+        }
     }
 
     /**
@@ -534,6 +874,15 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.READ_RETAINED;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(after);
+        }
+
+        static ReadRetained read(ByteReader in) {
+            return new ReadRetained(in.string(), in.string());
+        }
     }
 
     /**
@@ -545,6 +894,9 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.READ_ROUTES;
         }
+
+        @Override
+        public void write(ByteWriter out) {}
     }
 
     /** Checks which of the sender's connections are missing messages that the bucket has dispatched to them. */
@@ -555,6 +907,19 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.RECONCILE;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(
+                    sessions,
+                    (to, each) -> to.string(each.clientId).varLong(each.epoch).varLong(each.nextSequence),
+                    out);
+        }
+
+        static Reconcile read(ByteReader in) {
+            return new Reconcile(
+                    ListCodec.read(in, from -> new ConnectionProgress(from.string(), from.varLong(), from.varLong())));
         }
     }
 
@@ -567,6 +932,9 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.TICK;
         }
+
+        @Override
+        public void write(ByteWriter out) {}
     }
 
     /** Reports that a node has left the cluster. The bucket treats its connections as closed without DISCONNECT. */
@@ -574,6 +942,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.NODE_DEPARTED;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.i64(node);
+        }
+
+        static NodeDeparted read(ByteReader in) {
+            return new NodeDeparted(in.i64());
         }
     }
 
@@ -586,6 +963,9 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.READ_NODES;
         }
+
+        @Override
+        public void write(ByteWriter out) {}
     }
 
     /** Removes outbox entries that all their targets have confirmed. */
@@ -594,6 +974,15 @@ public sealed interface Command {
         public CommandType type() {
             return CommandType.FINISH_OUTBOX;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.writeLongs(numbers, out);
+        }
+
+        static FinishOutbox read(ByteReader in) {
+            return new FinishOutbox(ListCodec.readLongs(in));
+        }
     }
 
     /** Reads the details of one session for the management API. */
@@ -601,6 +990,15 @@ public sealed interface Command {
         @Override
         public CommandType type() {
             return CommandType.DESCRIBE_SESSION;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId);
+        }
+
+        static DescribeSession read(ByteReader in) {
+            return new DescribeSession(in.string());
         }
     }
 

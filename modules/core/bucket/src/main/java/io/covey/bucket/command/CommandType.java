@@ -1,6 +1,8 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.model.UnknownFormatException;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -161,5 +163,91 @@ public enum CommandType {
             throw new UnknownFormatException("a command", tag, highest);
         }
         return type;
+    }
+
+    /** Writes the tag and the fields of a command. */
+    public static void write(ByteWriter out, Command command) {
+        command.write(out.u8(command.tag()));
+    }
+
+    /**
+     * Reads what {@link #write} wrote.
+     *
+     * @param format the version of the batch's encoding; see {@code BatchCodec}
+     */
+    public static Command read(ByteReader in, int format) {
+        int tag = in.u8();
+        return switch (ofTag(tag)) {
+            case APPEND -> Command.Append.read(in);
+            case ACKNOWLEDGE -> Command.Acknowledge.read(in);
+            case OPEN_SESSION -> Command.OpenSession.read(in, tag, format);
+            case CLOSE_SESSION -> Command.CloseSession.read(in, tag);
+            case SUBSCRIBE -> Command.Subscribe.read(in);
+            case UNSUBSCRIBE -> Command.Unsubscribe.read(in);
+            case ENQUEUE_RETAINED -> Command.EnqueueRetained.read(in);
+            case FETCH -> Command.Fetch.read(in);
+            case RECEIVE_QOS2 -> Command.ReceiveQos2.read(in);
+            case RELEASE_QOS2 -> Command.ReleaseQos2.read(in);
+            case ADVANCE_WATERMARK -> Command.AdvanceWatermark.read(in);
+            case STORE_RETAINED -> Command.StoreRetained.read(in, tag);
+            case READ_RETAINED -> Command.ReadRetained.read(in);
+            case READ_ROUTES -> new Command.ReadRoutes();
+            case RECONCILE -> Command.Reconcile.read(in);
+            case TICK -> new Command.Tick();
+            case NODE_DEPARTED -> Command.NodeDeparted.read(in);
+            case FINISH_OUTBOX -> Command.FinishOutbox.read(in);
+            case DESCRIBE_SESSION -> Command.DescribeSession.read(in);
+            case COMPLETE_TAKEOVER -> Command.CompleteTakeover.read(in);
+            case READ_NODES -> new Command.ReadNodes();
+            case READ_ROUTE_PAGE -> MaintenanceCommand.ReadRoutePage.read(in);
+            case APPEND_TO_SINKS -> Command.AppendToSinks.read(in);
+            case CHOOSE_PATHS -> Command.ChoosePaths.read(in);
+            case RECORD_EVENTS -> EventCommand.RecordEvents.read(in);
+            case IDENTIFY_CLIENT -> EventCommand.IdentifyClient.read(in);
+            case REPORT_EVENT -> EventCommand.ReportEvent.read(in);
+            case REPORT_OUTCOME -> EventCommand.ReportOutcome.read(in);
+            case RELEASE_UNACKNOWLEDGED -> EventCommand.ReleaseUnacknowledged.read(in);
+            case READ_WILLS -> MaintenanceCommand.ReadWills.read(in);
+            case INDEX_RETAINED -> new MaintenanceCommand.IndexRetained();
+            case LIST_PENDING_SESSIONS -> MaintenanceCommand.ListPendingSessions.read(in);
+            case STORE_DELAYED -> DelayedCommand.Store.read(in);
+            case CANCEL_DELAYED -> DelayedCommand.Cancel.read(in);
+            case CANCEL_MATCHING_DELAYED -> DelayedCommand.CancelMatching.read(in);
+            case JOIN -> SharedCommand.Join.read(in, tag);
+            case LEAVE -> SharedCommand.Leave.read(in);
+            case MEMBER_OFFLINE -> SharedCommand.MemberOffline.read(in);
+            case REPORT_PROGRESS -> SharedCommand.ReportProgress.read(in, tag);
+            case SETTLE_OFFERS -> SharedCommand.SettleOffers.read(in);
+            case TRANSFER_TO_SESSION -> SharedCommand.TransferToSession.read(in, tag);
+            case DECLINE_TRANSFER -> SharedCommand.DeclineTransfer.read(in);
+            case RETURN_TO_GROUP -> SharedCommand.ReturnToGroup.read(in);
+            case APPEND_TO_GROUP -> GroupCommand.Append.read(in);
+            case ATTACH_TO_GROUP -> GroupCommand.Attach.read(in);
+            case SETTLE_LOANS -> GroupCommand.Settle.read(in);
+            case UPDATE_GROUP -> GroupCommand.Update.read(in);
+            case DECLARE_GROUP -> DeclarationCommand.Declare.read(in);
+            case UNDECLARE_GROUP -> DeclarationCommand.Undeclare.read(in);
+            case STORE_DEAD_LETTER -> DeclarationCommand.StoreDeadLetter.read(in);
+            case REPLAY_DEAD_LETTERS -> DeclarationCommand.ReplayDeadLetters.read(in);
+            case EVICT_MESSAGES -> MaintenanceCommand.EvictMessages.read(in);
+            case ENFORCE_LIMITS -> MaintenanceCommand.EnforceLimits.read(in);
+            case LIST_SESSIONS -> MaintenanceCommand.ListSessions.read(in);
+            case DELETE_SESSIONS -> MaintenanceCommand.DeleteSessions.read(in);
+            case FIND_SUBSCRIPTIONS -> MaintenanceCommand.FindSubscriptions.read(in);
+            case FIND_SESSIONS -> MaintenanceCommand.FindSessions.read(in);
+            case READ_QUEUE -> MaintenanceCommand.ReadQueue.read(in);
+            case PURGE_QUEUE -> MaintenanceCommand.PurgeQueue.read(in);
+            case FIND_RETAINED -> MaintenanceCommand.FindRetained.read(in);
+            case LOAD_SPILLED -> MaintenanceCommand.LoadSpilled.read(in);
+            case PIN_QUEUE -> MaintenanceCommand.PinQueue.read(in);
+            case LIST_SINK_QUEUES -> new MaintenanceCommand.ListSinkQueues();
+            case READ_ADMIN_CHANGES -> MaintenanceCommand.ReadAdminChanges.read(in);
+            case RANK -> MaintenanceCommand.Rank.read(in);
+            case PREPARE_SESSION -> Command.PrepareSession.read(in);
+            case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
+            case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
+            case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
+            case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
+        };
     }
 }

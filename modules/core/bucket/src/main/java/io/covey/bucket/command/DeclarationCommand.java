@@ -1,5 +1,6 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -11,8 +12,10 @@ import java.util.Objects;
 /** A command for a declared group or its dead letters. Requires {@code FormatVersion.DECLARED_GROUPS}. */
 public sealed interface DeclarationCommand extends Command.SharedBase {
 
-    /** Writes the fields, and returns {@code out}. */
-    ByteWriter write(ByteWriter out);
+    @Override
+    default int formatMin() {
+        return FormatVersion.DECLARED_GROUPS;
+    }
 
     /**
      * Declares a group, or changes its declaration. Returns {@link Result.Done}; {@link Result.QuotaExceeded}; or {@link
@@ -34,11 +37,11 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
-            return GroupDeclaration.write(declaration, out.string(filter)).varInt(spreadAfter);
+        public void write(ByteWriter out) {
+            GroupDeclaration.write(declaration, out.string(filter)).varInt(spreadAfter);
         }
 
-        public static Declare read(ByteReader in) {
+        static Declare read(ByteReader in) {
             return new Declare(in.string(), Objects.requireNonNull(GroupDeclaration.read(in)), in.varInt());
         }
     }
@@ -55,11 +58,11 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
-            return out.string(filter).bool(force);
+        public void write(ByteWriter out) {
+            out.string(filter).bool(force);
         }
 
-        public static Undeclare read(ByteReader in) {
+        static Undeclare read(ByteReader in) {
             return new Undeclare(in.string(), in.bool());
         }
     }
@@ -81,13 +84,17 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
-            effect.write(out);
-            DeduplicationId.write(origin, out);
-            return out;
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return effect.letter().message().addIfLarge(found);
         }
 
-        public static StoreDeadLetter read(ByteReader in) {
+        @Override
+        public void write(ByteWriter out) {
+            effect.write(out);
+            DeduplicationId.write(origin, out);
+        }
+
+        static StoreDeadLetter read(ByteReader in) {
             return new StoreDeadLetter(
                     (OutboxEffect.StoreDeadLetter) OutboxEffect.read(in),
                     Objects.requireNonNull(DeduplicationId.read(in)));
@@ -119,15 +126,23 @@ public sealed interface DeclarationCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (GroupDeadLetter letter : letters) {
+                all = letter.message().addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
             ListCodec.write(
                     letters,
                     GroupDeadLetter::write,
                     out.string(filter).string(source).varLong(firstSequence));
-            return out;
         }
 
-        public static ReplayDeadLetters read(ByteReader in) {
+        static ReplayDeadLetters read(ByteReader in) {
             return new ReplayDeadLetters(
                     in.string(), in.string(), in.varLong(), ListCodec.read(in, GroupDeadLetter::read));
         }

@@ -4,6 +4,7 @@ import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for delayed messages, which the bucket of their publisher stores. */
@@ -27,13 +28,18 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
             return CommandType.STORE_DELAYED;
         }
 
-        public ByteWriter write(ByteWriter out) {
-            DeduplicationId.write(
-                    origin, delayed.write(out).varInt(delaySeconds).varInt(messagesMax));
-            return out;
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return delayed.message().addIfLarge(found);
         }
 
-        public static Store read(ByteReader in) {
+        @Override
+        public void write(ByteWriter out) {
+            DeduplicationId.write(
+                    origin, delayed.write(out).varInt(delaySeconds).varInt(messagesMax));
+        }
+
+        static Store read(ByteReader in) {
             return new Store(DelayedMessage.read(in), in.varInt(), in.varInt(), DeduplicationId.read(in));
         }
     }
@@ -44,6 +50,15 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
         public CommandType type() {
             return CommandType.CANCEL_DELAYED;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            key.write(out);
+        }
+
+        static Cancel read(ByteReader in) {
+            return new Cancel(DelayedKey.read(in));
+        }
     }
 
     /** Removes the selected messages that have not entered the outbox. Returns {@link Result.DelayedCancelled}. */
@@ -51,6 +66,15 @@ public sealed interface DelayedCommand extends Command.DelayedBase {
         @Override
         public CommandType type() {
             return CommandType.CANCEL_MATCHING_DELAYED;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            query.write(out);
+        }
+
+        static CancelMatching read(ByteReader in) {
+            return new CancelMatching(DelayedQuery.read(in));
         }
     }
 }

@@ -9,7 +9,7 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 
-/** Serializes client events and the fields of their commands. A tag is never reused for another detail. */
+/** Serializes client events. A tag is never reused for another detail. */
 public final class EventCodec {
     private static final int CONNECTED = 1;
     private static final int DISCONNECTED = 2;
@@ -21,50 +21,6 @@ public final class EventCodec {
     private static final int OUTCOME = 8;
 
     private EventCodec() {}
-
-    public static ByteWriter writeRecord(ByteWriter out, EventCommand.RecordEvents record) {
-        return out.varInt(record.interest()).string(record.node());
-    }
-
-    public static Command readRecord(ByteReader in) {
-        return new EventCommand.RecordEvents(in.varInt(), in.string());
-    }
-
-    public static ByteWriter writeIdentify(ByteWriter out, EventCommand.IdentifyClient identify) {
-        return identify.client().write(out.string(identify.clientId()).varLong(identify.epoch()));
-    }
-
-    public static Command readIdentify(ByteReader in) {
-        return new EventCommand.IdentifyClient(in.string(), in.varLong(), ClientDetails.read(in));
-    }
-
-    public static ByteWriter writeReport(ByteWriter out, EventCommand.ReportEvent report) {
-        return writeDetail(out.string(report.clientId()).varLong(report.epoch()), report.detail());
-    }
-
-    public static Command readReport(ByteReader in) {
-        return new EventCommand.ReportEvent(in.string(), in.varLong(), readDetail(in));
-    }
-
-    public static ByteWriter writeOutcome(ByteWriter out, EventCommand.ReportOutcome report) {
-        DeduplicationId.write(report.origin(), report.outcome().write(out.string(report.clientId())));
-        return out;
-    }
-
-    public static Command readOutcome(ByteReader in) {
-        return new EventCommand.ReportOutcome(in.string(), DeliveryOutcome.read(in), DeduplicationId.read(in));
-    }
-
-    public static ByteWriter writeRelease(ByteWriter out, EventCommand.ReleaseUnacknowledged release) {
-        return out.string(release.clientId())
-                .varLong(release.epoch())
-                .varLong(release.sequence())
-                .string(release.reason());
-    }
-
-    public static Command readRelease(ByteReader in) {
-        return new EventCommand.ReleaseUnacknowledged(in.string(), in.varLong(), in.varLong(), in.string());
-    }
 
     public static void write(ByteWriter out, ClientEvent event) {
         ClientDetails client = event.client();
@@ -89,7 +45,7 @@ public final class EventCodec {
                 readDetail(in));
     }
 
-    private static ByteWriter writeDetail(ByteWriter out, ClientEvent.Detail detail) {
+    static ByteWriter writeDetail(ByteWriter out, ClientEvent.Detail detail) {
         if (detail instanceof DeliveryOutcome outcome) {
             return outcome.write(out.u8(OUTCOME));
         } else if (detail instanceof ClientEvent.Connected connected) {
@@ -115,7 +71,7 @@ public final class EventCodec {
         return out.varInt(unrouted.payloadBytes());
     }
 
-    private static ClientEvent.Detail readDetail(ByteReader in) {
+    static ClientEvent.Detail readDetail(ByteReader in) {
         int tag = in.u8();
         return switch (tag) {
             case CONNECTED -> new ClientEvent.Connected(in.bool());

@@ -3,6 +3,8 @@ package io.covey.bucket.command;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for client events. Shards send them only while something selects events, or for tracked messages. */
@@ -19,6 +21,15 @@ public sealed interface EventCommand extends Command.EventBase {
         public CommandType type() {
             return CommandType.RECORD_EVENTS;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.varInt(interest).string(node);
+        }
+
+        static RecordEvents read(ByteReader in) {
+            return new RecordEvents(in.varInt(), in.string());
+        }
     }
 
     /** Stores the details of a connection that was opened before anything selected events. */
@@ -32,6 +43,16 @@ public sealed interface EventCommand extends Command.EventBase {
         public CommandType type() {
             return CommandType.IDENTIFY_CLIENT;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch);
+            client.write(out);
+        }
+
+        static IdentifyClient read(ByteReader in) {
+            return new IdentifyClient(in.string(), in.varLong(), ClientDetails.read(in));
+        }
     }
 
     /** Records an event that only the client's shard can see, such as a subscription of a transient session. */
@@ -44,6 +65,15 @@ public sealed interface EventCommand extends Command.EventBase {
         @Override
         public CommandType type() {
             return CommandType.REPORT_EVENT;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            EventCodec.writeDetail(out.string(clientId).varLong(epoch), detail);
+        }
+
+        static ReportEvent read(ByteReader in) {
+            return new ReportEvent(in.string(), in.varLong(), EventCodec.readDetail(in));
         }
     }
 
@@ -63,6 +93,17 @@ public sealed interface EventCommand extends Command.EventBase {
         public CommandType type() {
             return CommandType.REPORT_OUTCOME;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId);
+            outcome.write(out);
+            DeduplicationId.write(origin, out);
+        }
+
+        static ReportOutcome read(ByteReader in) {
+            return new ReportOutcome(in.string(), DeliveryOutcome.read(in), DeduplicationId.read(in));
+        }
     }
 
     /** Like {@link Command.Acknowledge}, for a message that the client has rejected or its connection has skipped. */
@@ -70,6 +111,15 @@ public sealed interface EventCommand extends Command.EventBase {
         @Override
         public CommandType type() {
             return CommandType.RELEASE_UNACKNOWLEDGED;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).varLong(epoch).varLong(sequence).string(reason);
+        }
+
+        static ReleaseUnacknowledged read(ByteReader in) {
+            return new ReleaseUnacknowledged(in.string(), in.varLong(), in.varLong(), in.string());
         }
     }
 }

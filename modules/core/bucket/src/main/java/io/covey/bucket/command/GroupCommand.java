@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A command for one queue of a Shared Subscription group. Requires {@code FormatVersion.GROUP_LOANS}. */
 public sealed interface GroupCommand extends Command.SharedBase {
-    /** Writes the fields, and returns {@code out}. */
-    ByteWriter write(ByteWriter out);
+    @Override
+    default int formatMin() {
+        return FormatVersion.GROUP_LOANS;
+    }
 
     /**
      * Queues a message in one queue only. Returns {@link Result.Appended}; {@link Result.Redirected} from the home of a
@@ -45,14 +47,23 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
+        public boolean isAppend() {
+            return true;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return message.addIfLarge(found);
+        }
+
+        @Override
+        public void write(ByteWriter out) {
             queue.write(out);
             message.write(out.varLong(generation));
             DeduplicationId.write(origin, DeferralFence.write(fence, out.string(publisher)));
-            return out;
         }
 
-        public static Append read(ByteReader in) {
+        static Append read(ByteReader in) {
             QueueName queue = QueueName.read(in);
             long generation = in.varLong();
             Message message = Message.read(in);
@@ -97,13 +108,13 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
+        public void write(ByteWriter out) {
             queue.write(out);
             connection.write(out);
-            return out.varInt(window).varInt(spreadAfter);
+            out.varInt(window).varInt(spreadAfter);
         }
 
-        public static Attach read(ByteReader in) {
+        static Attach read(ByteReader in) {
             return new Attach(QueueName.read(in), Attachment.read(in), in.varInt(), in.varInt());
         }
     }
@@ -116,19 +127,18 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
+        public void write(ByteWriter out) {
             queue.write(out);
             shard.write(out);
             ListCodec.write(reports, LoanReport::write, out);
-            return out;
         }
 
-        /** Returns the oldest {@link FormatVersion} that has all parts of the reports. */
+        @Override
         public int formatMin() {
             return reports.stream().mapToInt(LoanReport::formatMin).max().orElse(FormatVersion.GROUP_LOANS);
         }
 
-        public static Settle read(ByteReader in) {
+        static Settle read(ByteReader in) {
             return new Settle(QueueName.read(in), ShardAddress.read(in), ListCodec.read(in, LoanReport::read));
         }
     }
@@ -140,9 +150,11 @@ public sealed interface GroupCommand extends Command.SharedBase {
      */
     record Update(GroupUpdate update, long number) implements GroupCommand {
 
-        /** Returns whether this configures a part of a declared group. */
-        public boolean hasDeclaration() {
-            return update instanceof GroupUpdate.Configure configure && configure.declaration() != null;
+        @Override
+        public int formatMin() {
+            return update instanceof GroupUpdate.Configure configure && configure.declaration() != null
+                    ? FormatVersion.DECLARED_GROUPS
+                    : FormatVersion.GROUP_LOANS;
         }
 
         @Override
@@ -151,12 +163,12 @@ public sealed interface GroupCommand extends Command.SharedBase {
         }
 
         @Override
-        public ByteWriter write(ByteWriter out) {
+        public void write(ByteWriter out) {
             update.write(out);
-            return out.varLong(number);
+            out.varLong(number);
         }
 
-        public static Update read(ByteReader in) {
+        static Update read(ByteReader in) {
             return new Update(GroupUpdate.read(in), in.varLong());
         }
     }

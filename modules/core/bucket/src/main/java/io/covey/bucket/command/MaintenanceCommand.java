@@ -1,7 +1,12 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.chunk.QueuePart;
+import io.covey.bucket.chunk.SpilledEntry;
 import io.covey.bucket.model.DelayedKey;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
@@ -32,8 +37,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.varLong(bytes);
+        }
+
+        static EvictMessages read(ByteReader in) {
+            return new EvictMessages(in.varLong());
         }
     }
 
@@ -49,8 +58,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.varLong(expirySecondsMax);
+        }
+
+        static EnforceLimits read(ByteReader in) {
+            return new EnforceLimits(in.varLong());
         }
     }
 
@@ -74,6 +87,16 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public CommandType type() {
             return CommandType.LIST_SESSIONS;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            selection.write(out);
+            out.u8(order.ordinal()).varInt(max);
+        }
+
+        static ListSessions read(ByteReader in) {
+            return new ListSessions(SessionSelection.read(in), SortOrder.of(in.u8()), in.varInt());
+        }
     }
 
     /**
@@ -86,8 +109,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            selection.write(out);
+        }
+
+        static DeleteSessions read(ByteReader in) {
+            return new DeleteSessions(SessionSelection.read(in));
         }
     }
 
@@ -103,6 +130,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.FIND_SUBSCRIPTIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(topic).varInt(max);
+        }
+
+        static FindSubscriptions read(ByteReader in) {
+            return new FindSubscriptions(in.string(), in.varInt());
         }
     }
 
@@ -125,6 +161,16 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.FIND_SESSIONS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            filter.write(out);
+            out.string(after).varInt(max);
+        }
+
+        static FindSessions read(ByteReader in) {
+            return new FindSessions(SessionFilter.read(in), in.string(), in.varInt());
         }
     }
 
@@ -154,6 +200,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public CommandType type() {
             return CommandType.FIND_RETAINED;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(reads, (to, each) -> each.write(to), out);
+        }
+
+        static FindRetained read(ByteReader in) {
+            return new FindRetained(ListCodec.read(in, Command.ReadRetained::read));
+        }
     }
 
     /** Reads the first messages of a session's queue. Returns {@link Result.QueueContents} or {@link Result.QueueOnDisk}. */
@@ -169,6 +224,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public CommandType type() {
             return CommandType.READ_QUEUE;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(clientId).bool(onlyWaiting).varInt(max);
+        }
+
+        static ReadQueue read(ByteReader in) {
+            return new ReadQueue(in.string(), in.bool(), in.varInt());
         }
     }
 
@@ -195,8 +259,13 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.string(clientId);
+            ListCodec.write(fingerprints, ByteWriter::i64, out);
+        }
+
+        static PurgeQueue read(ByteReader in) {
+            return new PurgeQueue(in.string(), ListCodec.read(in, ByteReader::i64));
         }
     }
 
@@ -220,8 +289,23 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (QueuePart part : parts) {
+                for (SpilledEntry entry : part.kept()) {
+                    all = entry.message().addIfLarge(all);
+                }
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(parts, QueuePart::write, out);
+        }
+
+        static LoadSpilled read(ByteReader in) {
+            return new LoadSpilled(ListCodec.read(in, QueuePart::read));
         }
     }
 
@@ -233,8 +317,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.string(clientId);
+        }
+
+        static PinQueue read(ByteReader in) {
+            return new PinQueue(in.string());
         }
     }
 
@@ -249,6 +337,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public boolean isQuery() {
             return true;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            request.write(out);
+        }
+
+        static ReadRoutePage read(ByteReader in) {
+            return new ReadRoutePage(RouteRequest.read(in));
+        }
     }
 
     /** Reads the {@code AdminRecords} that were stored after a version. Returns {@link Result.AdminChanges}. */
@@ -261,6 +358,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public boolean isQuery() {
             return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.varLong(afterVersion);
+        }
+
+        static ReadAdminChanges read(ByteReader in) {
+            return new ReadAdminChanges(in.varLong());
         }
     }
 
@@ -280,6 +386,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public boolean isQuery() {
             return true;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.varLong(after).i64(createdBeforeMillis);
+        }
+
+        static ReadWills read(ByteReader in) {
+            return new ReadWills(in.varLong(), in.i64());
+        }
     }
 
     /**
@@ -293,9 +408,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public int formatMin() {
+            return FormatVersion.RETAINED_SHAPES;
         }
+
+        @Override
+        public void write(ByteWriter out) {}
     }
 
     /** Lists the sessions of a shard that may have missed a message. Returns {@link Result.PendingSessions}. */
@@ -312,6 +430,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public boolean isQuery() {
             return true;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            shard.write(out);
+        }
+
+        static ListPendingSessions read(ByteReader in) {
+            return new ListPendingSessions(ShardAddress.read(in));
+        }
     }
 
     /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
@@ -325,6 +452,9 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public boolean isQuery() {
             return true;
         }
+
+        @Override
+        public void write(ByteWriter out) {}
     }
 
     /** Lists the first {@code max} items of a query. Returns {@link Result.Ranked}. */
@@ -346,6 +476,16 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public boolean isQuery() {
             return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            RankedCodec.writeQuery(out, query);
+            out.varInt(max);
+        }
+
+        static Rank read(ByteReader in) {
+            return new Rank(RankedCodec.readQuery(in), in.varInt());
         }
     }
 
@@ -384,6 +524,19 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         public boolean isQuery() {
             return true;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            rank.write(out);
+            out.bool(paged).string(after).bool(bound != null);
+            if (bound != null) {
+                RankedCodec.writeItem(out, bound);
+            }
+        }
+
+        static RankSlice read(ByteReader in) {
+            return new RankSlice(Rank.read(in), in.bool(), in.string(), in.bool() ? RankedCodec.readItem(in) : null);
+        }
     }
 
     /**
@@ -398,6 +551,15 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         @Override
         public boolean isQuery() {
             return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.i64(knownDigest);
+        }
+
+        static ReadTenants read(ByteReader in) {
+            return new ReadTenants(in.i64());
         }
     }
 
@@ -414,8 +576,12 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.string(tenant).varLong(keptBytes).varLong(quota);
+        }
+
+        static TrimTenant read(ByteReader in) {
+            return new TrimTenant(in.string(), in.varLong(), in.varLong());
         }
     }
 
@@ -430,13 +596,14 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
 
         @Override
-        public boolean isQuery() {
-            return false;
+        public void write(ByteWriter out) {
+            out.string(tenant);
+        }
+
+        static DeleteTenant read(ByteReader in) {
+            return new DeleteTenant(in.string());
         }
     }
-
-    /** Returns whether the command is a read-only query. Queries are not written to the write-ahead log. */
-    boolean isQuery();
 
     /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
     enum SortOrder {

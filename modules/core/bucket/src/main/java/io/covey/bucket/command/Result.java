@@ -515,9 +515,14 @@ public sealed interface Result {
 
     /**
      * The result of a {@link MaintenanceCommand}. It is not cached, so a retried mutation returns a placeholder
-     * ({@code BatchResult.forRetryCache}), and the sender may issue the command again.
+     * instead, and the sender may issue the command again.
      */
-    sealed interface MaintenanceResult extends Result {}
+    sealed interface MaintenanceResult extends Result {
+        /** Returns what the bucket caches instead. For a query, it is the result of the no-op that the log has. */
+        default Result placeholder() {
+            return EmptyResults.NO_SESSION;
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.EvictMessages} and {@link MaintenanceCommand.EnforceLimits}: the number of
@@ -527,6 +532,11 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.MESSAGES_DROPPED;
+        }
+
+        @Override
+        public Result placeholder() {
+            return EmptyResults.DONE;
         }
     }
 
@@ -555,7 +565,30 @@ public sealed interface Result {
             int subscriptions,
             int queueMessages,
             long queueBytes,
-            long droppedByQueueLimit) {}
+            long droppedByQueueLimit) {
+        public void write(ByteWriter out) {
+            out.string(clientId)
+                    .bool(connected)
+                    .i64(disconnectedAtMillis)
+                    .varLong(expirySeconds)
+                    .varInt(subscriptions)
+                    .varInt(queueMessages)
+                    .varLong(queueBytes)
+                    .varLong(droppedByQueueLimit);
+        }
+
+        public static SessionSummary read(ByteReader in) {
+            return new SessionSummary(
+                    in.string(),
+                    in.bool(),
+                    in.i64(),
+                    in.varLong(),
+                    in.varInt(),
+                    in.varInt(),
+                    in.varLong(),
+                    in.varLong());
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.DeleteSessions}: the number of sessions deleted, and whether more may
@@ -565,6 +598,11 @@ public sealed interface Result {
         @Override
         public ResultType type() {
             return ResultType.SESSIONS_DELETED;
+        }
+
+        @Override
+        public Result placeholder() {
+            return EmptyResults.DONE;
         }
     }
 
@@ -603,7 +641,15 @@ public sealed interface Result {
     }
 
     /** A subscription that matches a topic, and whether its session has a connection. */
-    record MatchingSubscription(String clientId, boolean connected, String filter, int qos) {}
+    record MatchingSubscription(String clientId, boolean connected, String filter, int qos) {
+        public void write(ByteWriter out) {
+            out.string(clientId).bool(connected).string(filter).u8(qos);
+        }
+
+        public static MatchingSubscription read(ByteReader in) {
+            return new MatchingSubscription(in.string(), in.bool(), in.string(), in.u8());
+        }
+    }
 
     /**
      * The result of {@link MaintenanceCommand.ReadQueue}.

@@ -1,11 +1,15 @@
 package io.covey.bucket.command;
 
 import io.covey.bucket.model.SharedPolicy;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.ShardAddress;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +94,43 @@ public sealed interface SharedCommand extends Command.SharedBase {
         public CommandType type() {
             return CommandType.JOIN;
         }
+
+        @Override
+        public int tag() {
+            return hasPolicy() ? CommandType.JOIN_WITH_POLICY_TAG : type().tag();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            shard.write(out.string(filter).string(clientId).varLong(incarnation).varLong(epoch));
+            out.u8(qos.value() | (durable ? 4 : 0)).varInt(window).i64(completed);
+            if (hasPolicy()) {
+                policy.write(out);
+                out.varInt(packetBytesMax);
+            }
+        }
+
+        static Join read(ByteReader in, int tag) {
+            boolean hasPolicy = tag == CommandType.JOIN_WITH_POLICY_TAG;
+            String filter = in.string();
+            String clientId = in.string();
+            long incarnation = in.varLong();
+            long epoch = in.varLong();
+            ShardAddress shard = ShardAddress.read(in);
+            int flags = in.u8();
+            return new Join(
+                    filter,
+                    clientId,
+                    incarnation,
+                    epoch,
+                    shard,
+                    (flags & 4) != 0,
+                    QoS.of(flags & 3),
+                    in.varInt(),
+                    in.i64(),
+                    hasPolicy ? SharedPolicy.read(in) : SharedPolicy.ROUND_ROBIN,
+                    hasPolicy ? in.varInt() : ANY_SIZE);
+        }
     }
 
     /**
@@ -104,6 +145,15 @@ public sealed interface SharedCommand extends Command.SharedBase {
         public CommandType type() {
             return CommandType.LEAVE;
         }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(incarnation).varLong(epoch);
+        }
+
+        static Leave read(ByteReader in) {
+            return new Leave(in.string(), in.string(), in.varLong(), in.varLong());
+        }
     }
 
     /** Reports that a member has disconnected while its session remains. */
@@ -111,6 +161,15 @@ public sealed interface SharedCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.MEMBER_OFFLINE;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(epoch);
+        }
+
+        static MemberOffline read(ByteReader in) {
+            return new MemberOffline(in.string(), in.string(), in.varLong());
         }
     }
 
@@ -136,6 +195,28 @@ public sealed interface SharedCommand extends Command.SharedBase {
         public CommandType type() {
             return CommandType.REPORT_PROGRESS;
         }
+
+        @Override
+        public int tag() {
+            return hasEpoch() ? CommandType.PROGRESS_WITH_EPOCH_TAG : type().tag();
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(incarnation).varLong(completed);
+            if (hasEpoch()) {
+                out.varLong(epoch);
+            }
+        }
+
+        static ReportProgress read(ByteReader in, int tag) {
+            return new ReportProgress(
+                    in.string(),
+                    in.string(),
+                    in.varLong(),
+                    in.varLong(),
+                    tag == CommandType.PROGRESS_WITH_EPOCH_TAG ? in.varLong() : ANY_EPOCH);
+        }
     }
 
     /**
@@ -150,6 +231,18 @@ public sealed interface SharedCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.SETTLE_OFFERS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(epoch);
+            ListCodec.writeLongs(completed, out);
+            ListCodec.writeLongs(returned, out);
+        }
+
+        static SettleOffers read(ByteReader in) {
+            return new SettleOffers(
+                    in.string(), in.string(), in.varLong(), ListCodec.readLongs(in), ListCodec.readLongs(in));
         }
     }
 
@@ -190,6 +283,35 @@ public sealed interface SharedCommand extends Command.SharedBase {
         public CommandType type() {
             return CommandType.TRANSFER_TO_SESSION;
         }
+
+        @Override
+        public int tag() {
+            return isOrdered() ? CommandType.ORDERED_TRANSFER_TAG : type().tag();
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            return message.addIfLarge(found);
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            message.write(out.string(filter).string(clientId).varLong(incarnation));
+            DeduplicationId.write(origin, out);
+            if (isOrdered()) {
+                out.varLong(orderedEpoch);
+            }
+        }
+
+        static TransferToSession read(ByteReader in, int tag) {
+            return new TransferToSession(
+                    in.string(),
+                    in.string(),
+                    in.varLong(),
+                    Message.read(in),
+                    Objects.requireNonNull(DeduplicationId.read(in)),
+                    tag == CommandType.ORDERED_TRANSFER_TAG ? in.varLong() : OutboxEffect.TransferToSession.UNORDERED);
+        }
     }
 
     /**
@@ -203,6 +325,15 @@ public sealed interface SharedCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.DECLINE_TRANSFER;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.varLong(number).bool(gone).i64(offlineEpoch);
+        }
+
+        static DeclineTransfer read(ByteReader in) {
+            return new DeclineTransfer(in.varLong(), in.bool(), in.i64());
         }
     }
 
@@ -233,6 +364,33 @@ public sealed interface SharedCommand extends Command.SharedBase {
         @Override
         public CommandType type() {
             return CommandType.RETURN_TO_GROUP;
+        }
+
+        @Override
+        public List<byte[]> addLargePayloads(List<byte[]> found) {
+            List<byte[]> all = found;
+            for (Message message : messages) {
+                all = message.addIfLarge(all);
+            }
+            return all;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(filter).string(clientId).varLong(incarnation);
+            ListCodec.write(messages, (to, each) -> each.write(to), out);
+            out.bool(left);
+            DeduplicationId.write(origin, out);
+        }
+
+        static ReturnToGroup read(ByteReader in) {
+            return new ReturnToGroup(
+                    in.string(),
+                    in.string(),
+                    in.varLong(),
+                    ListCodec.read(in, Message::read),
+                    in.bool(),
+                    DeduplicationId.read(in));
         }
     }
 

@@ -3,7 +3,6 @@ package io.covey.bucket.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
-import io.covey.bucket.batch.CommandCodec;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.Result;
@@ -76,7 +75,7 @@ class SeparateCopiesTest {
 
     private int tagOf(Subscription subscription) {
         ByteWriter out = new ByteWriter(64);
-        CommandCodec.write(out, new Command.Subscribe("c", epoch, List.of(subscription)));
+        CommandType.write(out, new Command.Subscribe("c", epoch, List.of(subscription)));
         return out.array()[0];
     }
 }

@@ -1,21 +1,11 @@
-package io.covey.bucket.batch;
+package io.covey.bucket.command;
 
-import io.covey.bucket.command.Command;
-import io.covey.bucket.command.DeclaredGroupsQuery;
-import io.covey.bucket.command.DelayedQuery;
-import io.covey.bucket.command.GroupQueuesQuery;
-import io.covey.bucket.command.MaintenanceCommand;
-import io.covey.bucket.command.RankedQuery;
-import io.covey.bucket.command.Result;
-import io.covey.bucket.command.SessionFilter;
-import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.ListCodec;
 
-/** Serializes {@link RankedQuery}s and their results. An item has the tag of the first query that lists it. */
-final class RankedCodec {
+/** Serializes {@link RankedQuery}s and their items. An item has the tag of the first query that lists it. */
+public final class RankedCodec {
     private static final int SESSIONS = 1;
     private static final int SUBSCRIPTIONS = 2;
     private static final int GROUPS = 3;
@@ -28,8 +18,7 @@ final class RankedCodec {
 
     private RankedCodec() {}
 
-    static ByteWriter writeRank(ByteWriter out, MaintenanceCommand.Rank rank) {
-        RankedQuery<?> query = rank.query();
+    static void writeQuery(ByteWriter out, RankedQuery<?> query) {
         if (query instanceof RankedQuery.Sessions sessions) {
             sessions.filter().write(out.u8(SESSIONS));
             out.u8(sessions.key().ordinal()).bool(sessions.descending());
@@ -55,66 +44,31 @@ final class RankedCodec {
             RankedQuery.RetainedLevel level = (RankedQuery.RetainedLevel) query;
             out.u8(RETAINED_LEVEL).string(level.prefix()).string(level.from());
         }
-        return out.varInt(rank.max());
     }
 
-    static MaintenanceCommand.Rank readRank(ByteReader in) {
+    static RankedQuery<?> readQuery(ByteReader in) {
         int tag = in.u8();
-        RankedQuery<?> query =
-                switch (tag) {
-                    case SESSIONS ->
-                        new RankedQuery.Sessions(
-                                SessionFilter.read(in), RankedQuery.SessionKey.values()[in.u8()], in.bool());
-                    case SUBSCRIPTIONS -> new RankedQuery.Subscriptions(in.string(), in.string());
-                    case GROUPS -> new RankedQuery.Groups(in.string());
-                    case OLDEST_RETAINED -> new RankedQuery.OldestRetained(in.string(), in.string(), in.i64());
-                    case RETAINED_LEVEL -> new RankedQuery.RetainedLevel(in.string(), in.string());
-                    case DELAYED -> DelayedQuery.read(in);
-                    case GROUP_QUEUES -> new GroupQueuesQuery(in.string(), in.string());
-                    case SELECTED ->
-                        new RankedQuery.Selected(SessionSelection.read(in), MaintenanceCommand.SortOrder.of(in.u8()));
-                    case DECLARED_GROUPS -> new DeclaredGroupsQuery();
-                    default -> throw new UnknownFormatException("a query", tag, DECLARED_GROUPS);
-                };
-        return new MaintenanceCommand.Rank(query, in.varInt());
+        return switch (tag) {
+            case SESSIONS ->
+                new RankedQuery.Sessions(SessionFilter.read(in), RankedQuery.SessionKey.values()[in.u8()], in.bool());
+            case SUBSCRIPTIONS -> new RankedQuery.Subscriptions(in.string(), in.string());
+            case GROUPS -> new RankedQuery.Groups(in.string());
+            case OLDEST_RETAINED -> new RankedQuery.OldestRetained(in.string(), in.string(), in.i64());
+            case RETAINED_LEVEL -> new RankedQuery.RetainedLevel(in.string(), in.string());
+            case DELAYED -> DelayedQuery.read(in);
+            case GROUP_QUEUES -> new GroupQueuesQuery(in.string(), in.string());
+            case SELECTED ->
+                new RankedQuery.Selected(SessionSelection.read(in), MaintenanceCommand.SortOrder.of(in.u8()));
+            case DECLARED_GROUPS -> new DeclaredGroupsQuery();
+            default -> throw new UnknownFormatException("a query", tag, DECLARED_GROUPS);
+        };
     }
 
-    static ByteWriter writeSlice(ByteWriter out, MaintenanceCommand.RankSlice slice) {
-        Object bound = slice.bound();
-        writeRank(out, slice.rank()).bool(slice.paged()).string(slice.after()).bool(bound != null);
-        if (bound != null) {
-            writeItem(out, bound);
-        }
-        return out;
-    }
-
-    static Command readSlice(ByteReader in) {
-        return new MaintenanceCommand.RankSlice(readRank(in), in.bool(), in.string(), in.bool() ? readItem(in) : null);
-    }
-
-    static ByteWriter writeRankedSlice(ByteWriter out, Result.RankedSlice slice) {
-        ListCodec.write(slice.first(), RankedCodec::writeItem, out.varInt(slice.total()));
-        return out.bool(slice.more()).string(slice.after());
-    }
-
-    static Result readRankedSlice(ByteReader in) {
-        return new Result.RankedSlice(in.varInt(), ListCodec.read(in, RankedCodec::readItem), in.bool(), in.string());
-    }
-
-    static ByteWriter writeRanked(ByteWriter out, Result.Ranked ranked) {
-        ListCodec.write(ranked.first(), RankedCodec::writeItem, out.varInt(ranked.total()));
-        return out;
-    }
-
-    static Result readRanked(ByteReader in) {
-        return new Result.Ranked(in.varInt(), ListCodec.read(in, RankedCodec::readItem));
-    }
-
-    private static void writeItem(ByteWriter out, Object item) {
+    public static void writeItem(ByteWriter out, Object item) {
         if (item instanceof Result.SessionSummary session) {
-            ResultCodec.writeLine(out.u8(SESSIONS), session);
+            session.write(out.u8(SESSIONS));
         } else if (item instanceof Result.MatchingSubscription subscription) {
-            ResultCodec.writeMatch(out.u8(SUBSCRIPTIONS), subscription);
+            subscription.write(out.u8(SUBSCRIPTIONS));
         } else if (item instanceof DelayedQuery.Item delayed) {
             delayed.write(out.u8(DELAYED));
         } else if (item instanceof GroupQueuesQuery.Queue queue) {
@@ -135,11 +89,11 @@ final class RankedCodec {
         }
     }
 
-    private static Object readItem(ByteReader in) {
+    public static Object readItem(ByteReader in) {
         int tag = in.u8();
         return switch (tag) {
-            case SESSIONS -> ResultCodec.readLine(in);
-            case SUBSCRIPTIONS -> ResultCodec.readMatch(in);
+            case SESSIONS -> Result.SessionSummary.read(in);
+            case SUBSCRIPTIONS -> Result.MatchingSubscription.read(in);
             case GROUPS ->
                 new RankedQuery.GroupSummary(
                         in.string(), in.varInt(), in.varInt(), in.varInt(), in.varLong(), in.varLong(), in.i64());
