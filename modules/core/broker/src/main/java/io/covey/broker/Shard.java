@@ -1,5 +1,6 @@
 package io.covey.broker;
 
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPublisher;
@@ -144,6 +145,7 @@ final class Shard implements ShardLifecycle {
     private final NodeLink link;
     private final NodeState state;
     private final BrokerEvents events;
+    private final DropReporter drops;
     private final TimerWheel wheel;
     private final Channels channels;
     private final ConnectionRegistry<ShardConnection> registry;
@@ -180,6 +182,7 @@ final class Shard implements ShardLifecycle {
         this.link = ports.link;
         this.state = ports.state;
         this.events = ports.events;
+        this.drops = new DropReporter(events, tracing);
         this.clock = new ShardClock(loop);
         this.status = new ShardStatus(loop, state, reason -> {
             abandon();
@@ -206,7 +209,7 @@ final class Shard implements ShardLifecycle {
                 loop, status, state, link, lanes, new DeferredQueues(this::sinkPort, state)::measured);
         this.declaredGroups =
                 new DeclaredGroups(loop, status, state, lanes, settings.shared().spreadAfter());
-        this.channels = new Channels(self, loop, link, state, events, tracing);
+        this.channels = new Channels(self, loop, link, state, drops);
         this.registry = new ConnectionRegistry<>(lanes.count());
 
         PublishDeduplicator recent = new PublishDeduplicator();
@@ -217,7 +220,7 @@ final class Shard implements ShardLifecycle {
         this.reconciler = new Reconciler(
                 self, loop, status, lanes, registry, settings.maintenance().reconcileMillis());
         this.retainedReads = new RetainedReads(loop, lanes, new RetainedLocator(loop, status, state, lanes));
-        this.retainedWrites = new RetainedWrites(status, lanes, tenants, events);
+        this.retainedWrites = new RetainedWrites(status, lanes, tenants, drops);
 
         SpreadAppends spread = new SpreadAppends(loop, status, lanes);
         RouteCache routes = new RouteCache(self, state, lanes, settings.shared(), spread);
@@ -225,10 +228,7 @@ final class Shard implements ShardLifecycle {
         this.legacy = new Format8Groups(self, loop, lanes, channels, this::receiverOf, subscriptions);
         this.shared = new SharedFanOut(
                 self,
-                loop,
-                events,
-                tracing,
-                legacy,
+                loop, drops, legacy,
                 channels,
                 subscriptions,
                 settings.shared(),
@@ -260,7 +260,7 @@ final class Shard implements ShardLifecycle {
         this.certificates =
                 new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
 
-        this.eventReports = new EventReports(loop, status, events, eventInterest, lanes, registry, local);
+        this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
         this.willQueues = new WillQueues(self, loop, clock, status, lanes, registry, fanOut, wills);
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
@@ -330,7 +330,7 @@ final class Shard implements ShardLifecycle {
     /** Accepts a client connection. */
     ClientInput connect(ClientConnection wire) {
         ShardConnection connection =
-                new ShardConnection(clock, tracing, lanes, ownership, eventReports, parts, events, wire);
+                new ShardConnection(clock, tracing, lanes, ownership, eventReports, parts, events, drops, wire);
         registry.add(connection);
         shutdown.refuseIfStopping(connection);
         return connection.input();

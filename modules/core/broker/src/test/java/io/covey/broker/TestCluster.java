@@ -1,7 +1,6 @@
 package io.covey.broker;
 
 import io.covey.broker.spi.Authenticator;
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.NodeSettings;
@@ -11,6 +10,7 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;

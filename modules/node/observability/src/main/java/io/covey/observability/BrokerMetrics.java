@@ -5,7 +5,7 @@ import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.NodeEvents;
 import io.covey.broker.spi.Redaction;
 import io.covey.bucket.BucketStatistics;

@@ -102,6 +102,22 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case GROUP_ENDED ->
                 withoutLimit(reason, "Declare the group to keep its messages without members; see `covey groups`");
             case MEMBER_LOST -> withoutLimit(reason, "Give the members persistent sessions to survive a node failure");
+            case CHANNEL_FULL -> withoutLimit(reason, "Check the CPU and the network of the nodes");
+            case REJECTED_BY_QUEUE ->
+                withoutLimit(reason, "The queue of a subscriber or a sink rejected them; raise its limit");
+            case REJECTED_BY_BUCKET -> withoutLimit(reason, "A full partition rejected them; raise " + BUCKET + " if set");
+            case REJECTED_BY_NODE -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), RAISE);
+            case REJECTED_BY_STORAGE -> withoutLimit(reason, "Free disk space, or raise storage.max-size");
+            case REJECTED_BY_RETAINED ->
+                withoutLimit(
+                        reason,
+                        "They were not retained; delete retained messages, or raise mqtt.memory-limit,"
+                                + " or mqtt.retained.* if set");
+            case REJECTED_BY_TENANT ->
+                withoutLimit(reason, "Their tenant has reached a quota, or is deleted; see `covey tenants`");
+            case WILL_DENIED -> withoutLimit(reason, "Allow the will's topic in the ACL");
+            case TOPIC_TOO_LONG -> withoutLimit(reason, "Shorten the client id or the topic");
+            case INVALID -> withoutLimit(reason, "They are invalid, or their tenant is deleted; see `covey validations`");
             case BRIDGE_LOOP -> withoutLimit(reason, "They came from this cluster; check the bridges' topic rules");
         };
     }

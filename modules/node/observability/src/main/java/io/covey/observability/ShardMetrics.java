@@ -2,9 +2,9 @@ package io.covey.observability;
 
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.TenantTraffic;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;

@@ -3,7 +3,7 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;

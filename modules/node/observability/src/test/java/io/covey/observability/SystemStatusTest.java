@@ -3,8 +3,8 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.covey.broker.spi.DropReason;
 import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.model.DropReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;

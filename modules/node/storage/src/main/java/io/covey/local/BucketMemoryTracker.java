@@ -1,7 +1,7 @@
 package io.covey.local;
 
 import io.covey.broker.memory.NodeAccount;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.batch.Batch;

@@ -2,7 +2,6 @@ package io.covey.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.covey.broker.spi.DropReason;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
@@ -12,6 +11,7 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;

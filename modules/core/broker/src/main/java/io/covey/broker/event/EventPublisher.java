@@ -7,7 +7,7 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;

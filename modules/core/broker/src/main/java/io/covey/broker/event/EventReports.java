@@ -3,9 +3,8 @@ package io.covey.broker.event;
 import io.covey.broker.delivery.LocalDelivery;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.registry.ConnectionRegistry;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
@@ -47,7 +46,7 @@ public final class EventReports {
 
     private final EventLoop loop;
     private final ShardStatus status;
-    private final BrokerEvents events;
+    private final DropReporter reporter;
     private final EventInterest eventInterest;
     private final Lanes lanes;
     private final ConnectionRegistry<? extends EventSource> registry;
@@ -65,14 +64,14 @@ public final class EventReports {
     public EventReports(
             EventLoop loop,
             ShardStatus status,
-            BrokerEvents events,
+            DropReporter reporter,
             EventInterest eventInterest,
             Lanes lanes,
             ConnectionRegistry<? extends EventSource> registry,
             LocalDelivery local) {
         this.loop = loop;
         this.status = status;
-        this.events = events;
+        this.reporter = reporter;
         this.eventInterest = eventInterest;
         this.lanes = lanes;
         this.registry = registry;
@@ -222,8 +221,7 @@ public final class EventReports {
     }
 
     private void reportLost(EventKind kind) {
-        events.dropped(DropReason.OUTBOX_FULL, 1);
-        events.lost(DropReport.ofEvent(DropReport.Cause.EVENTS_FULL, kind));
+        reporter.report(DropReport.ofEvent(DropReport.Cause.EVENTS_FULL, kind));
     }
 
     private void flushDrops() {

@@ -1,10 +1,8 @@
 package io.covey.broker.link;
 
-import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.BackPressureSource;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
-import io.covey.broker.spi.Tracer;
+import io.covey.broker.runtime.DropReporter;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeState;
@@ -33,8 +31,7 @@ public final class Channels {
     private final EventLoop loop;
     private final NodeLink link;
     private final NodeState state;
-    private final BrokerEvents events;
-    private final ActiveTracer tracing;
+    private final DropReporter drops;
 
     private final Map<ShardAddress, Channel> outgoing = new LinkedHashMap<>();
     private final Map<ShardAddress, ChannelInbox> incoming = new LinkedHashMap<>();
@@ -44,19 +41,12 @@ public final class Channels {
     private boolean turning;
     private boolean closed;
 
-    public Channels(
-            ShardAddress self,
-            EventLoop loop,
-            NodeLink link,
-            NodeState state,
-            BrokerEvents events,
-            ActiveTracer tracing) {
+    public Channels(ShardAddress self, EventLoop loop, NodeLink link, NodeState state, DropReporter drops) {
         this.self = self;
         this.loop = loop;
         this.link = link;
         this.state = state;
-        this.events = events;
-        this.tracing = tracing;
+        this.drops = drops;
     }
 
     /**
@@ -76,11 +66,7 @@ public final class Channels {
             outgoing.put(target, channel);
         }
         if (!channel.offer(item, loop.monotonicMillis())) {
-            events.dropped(DropReason.CHANNEL_FULL, 1);
-            Tracer tracer = tracing.get();
-            if (tracer != null) {
-                tracer.dropped(item.publisher(), item.message(), DropReason.CHANNEL_FULL);
-            }
+            drops.reportUndelivered(Cause.CHANNEL_FULL, "", item.publisher(), item.message());
             return null;
         }
         unflushed.add(channel);

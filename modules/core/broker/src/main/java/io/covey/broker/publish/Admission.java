@@ -5,7 +5,7 @@ import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;

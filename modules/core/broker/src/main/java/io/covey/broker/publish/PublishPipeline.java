@@ -9,7 +9,7 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.Command;

@@ -4,7 +4,7 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.ClientConnection;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;

@@ -4,7 +4,7 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;

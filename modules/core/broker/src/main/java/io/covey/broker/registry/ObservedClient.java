@@ -1,5 +1,6 @@
 package io.covey.broker.registry;
 
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
@@ -12,6 +13,9 @@ public interface ObservedClient {
 
     /** Returns the receiver of this connection's events. */
     BrokerEvents events();
+
+    /** Returns where the drops of this connection are reported. */
+    DropReporter drops();
 
     /** Returns the tracer, or null if this client is not traced. */
     @Nullable

@@ -2,9 +2,8 @@ package io.covey.broker.retained;
 
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
 import io.covey.broker.tenant.TenantResource;
@@ -35,7 +34,7 @@ public final class RetainedWrites {
     private final ShardStatus status;
     private final Lanes lanes;
     private final ShardTenants tenants;
-    private final BrokerEvents events;
+    private final DropReporter drops;
     private final Partition[] partitions;
 
     private record Held(Result.RetainedStored result, Consumer<? super Result.RetainedStored> handler) {}
@@ -91,8 +90,8 @@ public final class RetainedWrites {
         }
     }
 
-    public RetainedWrites(ShardStatus status, Lanes lanes, ShardTenants tenants, BrokerEvents events) {
-        this.events = events;
+    public RetainedWrites(ShardStatus status, Lanes lanes, ShardTenants tenants, DropReporter drops) {
+        this.drops = drops;
         this.tenants = tenants;
         this.status = status;
         this.lanes = lanes;
@@ -117,8 +116,7 @@ public final class RetainedWrites {
                 tenant.enforce(TenantResource.RETAINED_BYTES);
             }
             if (stored.deletedOld()) {
-                events.dropped(DropReason.RETAINED_DELETED, 1);
-                events.lost(DropReport.of("$retained", DropReport.Cause.RETAINED_DELETED, 0, message));
+                drops.report(DropReport.of("$retained", DropReport.Cause.RETAINED_DELETED, 0, message));
             }
             partition.stored(stored, handler);
         });

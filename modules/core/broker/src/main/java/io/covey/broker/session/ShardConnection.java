@@ -11,16 +11,17 @@ import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.takeover.Contender;
 import io.covey.broker.takeover.SessionOwnership;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.connection.Connection;
@@ -54,6 +55,7 @@ public final class ShardConnection
     private final EventReports eventReports;
     private final ConnectionParts parts;
     private final BrokerEvents events;
+    private final DropReporter drops;
     private final ClientMemory memory;
     private final WireOutput output;
     private final ClientEffects effects;
@@ -93,6 +95,7 @@ public final class ShardConnection
             EventReports eventReports,
             ConnectionParts parts,
             BrokerEvents shardEvents,
+            DropReporter shardDrops,
             ClientConnection wire) {
         this.clock = clock;
         this.tracing = tracing;
@@ -101,6 +104,7 @@ public final class ShardConnection
         this.eventReports = eventReports;
         this.parts = parts;
         this.events = wire.isOwn() ? new NoOpEvents() : shardEvents;
+        this.drops = wire.isOwn() ? DropReporter.NONE : shardDrops;
         DeliveryProgress progress = parts.progress();
         this.memory = parts.memory(this);
         this.output = new WireOutput(this, wire, events, progress, memory);
@@ -194,6 +198,11 @@ public final class ShardConnection
     }
 
     @Override
+    public DropReporter drops() {
+        return drops;
+    }
+
+    @Override
     public long incarnation() {
         return incarnation;
     }
@@ -255,10 +264,8 @@ public final class ShardConnection
 
     /** Logs dropped messages, and counts those that {@link #closeForMemory} has cost. */
     void reportLoss(DropReport drop) {
-        events.lost(drop);
-        if (closedForMemory && drop.cause() == DropReport.Cause.SESSION_CLOSED) {
-            events.dropped(DropReason.SESSION_CLOSED, (int) drop.count());
-        }
+        boolean counts = closedForMemory && drop.cause() == DropReport.Cause.SESSION_CLOSED;
+        drops.report(drop, counts ? DropReason.SESSION_CLOSED : null);
     }
 
     // Opening.

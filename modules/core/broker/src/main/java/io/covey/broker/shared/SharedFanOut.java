@@ -4,13 +4,10 @@ import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.delivery.Receiver;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
-import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.TopicCache;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.SharedPolicies;
-import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.GroupDeclaration;
@@ -54,8 +51,7 @@ public final class SharedFanOut {
 
     private final ShardAddress self;
     private final EventLoop loop;
-    private final BrokerEvents events;
-    private final ActiveTracer tracing;
+    private final DropReporter drops;
     private final LegacyGroups legacy;
     private final Channels channels;
     private final LocalSubscriptions<Receiver> subscriptions;
@@ -117,8 +113,7 @@ public final class SharedFanOut {
     public SharedFanOut(
             ShardAddress self,
             EventLoop loop,
-            BrokerEvents events,
-            ActiveTracer tracing,
+            DropReporter drops,
             LegacyGroups legacy,
             Channels channels,
             LocalSubscriptions<Receiver> subscriptions,
@@ -127,8 +122,7 @@ public final class SharedFanOut {
         this.policies = policies;
         this.self = self;
         this.loop = loop;
-        this.events = events;
-        this.tracing = tracing;
+        this.drops = drops;
         this.legacy = legacy;
         this.channels = channels;
         this.subscriptions = subscriptions;
@@ -403,19 +397,12 @@ public final class SharedFanOut {
             }
         }
         if (above0 || !awaitsReader(next)) {
-            events.dropped(DropReason.SHARED_NO_ROOM, 1);
             reportLoss(next, DropReport.Cause.GROUP_FULL);
-            Tracer tracer = tracing.get();
-            if (tracer != null) {
-                tracer.dropped(next.publisher, next.message, DropReason.SHARED_NO_ROOM);
-            }
         }
     }
 
     private void reportLoss(Forwarded passed, DropReport.Cause cause) {
-        if (passed.message.qos() != QoS.AT_MOST_ONCE) {
-            events.lost(DropReport.of(passed.filter, cause, 0, passed.message));
-        }
+        drops.reportUndelivered(cause, passed.filter, passed.publisher, passed.message);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.covey.broker.spi;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
@@ -66,10 +67,10 @@ public interface BrokerEvents {
     /** Reports that a publish waits for its publisher's earlier broadcasts. */
     void broadcastThrottled();
 
-    /** Messages were dropped. */
+    /** Counts dropped messages. Only {@code DropReporter} calls it. */
     void dropped(DropReason reason, int count);
 
-    /** Reports for the log that acknowledged messages were dropped. Metrics count them through other events. */
+    /** Logs dropped messages. Only {@code DropReporter} calls it. */
     void lost(DropReport drop);
 
     /** A batch was confirmed. */

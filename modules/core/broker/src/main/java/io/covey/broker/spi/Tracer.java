@@ -1,5 +1,6 @@
 package io.covey.broker.spi;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;

@@ -6,7 +6,7 @@ import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.spi.BrokerEvents;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;

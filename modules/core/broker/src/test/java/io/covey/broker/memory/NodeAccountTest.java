@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ConnAck;

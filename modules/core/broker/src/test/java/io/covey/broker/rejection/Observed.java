@@ -3,7 +3,7 @@ package io.covey.broker.rejection;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.broker.rejection.Row.Retain;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;

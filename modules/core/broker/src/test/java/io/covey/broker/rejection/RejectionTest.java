@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.rejection.Row.Retain;
 import io.covey.broker.rejection.Row.Tenancy;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.model.DropReport;
 import io.covey.protocol.QoS;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Delivery;

@@ -1,5 +1,8 @@
 package io.covey.bucket.model;
 
+import io.covey.protocol.QoS;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.EventKind;
 import java.util.Locale;
@@ -15,72 +18,127 @@ import java.util.Locale;
 public record DropReport(String receiver, Cause cause, long limit, String topic, long count) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** Why messages were dropped. Broadcast logs store the names, so do not rename the constants. */
+    /** Why messages were dropped. The metric label, the reason in the log and the remedy follow from it. Broadcast logs store the names, so do not rename the constants. */
     public enum Cause {
         /** A persistent queue was at its limit of messages. */
-        QUEUE_MESSAGES,
+        QUEUE_MESSAGES(DropReason.QUEUE_FULL),
         /** A persistent queue was at its limit of bytes. */
-        QUEUE_BYTES,
+        QUEUE_BYTES(DropReason.QUEUE_FULL),
         /** The queue of a transient session was at its limit of messages. */
-        TRANSIENT_QUEUE_MESSAGES,
+        TRANSIENT_QUEUE_MESSAGES(DropReason.QUEUE_FULL),
         /** The queue of a transient session was at its limit of bytes. */
-        TRANSIENT_QUEUE_BYTES,
+        TRANSIENT_QUEUE_BYTES(DropReason.QUEUE_FULL),
         /** A slow consumer that subscribed at QoS 0 was at its limit of unread bytes. */
-        UNREAD_BYTES,
+        UNREAD_BYTES(DropReason.SLOW_READER),
         /** The slow consumers of the node together were at their limit of unread bytes. */
-        NODE_UNREAD_BYTES,
+        NODE_UNREAD_BYTES(DropReason.SLOW_READER),
         /** The message expired. The limit is its lifetime in seconds. */
-        MESSAGE_EXPIRED,
+        MESSAGE_EXPIRED(DropReason.EXPIRED),
         /** The message waited for longer than {@link QueueLimits#secondsMax}. */
-        QUEUE_EXPIRED,
+        QUEUE_EXPIRED(DropReason.EXPIRED),
         /** The message was evicted from an offline session because the bucket was near its limit of bytes. */
-        EVICTED_FOR_BUCKET,
+        EVICTED_FOR_BUCKET(DropReason.ABSENT_SESSION),
         /** The message was evicted from an offline session because the node was near its memory limit. */
-        EVICTED_FOR_NODE,
+        EVICTED_FOR_NODE(DropReason.ABSENT_SESSION),
         /** The message was evicted because the queues on a node's disk had reached their limit of bytes. */
-        EVICTED_FOR_DISK,
+        EVICTED_FOR_DISK(DropReason.ABSENT_SESSION),
         /** No node could read the message from its disk, and the operator has accepted the loss. */
-        UNREADABLE,
+        UNREADABLE(null),
         /** A retained message for a new subscription did not fit into the bucket's limit of bytes. */
-        BUCKET_FULL,
+        BUCKET_FULL(DropReason.QUEUE_FULL),
         /** A retained message for a new subscription did not fit into the node's memory limit. */
-        NODE_FULL,
+        NODE_FULL(DropReason.QUEUE_FULL),
         /** The message exceeds the client's Maximum Packet Size. */
-        TOO_LARGE,
+        TOO_LARGE(DropReason.TOO_LARGE),
         /** The client is not authorized to receive the topic. */
-        NOT_AUTHORIZED,
+        NOT_AUTHORIZED(DropReason.NOT_AUTHORIZED),
         /** The session expired. The limit is its Session Expiry Interval in seconds. */
-        SESSION_EXPIRED,
+        SESSION_EXPIRED(null),
         /** The session ended with its connection. */
-        SESSION_CLOSED,
+        SESSION_CLOSED(null),
         /** The client replaced its session by connecting with Clean Start. */
-        CLEAN_START,
+        CLEAN_START(null),
         /** An operator deleted the session or purged its queue. */
-        DELETED,
+        DELETED(null),
         /** The queues of all transient members of a Shared Subscription were full. */
-        GROUP_FULL,
+        GROUP_FULL(DropReason.SHARED_NO_ROOM),
         /** A Shared Subscription had no member left that could receive the message. */
-        GROUP_ENDED,
+        GROUP_ENDED(null),
         /** The node of a member of a Shared Subscription failed, and QoS 2 forbids delivery to another member. */
-        MEMBER_LOST,
+        MEMBER_LOST(null),
         /** The bucket's outbox was at its limit of entries, so messages could not return to their group. */
-        OUTBOX_FULL,
+        OUTBOX_FULL(DropReason.OUTBOX_FULL),
         /** The message returned over bridges to the cluster that it came from. The receiver is its publisher. */
-        BRIDGE_LOOP,
+        BRIDGE_LOOP(DropReason.BRIDGE_LOOP),
         /** A client event was not recorded, because too many were waiting to be published. */
-        EVENTS_FULL,
+        EVENTS_FULL(DropReason.OUTBOX_FULL),
         /** A client event did not reach the receivers in a bucket, because a quota rejected it there. */
-        EVENT_REJECTED,
+        EVENT_REJECTED(null),
         /** A quota rejected a due delayed message until its retry timeout, in seconds. The receiver is its publisher. */
-        DELAYED_REJECTED,
+        DELAYED_REJECTED(DropReason.DELAYED_REJECTED),
         /** The message was evicted because its tenant was above its quota of queued bytes. */
-        TENANT_QUOTA,
+        TENANT_QUOTA(DropReason.ABSENT_SESSION),
         /** The dead letters of a declared group were at their limit of bytes, and MQTT forbids another delivery. */
-        DEAD_LETTERS_FULL,
+        DEAD_LETTERS_FULL(null),
         /** The message of an MQTT 3 client was delivered, but not retained. The receiver is its publisher. */
-        RETAINED_FULL,
+        RETAINED_FULL(DropReason.RETAINED_FULL),
         /** A retained message was deleted, because its update was rejected without notice. The receiver is $retained. */
-        RETAINED_DELETED;
+        RETAINED_DELETED(DropReason.RETAINED_DELETED),
+        /** A QoS 0 message was for another shard or node that is not keeping up. */
+        CHANNEL_FULL(DropReason.CHANNEL_FULL),
+
+        // The causes below concern a publisher that cannot be notified. It is the receiver in the report.
+
+        /** The queue of a session, a group or a sink rejected the message. */
+        REJECTED_BY_QUEUE(DropReason.QUEUE_FULL),
+        /** A bucket at its limit of bytes rejected the message. */
+        REJECTED_BY_BUCKET(DropReason.BUCKET_FULL),
+        /** A node at its memory limit rejected the message. */
+        REJECTED_BY_NODE(DropReason.NODE_FULL),
+        /** A node with a full disk rejected the message. */
+        REJECTED_BY_STORAGE(DropReason.STORAGE_FULL),
+        /** The limits of retained messages rejected the message. */
+        REJECTED_BY_RETAINED(DropReason.RETAINED_FULL),
+        /** The message's tenant has reached a quota, or is deleted. */
+        REJECTED_BY_TENANT(DropReason.TENANT_QUOTA),
+        /** The ACL denies a will that is due. */
+        WILL_DENIED(DropReason.NOT_AUTHORIZED),
+        /** A topic that the broker has derived from another name is too long. */
+        TOPIC_TOO_LONG(DropReason.TOO_LARGE),
+        /** The message has failed admission or a validation. */
+        INVALID(DropReason.INVALID);
+
+        private final @Nullable DropReason label;
+
+        Cause(@Nullable DropReason label) {
+            this.label = label;
+        }
+
+        /** Returns the cause for a message that a quota has rejected, and whose publisher cannot be notified. */
+        public static Cause of(QuotaReason quota) {
+            return switch (quota) {
+                case QUEUE, SESSIONS, RECEIPTS -> REJECTED_BY_QUEUE;
+                case BUCKET -> REJECTED_BY_BUCKET;
+                case NODE -> REJECTED_BY_NODE;
+                case TENANT -> REJECTED_BY_TENANT;
+                case STORAGE -> REJECTED_BY_STORAGE;
+                case DELAYED_MESSAGES, UPGRADE -> DELAYED_REJECTED;
+                case RETAINED_MESSAGES, RETAINED_BYTES -> REJECTED_BY_RETAINED;
+            };
+        }
+
+        /** Returns the metric label, or null if no label follows from the cause alone. Such a drop is only logged. */
+        public @Nullable DropReason label() {
+            return label;
+        }
+
+        /** Returns whether the drop of this message is logged. QoS 0 promises no delivery, and may be dropped in floods. */
+        public boolean isLogged(Message message) {
+            return message.qos() != QoS.AT_MOST_ONCE
+                    || this == BRIDGE_LOOP
+                    || this == RETAINED_FULL
+                    || this == RETAINED_DELETED;
+        }
 
         /** Returns the {@code reason} in log lines and in client events. */
         public String reason() {
@@ -91,6 +149,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
                 case EVICTED_FOR_BUCKET, EVICTED_FOR_NODE, EVICTED_FOR_DISK -> "evicted";
                 case GROUP_FULL -> "shared_no_room";
                 case GROUP_ENDED -> "no_member";
+                case REJECTED_BY_QUEUE, REJECTED_BY_BUCKET, REJECTED_BY_NODE, REJECTED_BY_STORAGE, REJECTED_BY_RETAINED, REJECTED_BY_TENANT, WILL_DENIED, TOPIC_TOO_LONG -> Objects.requireNonNull(label).name().toLowerCase(Locale.ROOT);
                 default -> name().toLowerCase(Locale.ROOT);
             };
         }

@@ -21,7 +21,7 @@ import io.covey.api.health.FindingKind;
 import io.covey.api.health.HealthFinding;
 import io.covey.api.verdict.HealthVerdict;
 import io.covey.broker.Node;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.control.NodeState;
 import io.covey.management.history.LoadHistory;
 import io.covey.management.http.ApiRouter;

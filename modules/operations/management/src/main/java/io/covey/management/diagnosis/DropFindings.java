@@ -4,7 +4,7 @@ import io.covey.api.ValidationsApi.InvalidMessage;
 import io.covey.api.ValidationsApi.InvalidSample;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.api.binding.PayloadData;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.covey.api.ClusterApi.Evictions;
 import io.covey.api.ClusterApi.NodeLoad;
 import io.covey.broker.memory.MemoryKind;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.observability.BrokerMetrics;
 import io.covey.observability.LatencyWindow;

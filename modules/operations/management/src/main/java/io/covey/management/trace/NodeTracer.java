@@ -1,7 +1,7 @@
 package io.covey.management.trace;
 
 import io.covey.broker.spi.ClientName;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;

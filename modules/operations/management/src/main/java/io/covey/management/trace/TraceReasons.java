@@ -1,6 +1,6 @@
 package io.covey.management.trace;
 
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ReasonCode;

@@ -8,7 +8,7 @@ import io.covey.api.ClusterApi.NodeStatus;
 import io.covey.api.binding.ApiJson;
 import io.covey.broker.Node;
 import io.covey.broker.rpc.ScatterGatherResult;
-import io.covey.broker.spi.DropReason;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.spill.SpillPlanner.Summary;
 import io.covey.config.Configuration;

@@ -1,7 +1,7 @@
 package io.covey.testkit.cluster;
 
-import io.covey.broker.spi.DropReason;
 import io.covey.broker.spi.NoOpEvents;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ReasonCode;

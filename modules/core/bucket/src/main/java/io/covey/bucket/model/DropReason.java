@@ -1,8 +1,8 @@
-package io.covey.broker.spi;
+package io.covey.bucket.model;
 
-import io.covey.bucket.model.QuotaReason;
+import java.util.Objects;
 
-/** Why a message was dropped without the publisher being notified. A fixed set, used as a metric label. */
+/** The metric label of messages that were dropped without their publisher being notified; see {@link DropReport.Cause}. */
 public enum DropReason {
     /**
      * A session's queue was full, so the new or the oldest message was dropped. Counted on the node that owns the
@@ -50,16 +50,8 @@ public enum DropReason {
     /** A transient session ended, because a full node disconnected its client. Other disconnects are only logged. */
     SESSION_CLOSED;
 
-    /** Returns the drop reason for a message that a bucket rejected when the publisher cannot be notified. */
-    public static DropReason of(QuotaReason quotaReason) {
-        return switch (quotaReason) {
-            case QUEUE, SESSIONS, RECEIPTS -> QUEUE_FULL;
-            case BUCKET -> BUCKET_FULL;
-            case NODE -> NODE_FULL;
-            case TENANT -> TENANT_QUOTA;
-            case STORAGE -> STORAGE_FULL;
-            case DELAYED_MESSAGES, UPGRADE -> DELAYED_REJECTED;
-            case RETAINED_MESSAGES, RETAINED_BYTES -> RETAINED_FULL;
-        };
+    /** Returns the label for a message that a quota has rejected, and whose publisher cannot be notified. */
+    public static DropReason of(QuotaReason quota) {
+        return Objects.requireNonNull(DropReport.Cause.of(quota).label());
     }
 }
