@@ -1,6 +1,5 @@
 package io.covey.broker;
 
-import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.declared.DeclaredGroups;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPublisher;
@@ -56,6 +55,7 @@ import io.covey.broker.retained.StoredRetained;
 import io.covey.broker.rpc.ScatterGather;
 import io.covey.broker.rpc.StatisticsExchange;
 import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
@@ -228,7 +228,9 @@ final class Shard implements ShardLifecycle {
         this.legacy = new Format8Groups(self, loop, lanes, channels, this::receiverOf, subscriptions);
         this.shared = new SharedFanOut(
                 self,
-                loop, drops, legacy,
+                loop,
+                drops,
+                legacy,
                 channels,
                 subscriptions,
                 settings.shared(),
@@ -252,13 +254,13 @@ final class Shard implements ShardLifecycle {
         this.admission = new Admission(
                 state,
                 limits,
-                new TenantAdmission(tenants, status, limits, events),
+                new TenantAdmission(tenants, status, limits, drops),
                 events,
+                drops,
                 tracing,
                 new MessageStamps(limits, status, loop::uniqueLong),
                 new SparkplugBirths(clock, limits, status, retained(), sinkAppends::selects));
-        this.certificates =
-                new SparkplugCertificates(clock, limits, events, tracing, retainedWrites, admission, fanOut);
+        this.certificates = new SparkplugCertificates(clock, limits, drops, retainedWrites, admission, fanOut);
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
@@ -270,8 +272,8 @@ final class Shard implements ShardLifecycle {
                 lanes,
                 hints,
                 legacy,
-                new WillDelivery(loop, events, tracing, admission, fanOut, wills, willQueues),
-                new DelayedPublisher(loop, clock, limits, events, tracing, admission, fanOut, certificates),
+                new WillDelivery(loop, drops, tracing, admission, fanOut, wills, willQueues),
+                new DelayedPublisher(loop, clock, limits, drops, tracing, admission, fanOut, certificates),
                 this::eventPublisher);
 
         this.localClients = new LocalClients(loop, status, registry, subscriptions, routes);
@@ -396,18 +398,7 @@ final class Shard implements ShardLifecycle {
     private EventPublisher eventPublisher(
             int partition, long number, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned) {
         return new EventPublisher(
-                loop,
-                clock,
-                status,
-                events,
-                eventInterest,
-                admission,
-                fanOut,
-                partition,
-                number,
-                page,
-                done,
-                abandoned);
+                loop, clock, status, drops, eventInterest, admission, fanOut, partition, number, page, done, abandoned);
     }
 
     private @Nullable Receiver receiverOf(String clientId) {

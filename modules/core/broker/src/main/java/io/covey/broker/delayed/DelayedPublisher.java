@@ -6,10 +6,9 @@ import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
@@ -17,7 +16,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Identity;
@@ -42,7 +41,7 @@ public final class DelayedPublisher {
     private final EventLoop loop;
     private final ShardClock clock;
     private final ShardLimits limits;
-    private final BrokerEvents events;
+    private final DropReporter drops;
     private final ActiveTracer tracing;
     private final Admission admission;
     private final FanOut fanOut;
@@ -64,7 +63,7 @@ public final class DelayedPublisher {
             EventLoop loop,
             ShardClock clock,
             ShardLimits limits,
-            BrokerEvents events,
+            DropReporter drops,
             ActiveTracer tracing,
             Admission admission,
             FanOut fanOut,
@@ -72,7 +71,7 @@ public final class DelayedPublisher {
         this.loop = loop;
         this.clock = clock;
         this.limits = limits;
-        this.events = events;
+        this.drops = drops;
         this.tracing = tracing;
         this.admission = admission;
         this.fanOut = fanOut;
@@ -229,11 +228,7 @@ public final class DelayedPublisher {
                 pause(publication.publisher, enqueue(this), 0);
                 return true;
             }
-            events.dropped(DropReason.DELAYED_REJECTED, 1);
-            if (message.qos() != QoS.AT_MOST_ONCE) {
-                events.lost(
-                        DropReport.of(publication.publisher, DropReport.Cause.DELAYED_REJECTED, retrySeconds, message));
-            }
+            drops.report(Cause.DELAYED_REJECTED, MessageSource.DELAYED, publication.publisher, message);
             return false;
         }
 

@@ -4,14 +4,14 @@ import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SharedStrategy;
@@ -46,7 +46,7 @@ public final class EventPublisher implements Publication.Owner {
     private final EventLoop loop;
     private final ShardClock clock;
     private final ShardStatus status;
-    private final BrokerEvents events;
+    private final DropReporter drops;
     private final EventInterest eventInterest;
     private final Admission admission;
     private final FanOut fanOut;
@@ -84,7 +84,7 @@ public final class EventPublisher implements Publication.Owner {
             EventLoop loop,
             ShardClock clock,
             ShardStatus status,
-            BrokerEvents events,
+            DropReporter drops,
             EventInterest eventInterest,
             Admission admission,
             FanOut fanOut,
@@ -96,7 +96,7 @@ public final class EventPublisher implements Publication.Owner {
         this.loop = loop;
         this.clock = clock;
         this.status = status;
-        this.events = events;
+        this.drops = drops;
         this.eventInterest = eventInterest;
         this.admission = admission;
         this.fanOut = fanOut;
@@ -240,9 +240,8 @@ public final class EventPublisher implements Publication.Owner {
     }
 
     private void reportLost(Publication publication, QuotaReason reason) {
-        events.dropped(DropReason.of(reason), 1);
         EventKind kind = eventAt(publication.token).detail().kind();
-        events.lost(DropReport.ofEvent(DropReport.Cause.EVENT_REJECTED, kind));
+        drops.report(DropReport.ofEvent(DropReport.Cause.EVENT_REJECTED, kind), DropReason.of(reason));
     }
 
     @Override

@@ -2,16 +2,16 @@ package io.covey.broker.publish;
 
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
-import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.connection.publish.DelayedTopic;
@@ -48,6 +48,7 @@ public final class Admission {
     private final ShardLimits limits;
     private final TenantAdmission tenants;
     private final BrokerEvents events;
+    private final DropReporter drops;
     private final ActiveTracer tracing;
     private final MessageStamps stamps;
     final SparkplugBirths births;
@@ -59,6 +60,7 @@ public final class Admission {
             ShardLimits limits,
             TenantAdmission tenants,
             BrokerEvents events,
+            DropReporter drops,
             ActiveTracer tracing,
             MessageStamps stamps,
             SparkplugBirths births) {
@@ -68,6 +70,7 @@ public final class Admission {
         this.state = state;
         this.limits = limits;
         this.events = events;
+        this.drops = drops;
         this.tracing = tracing;
     }
 
@@ -116,8 +119,7 @@ public final class Admission {
         tenants.admit(source, connection, publication);
         if (!source.isApi() && state.isBridgeLoop(message)) {
             publication.returned = true;
-            events.lost(DropReport.of(publication.publisher, DropReport.Cause.BRIDGE_LOOP, 0, message));
-            drop(publication, DropReason.BRIDGE_LOOP);
+            drops.report(Cause.BRIDGE_LOOP, source, publication.publisher, message);
         } else if (message.qos() != QoS.AT_MOST_ONCE && state.storageFull()) {
             publication.refused = QuotaReason.STORAGE;
         } else if (!publication.isDelayed() && publication.refused == null && publication.violation == null) {
@@ -195,7 +197,7 @@ public final class Admission {
             return admit(MessageSource.WILL, publication);
         }
         publication.violation = WILL_DENIED;
-        drop(publication, DropReason.NOT_AUTHORIZED);
+        drops.report(Cause.WILL_DENIED, MessageSource.WILL, publication.publisher, publication.message);
         return publication;
     }
 
@@ -219,20 +221,11 @@ public final class Admission {
         } else if (source != MessageSource.REPUBLISH && source != MessageSource.KAFKA) { // these keep a dead letter
             // The broker derives topics from valid names, so they can only be too long.
             boolean tooLong = publication.violation.reason() == ReasonCode.TOPIC_NAME_INVALID;
-            DropReason other = TenantAdmission.DELETED.equals(publication.violation)
-                    ? DropReason.TENANT_QUOTA
-                    : DropReason.INVALID;
-            drop(publication, tooLong ? DropReason.TOO_LARGE : other);
+            Cause other =
+                    TenantAdmission.DELETED.equals(publication.violation) ? Cause.REJECTED_BY_TENANT : Cause.INVALID;
+            drops.report(tooLong ? Cause.TOPIC_TOO_LONG : other, source, publication.publisher, publication.message);
         }
         return publication;
-    }
-
-    private void drop(Publication publication, DropReason reason) {
-        events.dropped(reason, 1);
-        Tracer tracer = tracing.get();
-        if (tracer != null) {
-            tracer.dropped(publication.publisher, publication.message, reason);
-        }
     }
 
     private Message capExpiry(Message message) {

@@ -9,7 +9,6 @@ import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.bucket.command.Command;
@@ -18,7 +17,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DelayedMessage;
-import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishHandler;
 import io.covey.connection.spi.PublishOutcome;
@@ -556,9 +555,7 @@ public final class PublishPipeline implements PublishHandler, Publication.Owner 
                 || publication.refused == QuotaReason.RETAINED_MESSAGES;
         if (full && connection.continuesWithoutRetaining()) {
             publication.clearRejection();
-            session.events().dropped(DropReason.RETAINED_FULL, 1);
-            session.events()
-                    .lost(DropReport.of(session.clientId(), DropReport.Cause.RETAINED_FULL, 0, publication.message));
+            session.drops().report(Cause.RETAINED_FULL, wire.source(), session.clientId(), publication.message);
         }
         clock.nowMillis();
         session.settle();

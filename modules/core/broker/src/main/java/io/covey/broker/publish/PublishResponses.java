@@ -4,10 +4,10 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.ClientConnection;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.ProtocolVersion;
@@ -123,9 +123,9 @@ final class PublishResponses {
         QuotaReason refused = publication.refused;
         if (publication.message.qos() == QoS.AT_MOST_ONCE) {
             if (refused != null) {
-                session.events().dropped(DropReason.of(refused), 1);
+                drop(publication, Cause.of(refused));
             } else if (publication.violation != null) {
-                session.events().dropped(DropReason.INVALID, 1);
+                drop(publication, Cause.INVALID);
             }
         } else {
             long nowMicros = clock.monotonicMicros();
@@ -160,6 +160,10 @@ final class PublishResponses {
         }
     }
 
+    private void drop(Publication publication, Cause cause) {
+        session.drops().report(cause, wire.source(), session.clientId(), publication.message);
+    }
+
     private void reject(Publication publication, Violation violation) {
         if (session.name().version() == ProtocolVersion.V5 || violation.disconnectsV3()) {
             connection.explainRejection(publication.token, violation.detail());
@@ -167,7 +171,7 @@ final class PublishResponses {
             return;
         }
         if (publication.message.qos() != QoS.AT_MOST_ONCE) {
-            session.events().dropped(DropReason.INVALID, 1);
+            drop(publication, Cause.INVALID);
         }
         connection.published(publication.token, ReasonCode.SUCCESS); // MQTT 3 has no negative acknowledgement
     }

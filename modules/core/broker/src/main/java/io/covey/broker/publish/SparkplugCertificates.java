@@ -1,15 +1,13 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.retained.RetainedWrites;
-import io.covey.broker.runtime.ActiveTracer;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
-import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
@@ -23,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class SparkplugCertificates {
     private final ShardClock clock;
     private final ShardLimits limits;
-    private final BrokerEvents events;
-    private final ActiveTracer tracing;
+    private final DropReporter drops;
     private final RetainedWrites retained;
     private final Admission admission;
     private final FanOut fanOut;
@@ -32,15 +29,13 @@ public final class SparkplugCertificates {
     public SparkplugCertificates(
             ShardClock clock,
             ShardLimits limits,
-            BrokerEvents events,
-            ActiveTracer tracing,
+            DropReporter drops,
             RetainedWrites retained,
             Admission admission,
             FanOut fanOut) {
         this.clock = clock;
         this.limits = limits;
-        this.events = events;
-        this.tracing = tracing;
+        this.drops = drops;
         this.retained = retained;
         this.admission = admission;
         this.fanOut = fanOut;
@@ -68,37 +63,24 @@ public final class SparkplugCertificates {
                 original.properties(),
                 original.publishedAtMillis(),
                 original.expiresAtMillis());
-        Publication publication = admission.admit(
-                MessageSource.CERTIFICATE,
-                new Progress(birth.owner.sinkInput(birth)),
-                certificate,
-                birth.publisher,
-                0,
-                null);
+        Progress progress = new Progress(birth.owner.sinkInput(birth));
+        Publication publication =
+                admission.admit(MessageSource.CERTIFICATE, progress, certificate, birth.publisher, 0, null);
         if (publication.violation != null) {
             return;
         }
         birth.outstanding++;
         retained.store(publication.message, null, OnRejection.DELETE_OLD, result -> {
-            countRejected(result.refused(), certificate);
+            progress.notRetained = result.refused();
             fanOut.start(publication, clock.nowMillis());
             birth.confirmed(null); // its subscribers have it, so it must not be rejected now
         });
     }
 
-    private void countRejected(@Nullable QuotaReason reason, Message certificate) {
-        if (reason != null) {
-            events.dropped(DropReason.of(reason), 1);
-            Tracer tracer = tracing.get();
-            if (tracer != null) {
-                tracer.retained("", certificate, reason);
-            }
-        }
-    }
-
     /** Receives the results for one certificate. */
     private final class Progress implements Publication.Owner {
         private final SinkInput birth;
+        private @Nullable QuotaReason notRetained;
 
         Progress(SinkInput birth) {
             this.birth = birth;
@@ -116,7 +98,10 @@ public final class SparkplugCertificates {
 
         @Override
         public void finished(Publication publication) {
-            countRejected(publication.refused, publication.message);
+            QuotaReason refused = notRetained == null ? publication.refused : notRetained;
+            if (refused != null) {
+                drops.report(Cause.of(refused), MessageSource.CERTIFICATE, publication.publisher, publication.message);
+            }
         }
 
         @Override

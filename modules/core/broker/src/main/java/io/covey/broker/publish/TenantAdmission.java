@@ -1,13 +1,13 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.ShardTenants;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.publish.DelayedTopic;
@@ -33,13 +33,13 @@ public final class TenantAdmission {
     private final ShardTenants tenants;
     private final ShardStatus status;
     private final ShardLimits limits;
-    private final BrokerEvents events;
+    private final DropReporter drops;
 
-    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, BrokerEvents events) {
+    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, DropReporter drops) {
         this.tenants = tenants;
         this.status = status;
         this.limits = limits;
-        this.events = events;
+        this.drops = drops;
     }
 
     /** A backend that replies would otherwise publish into a tenant on behalf of a client outside it. */
@@ -142,7 +142,7 @@ public final class TenantAdmission {
     private void discard(Publication publication) {
 
         publication.discarded = true;
-        events.dropped(DropReason.TENANT_QUOTA, 1);
+        drops.report(Cause.REJECTED_BY_TENANT, MessageSource.REPUBLISH, publication.publisher, publication.message);
     }
 
     /** Returns whether a message counts towards its tenant's queued bytes. Deleting a retained message always works. */

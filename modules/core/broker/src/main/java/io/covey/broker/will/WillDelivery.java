@@ -5,14 +5,15 @@ import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ActiveTracer;
-import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
+import io.covey.broker.runtime.DropReporter;
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.Will;
 import io.covey.control.EventLoop;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class WillDelivery {
 
     private final EventLoop loop;
-    private final BrokerEvents events;
+    private final DropReporter drops;
     private final ActiveTracer tracing;
     private final Admission admission;
     private final FanOut fanOut;
@@ -36,14 +37,14 @@ public final class WillDelivery {
 
     public WillDelivery(
             EventLoop loop,
-            BrokerEvents events,
+            DropReporter drops,
             ActiveTracer tracing,
             Admission admission,
             FanOut fanOut,
             WillPublisher wills,
             WillQueues willQueues) {
         this.loop = loop;
-        this.events = events;
+        this.drops = drops;
         this.tracing = tracing;
         this.admission = admission;
         this.fanOut = fanOut;
@@ -157,8 +158,7 @@ public final class WillDelivery {
         public void finished(Publication publication) {
             QuotaReason refused = publication.rejection();
             if (refused != null) {
-                // The client is gone and cannot be notified, so count the message as dropped.
-                events.dropped(DropReason.of(refused), 1);
+                drops.report(Cause.of(refused), MessageSource.WILL, publication.publisher, publication.message);
             }
             // The client may reconnect to another node, whose messages bypass this shard's channels.
             fanOut.whenReceived(() -> loop.atEndOfTurn(() -> complete(publication, delivered)));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.rejection.Row.Retain;
 import io.covey.broker.rejection.Row.Tenancy;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.protocol.QoS;
 import java.io.IOException;
@@ -136,14 +136,9 @@ class RejectionTest {
         assertThat(seen.retained()).as(context + "retained value").isIn(retainedValues(expected));
         checkMetrics(expected, seen, context);
         checkDeletions(expected, seen, context);
-        if (!expected.logged.equals("?")) {
-            assertThat(without(seen.logged(), DELETED))
-                    .as(context + "log")
-                    .isEqualTo(
-                            expected.logged.isEmpty()
-                                    ? Map.of()
-                                    : Map.of(expected.logged, (long) expected.hits.size()));
-        }
+        assertThat(without(seen.logged(), DELETED))
+                .as(context + "log")
+                .isEqualTo(expected.logged.isEmpty() ? Map.of() : Map.of(expected.logged, (long) expected.hits.size()));
         assertThat(seen.receipts()) // [one outcome]
                 .as(context + "receipts")
                 .isEqualTo(isTracked(expected.row) ? seen.delivered() : "");
