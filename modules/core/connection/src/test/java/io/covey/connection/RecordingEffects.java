@@ -1,5 +1,6 @@
 package io.covey.connection;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.spi.ConnectionEffects;
@@ -56,6 +57,7 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
     public final List<Long> received = new ArrayList<>();
     public final List<Long> fetches = new ArrayList<>();
     public final List<Long> wakes = new ArrayList<>();
+    public final List<DropReason> dropped = new ArrayList<>();
     public final List<DropReport> losses = new ArrayList<>();
     public final List<Report> reports = new ArrayList<>();
     public final List<DisconnectInfo> ends = new ArrayList<>();
@@ -206,6 +208,14 @@ public class RecordingEffects implements ConnectionEffects, PacketOutput, Publis
             throw new AssertionError("ended twice");
         }
         ends.add(end);
+    }
+
+    @Override
+    public void reportDropped(DropReport.Cause cause, long limit, Message message) {
+        dropped.add(cause.label());
+        if (cause.isLogged(message)) {
+            losses.add(DropReport.of("", cause, limit, message));
+        }
     }
 
     @Override

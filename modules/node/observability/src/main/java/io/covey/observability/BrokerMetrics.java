@@ -5,12 +5,12 @@ import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.ClientName;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.NodeEvents;
 import io.covey.broker.spi.Redaction;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.command.GroupQueuesQuery.Spreading;
 import io.covey.bucket.eviction.OfflineDropCounts;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
@@ -452,11 +452,6 @@ public final class BrokerMetrics implements NodeEvents, AutoCloseable {
 
     void connection(String listener, String clientId, ConnectionEvent event, ReasonCode reason) {
         switch (event) {
-            case DROPPED_SLOW_READER -> countDropped(DropReason.SLOW_READER, 1);
-            case DROPPED_QUEUE_FULL -> countDropped(DropReason.QUEUE_FULL, 1);
-            case DROPPED_EXPIRED -> countDropped(DropReason.EXPIRED, 1);
-            case DROPPED_TOO_LARGE -> countDropped(DropReason.TOO_LARGE, 1);
-            case DROPPED_NOT_AUTHORIZED -> countDropped(DropReason.NOT_AUTHORIZED, 1);
             case CONNECT_REFUSED -> {
                 countRefusedConnection(listener, lower(reason.name()));
                 recordEvent(listener, clientId, event, reason);

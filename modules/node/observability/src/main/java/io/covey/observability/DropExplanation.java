@@ -38,7 +38,7 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case TRANSIENT_QUEUE_MESSAGES -> new DropExplanation(reason, TRANSIENT_MESSAGES, value, CONSUME);
             case TRANSIENT_QUEUE_BYTES -> new DropExplanation(reason, "mqtt.queue.transient-bytes", value, CONSUME);
             case UNREAD_BYTES -> new DropExplanation(reason, "mqtt.queue.unread-bytes", value, CONSUME);
-            case NODE_UNREAD_BYTES ->
+            case NODE_UNREAD_BYTES, TRANSIENT_QUEUE_MEMORY ->
                 new DropExplanation(
                         reason,
                         OUTPUT,
@@ -105,7 +105,8 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
             case CHANNEL_FULL -> withoutLimit(reason, "Check the CPU and the network of the nodes");
             case REJECTED_BY_QUEUE ->
                 withoutLimit(reason, "The queue of a subscriber or a sink rejected them; raise its limit");
-            case REJECTED_BY_BUCKET -> withoutLimit(reason, "A full partition rejected them; raise " + BUCKET + " if set");
+            case REJECTED_BY_BUCKET ->
+                withoutLimit(reason, "A full partition rejected them; raise " + BUCKET + " if set");
             case REJECTED_BY_NODE -> new DropExplanation(reason, MEMORY, limits.applyAsLong(MEMORY), RAISE);
             case REJECTED_BY_STORAGE -> withoutLimit(reason, "Free disk space, or raise storage.max-size");
             case REJECTED_BY_RETAINED ->
@@ -117,7 +118,8 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                 withoutLimit(reason, "Their tenant has reached a quota, or is deleted; see `covey tenants`");
             case WILL_DENIED -> withoutLimit(reason, "Allow the will's topic in the ACL");
             case TOPIC_TOO_LONG -> withoutLimit(reason, "Shorten the client id or the topic");
-            case INVALID -> withoutLimit(reason, "They are invalid, or their tenant is deleted; see `covey validations`");
+            case INVALID ->
+                withoutLimit(reason, "They are invalid, or their tenant is deleted; see `covey validations`");
             case BRIDGE_LOOP -> withoutLimit(reason, "They came from this cluster; check the bridges' topic rules");
         };
     }

@@ -3,8 +3,8 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.BrokerEvents;
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.BucketStatistics;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Message;
@@ -81,8 +81,8 @@ class BrokerMetricsTest {
 
     @Test
     void dropsAndRefusalsOfConnectionsHaveTheirReasons() {
-        metrics.connection("tcp", "client-1", ConnectionEvent.DROPPED_SLOW_READER, ReasonCode.SUCCESS);
-        metrics.connection("tcp", "client-1", ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE);
+        metrics.countDropped(DropReason.SLOW_READER, 1);
+        metrics.countDropped(DropReason.TOO_LARGE, 1);
         metrics.connection("tcp", "client-1", ConnectionEvent.CONNECT_REFUSED, ReasonCode.QUOTA_EXCEEDED);
         metrics.connection("tcp", "client-1", ConnectionEvent.SUBSCRIPTION_REFUSED, ReasonCode.QUOTA_EXCEEDED);
         metrics.countRefusedConnection("tcp", "half_open");

@@ -12,8 +12,8 @@ import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.QueueStatistics;
 import io.covey.bucket.command.Result.SessionDescription;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.DropReason;
 import io.covey.connection.ConnectionSnapshot;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.EventLoop;
 import io.covey.management.access.ManagementAccess;
 import io.covey.management.access.ManagementAccess.LocalTrust;
@@ -502,7 +502,7 @@ class ManagementServerTest {
                         "tcp",
                         "10.0.0.1:5",
                         List.of(),
-                        Map.of(ConnectionEvent.DROPPED_EXPIRED, 2L, ConnectionEvent.DROPPED_TOO_LARGE, 1L),
+                        Map.of(DropReason.EXPIRED, 2L, DropReason.TOO_LARGE, 1L),
                         1_000,
                         new LiveConnection.StuckStatus(false, 2, 60_000, null)),
                 true));

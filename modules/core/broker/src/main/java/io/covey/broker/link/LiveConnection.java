@@ -1,8 +1,8 @@
 package io.covey.broker.link;
 
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.DropReason;
 import io.covey.connection.ConnectionSnapshot;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,25 @@ public record LiveConnection(
         String listener,
         String remoteAddress,
         List<Subscription> subscriptions,
-        Map<ConnectionEvent, Long> drops,
+        Map<DropReason, Long> drops,
         long sentAtMillis,
         StuckStatus stuck) {
     // The flags of an encoded StuckStatus.
     private static final int STUCK = 1;
     private static final int WITH_WAIT = 2;
+
+    /** The encoding of the reasons for which a connection drops messages. Earlier releases read these codes. */
+    private static final Map<DropReason, Integer> DROP_CODES = Map.of(
+            DropReason.NOT_AUTHORIZED,
+            4,
+            DropReason.SLOW_READER,
+            7,
+            DropReason.QUEUE_FULL,
+            8,
+            DropReason.EXPIRED,
+            9,
+            DropReason.TOO_LARGE,
+            10);
 
     /**
      * Whether queued messages could be sent but are not.
@@ -48,7 +62,7 @@ public record LiveConnection(
     public LiveConnection {
         subscriptions = List.copyOf(subscriptions);
         // Sorted, so that the encoding is deterministic.
-        EnumMap<ConnectionEvent, Long> sorted = new EnumMap<>(ConnectionEvent.class);
+        EnumMap<DropReason, Long> sorted = new EnumMap<>(DropReason.class);
         sorted.putAll(drops);
         drops = Collections.unmodifiableMap(sorted);
     }
@@ -60,7 +74,8 @@ public record LiveConnection(
         out.bool(view.writable()).string(listener).string(remoteAddress);
         ListCodec.write(subscriptions, (to, subscription) -> subscription.write(to), out);
         out.varInt(drops.size());
-        drops.forEach((event, count) -> out.u8(wireValue(event).ordinal()).varLong(count));
+        drops.forEach((reason, count) ->
+                out.u8(Objects.requireNonNull(DROP_CODES.get(reason))).varLong(count));
         out.i64(sentAtMillis).u8((stuck.now ? STUCK : 0) | (stuck.waitsFor == null ? 0 : WITH_WAIT));
         out.varInt(stuck.times).i64(stuck.lastAtMillis);
         if (stuck.waitsFor != null) {
@@ -83,10 +98,10 @@ public record LiveConnection(
         String listener = in.string();
         String remoteAddress = in.string();
         List<Subscription> subscriptions = ListCodec.read(in, Subscription::read);
-        Map<ConnectionEvent, Long> drops = new EnumMap<>(ConnectionEvent.class);
+        Map<DropReason, Long> drops = new EnumMap<>(DropReason.class);
         int reasons = ListCodec.count(in);
         for (int i = 0; i < reasons; i++) {
-            drops.put(fromWireValue(of(ConnectionEvent.values(), in.u8())), in.varLong());
+            drops.put(dropReason(in.u8()), in.varLong());
         }
         long sentAtMillis = in.i64();
         int flags = in.u8();
@@ -95,16 +110,13 @@ public record LiveConnection(
         return new LiveConnection(view, listener, remoteAddress, subscriptions, drops, sentAtMillis, stuck);
     }
 
-    /**
-     * On the wire, DROPPED_NOT_AUTHORIZED is encoded as PUBLISH_REFUSED, which is not a drop and never occurs here
-     * otherwise.
-     */
-    private static ConnectionEvent wireValue(ConnectionEvent drop) {
-        return drop == ConnectionEvent.DROPPED_NOT_AUTHORIZED ? ConnectionEvent.PUBLISH_REFUSED : drop;
-    }
-
-    private static ConnectionEvent fromWireValue(ConnectionEvent wireValue) {
-        return wireValue == ConnectionEvent.PUBLISH_REFUSED ? ConnectionEvent.DROPPED_NOT_AUTHORIZED : wireValue;
+    private static DropReason dropReason(int code) {
+        return DROP_CODES.entrySet().stream()
+                .filter(each -> each.getValue() == code)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "unknown drop reason in a connection report from another release: " + code));
     }
 
     private static <E> E of(E[] values, int number) {

@@ -1,6 +1,7 @@
 package io.covey.broker.runtime;
 
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.NoOpEvents;
 import io.covey.broker.spi.Tracer;
@@ -8,6 +9,7 @@ import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.DropReport.Cause;
 import io.covey.protocol.Message;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,19 @@ public final class DropReporter {
         Tracer tracer = tracing.get();
         if (tracer != null && label != null) {
             tracer.dropped(publisher, message, label);
+        }
+    }
+
+    /** Reports a message that a connection drops instead of sending it. */
+    public void reportUnsent(Cause cause, long limit, ClientName receiver, Message message) {
+        DropReason label = Objects.requireNonNull(cause.label());
+        count(label, 1);
+        if (cause.isLogged(message)) {
+            events.lost(DropReport.of(receiver.clientId(), cause, limit, message));
+        }
+        Tracer tracer = tracing.get();
+        if (tracer != null) {
+            tracer.dropped(receiver, message, label);
         }
     }
 

@@ -5,6 +5,7 @@ import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.event.ClientDetails;
@@ -42,7 +43,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     private final ClientReceiver receiver;
     private String clientId = "";
     private @Nullable ProtocolVersion version;
-    private @Nullable Map<ConnectionEvent, Long> drops;
+    private @Nullable Map<DropReason, Long> drops;
 
     // Kept for client events, which something may select only after the client has connected.
     private boolean bridge;
@@ -185,11 +186,6 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void report(ConnectionEvent event, ReasonCode reason) {
-        if (event.isDrop()) {
-            Map<ConnectionEvent, Long> counted = drops == null ? new EnumMap<>(ConnectionEvent.class) : drops;
-            counted.merge(event, 1L, Long::sum);
-            drops = counted;
-        }
         client.events().connection(output.listener(), clientId(), event, reason);
         String cause = event == ConnectionEvent.CONNECT_REFUSED
                 ? client.opening().connectRefusal(reason)
@@ -206,11 +202,13 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     @Override
-    public void reportDropped(ConnectionEvent event, ReasonCode reason, Message message) {
-        report(event, reason);
-        Tracer tracer = client.tracer();
-        if (tracer != null) {
-            tracer.dropped(this, message, event);
+    public void reportDropped(DropReport.Cause cause, long limit, Message message) {
+        Map<DropReason, Long> counted = drops == null ? new EnumMap<>(DropReason.class) : drops;
+        counted.merge(Objects.requireNonNull(cause.label()), 1L, Long::sum);
+        drops = counted;
+        client.drops().reportUnsent(cause, limit, this, message);
+        if (message.qos() != QoS.AT_MOST_ONCE) {
+            eventReports.dropped(client, DropReport.of(clientId(), cause, limit, message));
         }
     }
 
@@ -282,7 +280,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
     }
 
     /** Returns the number of messages that this connection has dropped, by reason. */
-    Map<ConnectionEvent, Long> drops() {
+    Map<DropReason, Long> drops() {
         return drops == null ? Map.of() : drops;
     }
 }

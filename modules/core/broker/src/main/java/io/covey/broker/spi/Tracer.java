@@ -1,7 +1,7 @@
 package io.covey.broker.spi;
 
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.memory.QueueObserver;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Delivery;
@@ -49,12 +49,12 @@ public interface Tracer extends QueueObserver, SinkTracer {
     /** Reports that a bucket with matching sessions and its backups have stored or rejected the message. */
     void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused);
 
-    /** Reports a message that was dropped on the path to another shard or to a Shared Subscription member. */
+    /** Reports a message that was dropped before it reached a queue or a connection. */
     void dropped(String publisher, Message message, DropReason reason);
 
     /** Reports a message that is sent to a client. */
     void sent(ClientName client, Delivery delivery, int packetId, boolean dup);
 
     /** Reports a message that a connection dropped instead of sending it. */
-    void dropped(ClientName client, Message message, ConnectionEvent event);
+    void dropped(ClientName client, Message message, DropReason reason);
 }

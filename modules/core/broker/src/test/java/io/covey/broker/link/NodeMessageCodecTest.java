@@ -7,9 +7,9 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.connection.ConnectionSnapshot;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.control.ControlMessage;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeMessage;
@@ -76,7 +76,7 @@ class NodeMessageCodecTest {
                             "tcp",
                             "10.0.0.1:30",
                             List.of(new Subscription("a/#", QoS.AT_LEAST_ONCE, true, false, 1, 31)),
-                            Map.of(ConnectionEvent.DROPPED_EXPIRED, 32L, ConnectionEvent.DROPPED_NOT_AUTHORIZED, 33L),
+                            Map.of(DropReason.EXPIRED, 32L, DropReason.NOT_AUTHORIZED, 33L),
                             34,
                             new LiveConnection.StuckStatus(
                                     true, 35, 36, new DeliveryWait(DeliveryWait.Cause.KEY_LOCKED, "other")))));

@@ -8,7 +8,7 @@ import io.covey.broker.TestCluster;
 import io.covey.broker.link.LiveConnection;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.spi.NodeSettings;
-import io.covey.connection.spi.ConnectionEvent;
+import io.covey.bucket.model.DropReason;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
@@ -136,8 +136,7 @@ class InquiriesTest {
         SessionReport report = ask(two, "s");
 
         assertThat(report.state()).isEqualTo(SendState.NOT_WRITABLE);
-        assertThat(Objects.requireNonNull(report.live()).drops())
-                .isEqualTo(Map.of(ConnectionEvent.DROPPED_SLOW_READER, 1L));
+        assertThat(Objects.requireNonNull(report.live()).drops()).isEqualTo(Map.of(DropReason.SLOW_READER, 1L));
         assertThat(report.waiting()).isEqualTo(2);
     }
 

@@ -91,8 +91,8 @@ public class TracerTest {
         }
 
         @Override
-        public void dropped(ClientName client, Message message, ConnectionEvent event) {
-            all.add(message.topic() + " dropped for " + client.clientId() + " " + event);
+        public void dropped(ClientName client, Message message, DropReason reason) {
+            all.add(message.topic() + " dropped for " + client.clientId() + " " + reason);
         }
 
         @Override
@@ -107,7 +107,7 @@ public class TracerTest {
         public void shared(String filter, Message message) {}
 
         @Override
-        public void dropped(String receiver, Message message, DropKind loss) {}
+        public void droppedFromQueue(String receiver, Message message, DropReason reason) {}
     }
 
     private void trace(@Nullable Tracer tracer) {
@@ -167,7 +167,7 @@ public class TracerTest {
         publisher.publish("a", large, QoS.AT_MOST_ONCE);
         cluster.time.pass(20);
 
-        assertThat(steps.all).contains("a dropped for s DROPPED_SLOW_READER");
+        assertThat(steps.all).contains("a dropped for s SLOW_READER");
     }
 
     @Test

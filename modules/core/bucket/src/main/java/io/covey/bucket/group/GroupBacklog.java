@@ -122,12 +122,10 @@ public final class GroupBacklog implements SpillableQueue {
         Message message = entry.held().message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
             reportExpired(message);
-            traceDropped(message, QueueObserver.DropKind.EXPIRED);
             return false;
         }
         if (!dropOldestToFit(entry.queueBytes(), limits())) {
             reportFull(message, limits());
-            traceDropped(message, QueueObserver.DropKind.QUEUE_FULL);
             return false;
         }
         QueueObserver observer = memoryAccount.observer();
@@ -152,11 +150,9 @@ public final class GroupBacklog implements SpillableQueue {
         trackExpiry(entry);
     }
 
-    private void traceDropped(Message message, QueueObserver.DropKind loss) {
-        QueueObserver observer = memoryAccount.observer();
-        if (observer != null) {
-            observer.dropped(name.name(), message, loss);
-        }
+    private void report(DropReport drop, Message message) {
+        recordOutcome("", message, drop.cause().reason());
+        memoryAccount.reportDropped(drop, message, drop.cause().label());
     }
 
     @Override
@@ -250,29 +246,24 @@ public final class GroupBacklog implements SpillableQueue {
 
     /** Counts and reports a message that is dropped because the queue is full. */
     void reportFull(Message message, BucketLimits limits) {
-        memoryAccount.countDroppedByQueueLimit();
         DropReport drop = messages() >= limits.queueMessagesMax()
                 ? DropReport.of(name.name(), DropReport.Cause.QUEUE_MESSAGES, limits.queueMessagesMax(), message)
                 : DropReport.of(name.name(), DropReport.Cause.QUEUE_BYTES, limits.queueBytesMax(), message);
-        memoryAccount.drops().record(drop);
-        recordOutcome("", message, drop.cause().reason());
+        report(drop, message);
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     public void reportExpired(Message message) {
-        memoryAccount.countDroppedByExpiry();
-        recordOutcome("", message, DropReport.Cause.MESSAGE_EXPIRED.reason());
         boolean isTooOld = ownLimits().expiresAtMillis(message) < message.expiresAtMillis();
-        memoryAccount
-                .drops()
-                .record(
-                        isTooOld
-                                ? DropReport.of(
-                                        name.name(),
-                                        DropReport.Cause.QUEUE_EXPIRED,
-                                        ownLimits().secondsMax(),
-                                        message)
-                                : DropReport.expired(name.name(), message));
+        report(
+                isTooOld
+                        ? DropReport.of(
+                                name.name(),
+                                DropReport.Cause.QUEUE_EXPIRED,
+                                ownLimits().secondsMax(),
+                                message)
+                        : DropReport.expired(name.name(), message),
+                message);
     }
 
     /** Drops the oldest waiting message. Returns false if there is none, or it is on disk. */
@@ -344,10 +335,8 @@ public final class GroupBacklog implements SpillableQueue {
     }
 
     public void lose(QueuedMessage entry, DropReport.Cause cause, long limit) {
-        recordOutcome("", entry.held().message(), cause.reason());
-        memoryAccount
-                .drops()
-                .record(DropReport.of(name.name(), cause, limit, entry.held().message()));
+        Message message = entry.held().message();
+        report(DropReport.of(name.name(), cause, limit, message), message);
         drop(entry);
     }
 

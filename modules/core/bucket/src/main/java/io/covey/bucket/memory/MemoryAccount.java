@@ -2,6 +2,7 @@ package io.covey.bucket.memory;
 
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
@@ -329,8 +330,18 @@ public final class MemoryAccount {
         return queuedBytes;
     }
 
-    public void countDroppedByQueueLimit() {
-        droppedByQueueLimit++;
+    /**
+     * Counts, logs and traces a message that a queue has dropped. The eviction counts its own drops, by Topic Filter.
+     *
+     * @param label the metric label, or null if the drop is only logged
+     */
+    public void reportDropped(DropReport drop, Message message, @Nullable DropReason label) {
+        droppedByQueueLimit += label == DropReason.QUEUE_FULL ? 1 : 0;
+        droppedByExpiry += label == DropReason.EXPIRED ? 1 : 0;
+        drops.record(drop);
+        if (observer != null && label != null) {
+            observer.droppedFromQueue(drop.receiver(), message, label);
+        }
     }
 
     /** Counts and reports messages that were dropped from disk. */
@@ -347,10 +358,6 @@ public final class MemoryAccount {
 
     public long droppedByQueueLimit() {
         return droppedByQueueLimit;
-    }
-
-    public void countDroppedByExpiry() {
-        droppedByExpiry++;
     }
 
     public long droppedByExpiry() {

@@ -1,5 +1,6 @@
 package io.covey.bucket.memory;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.protocol.Message;
 
 /**
@@ -7,16 +8,6 @@ import io.covey.protocol.Message;
  * on partition threads, so it must not block.
  */
 public interface QueueObserver {
-    /** Why a queue has dropped a message. */
-    enum DropKind {
-        /** The queue was full, and dropped either the new message or an older one. */
-        QUEUE_FULL,
-        /** The message expired before it was dispatched. */
-        EXPIRED,
-        /** The message was evicted from an offline session to free memory, or because the limits were lowered. */
-        ROOM_NEEDED
-    }
-
     /**
      * Reports that a message was added to a session's queue.
      *
@@ -32,5 +23,5 @@ public interface QueueObserver {
      *
      * @param receiver the client id of the session, or the filter of the Shared Subscription
      */
-    void dropped(String receiver, Message message, DropKind loss);
+    void droppedFromQueue(String receiver, Message message, DropReason reason);
 }

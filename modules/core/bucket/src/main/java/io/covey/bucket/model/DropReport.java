@@ -28,6 +28,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         TRANSIENT_QUEUE_MESSAGES(DropReason.QUEUE_FULL),
         /** The queue of a transient session was at its limit of bytes. */
         TRANSIENT_QUEUE_BYTES(DropReason.QUEUE_FULL),
+        /** The queues of transient sessions had used up the node's memory for unread bytes. */
+        TRANSIENT_QUEUE_MEMORY(DropReason.QUEUE_FULL),
         /** A slow consumer that subscribed at QoS 0 was at its limit of unread bytes. */
         UNREAD_BYTES(DropReason.SLOW_READER),
         /** The slow consumers of the node together were at their limit of unread bytes. */
@@ -144,7 +146,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         public String reason() {
             return switch (this) {
                 case QUEUE_MESSAGES, QUEUE_BYTES, TRANSIENT_QUEUE_MESSAGES, TRANSIENT_QUEUE_BYTES -> "queue_full";
-                case UNREAD_BYTES, NODE_UNREAD_BYTES -> "slow_reader";
+                case UNREAD_BYTES, NODE_UNREAD_BYTES, TRANSIENT_QUEUE_MEMORY -> "slow_reader";
                 case MESSAGE_EXPIRED, QUEUE_EXPIRED -> "expired";
                 case EVICTED_FOR_BUCKET, EVICTED_FOR_NODE, EVICTED_FOR_DISK -> "evicted";
                 case GROUP_FULL -> "shared_no_room";
@@ -180,8 +182,13 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
 
     /** Returns the report for a message whose Message Expiry Interval has passed. */
     public static DropReport expired(String receiver, Message message) {
+        return of(receiver, Cause.MESSAGE_EXPIRED, lifetimeSeconds(message), message);
+    }
+
+    /** Returns the limit for {@link Cause#MESSAGE_EXPIRED}. */
+    public static long lifetimeSeconds(Message message) {
         // A sink may republish a message after it has expired.
         long lifetimeMillis = Math.max(0, message.expiresAtMillis() - message.publishedAtMillis());
-        return of(receiver, Cause.MESSAGE_EXPIRED, lifetimeMillis / MILLIS_PER_SECOND, message);
+        return lifetimeMillis / MILLIS_PER_SECOND;
     }
 }

@@ -433,9 +433,13 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /** Reports dropped messages that the bucket's totals already include. */
     public void reportCounted(DropReport drop) {
+        count(drop);
+        memoryAccount.drops().record(drop);
+    }
+
+    void count(DropReport drop) {
         droppedByExpiry += drop.isExpiry() ? drop.count() : 0;
         droppedByLimit += drop.isExpiry() ? 0 : drop.count();
-        memoryAccount.drops().record(drop);
     }
 
     @Override

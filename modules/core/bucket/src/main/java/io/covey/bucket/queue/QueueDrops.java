@@ -1,8 +1,8 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.MemoryAccount;
-import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
@@ -11,6 +11,7 @@ import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drops and reports the messages that a {@link DeliveryQueue} cannot deliver. It is a temporary view without state of its
@@ -43,14 +44,12 @@ public final class QueueDrops {
                 message);
     }
 
-    private void report(DropReport overflow, Message message) {
-        memoryAccount.countDroppedByQueueLimit();
-        report(overflow, message, QueueObserver.DropKind.QUEUE_FULL);
+    private void report(DropReport drop, Message message) {
+        report(drop, message, drop.cause().label());
     }
 
     /** Counts and reports a message that is dropped because it has expired. */
     public void reportExpired(Message message) {
-        memoryAccount.countDroppedByExpiry();
         DropReport drop = queue.ownLimits().expiresAtMillis(message) < message.expiresAtMillis()
                 ? DropReport.of(
                         queue.clientId(),
@@ -58,7 +57,7 @@ public final class QueueDrops {
                         queue.ownLimits().secondsMax(),
                         message)
                 : DropReport.expired(queue.clientId(), message);
-        report(drop, message, QueueObserver.DropKind.EXPIRED);
+        report(drop, message);
     }
 
     private DropReport overflow(Message message, boolean byCount, BucketLimits limits) {
@@ -119,7 +118,7 @@ public final class QueueDrops {
             return false;
         }
         Message message = oldest.held().message();
-        report(DropReport.of(queue.clientId(), cause, limit, message), message, QueueObserver.DropKind.ROOM_NEEDED);
+        report(DropReport.of(queue.clientId(), cause, limit, message), message, DropReason.ABSENT_SESSION);
         queue.discard(queue.backlog().removeFirst());
         return true;
     }
@@ -144,7 +143,7 @@ public final class QueueDrops {
      * @return the number of entries dropped
      */
     public int trimTo(BucketLimits limits, int max) {
-        return trim(limits, max, (drop, message) -> report(drop, message, QueueObserver.DropKind.ROOM_NEEDED));
+        return trim(limits, max, (drop, message) -> report(drop, message, DropReason.ABSENT_SESSION));
     }
 
     /** Drops what has overflowed while the oldest messages were on disk. */
@@ -197,16 +196,13 @@ public final class QueueDrops {
         memoryAccount.drops().record(new DropReport(queue.clientId(), DropReport.Cause.DELETED, 0, "", count));
     }
 
-    private void report(DropReport drop, Message message, QueueObserver.DropKind loss) {
+    private void report(DropReport drop, Message message, @Nullable DropReason label) {
         if (message.isTracked()) {
             memoryAccount
                     .outcomes()
                     .record(queue.clientId(), "", message, drop.cause().reason());
         }
-        queue.reportCounted(drop);
-        QueueObserver observer = memoryAccount.observer();
-        if (observer != null) {
-            observer.dropped(queue.clientId(), message, loss);
-        }
+        queue.count(drop);
+        memoryAccount.reportDropped(drop, message, label);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -34,8 +35,8 @@ class QueueWatchTest {
             }
 
             @Override
-            public void dropped(String receiver, Message message, DropKind loss) {
-                told.add(text(message) + " lost by " + receiver + " " + loss);
+            public void droppedFromQueue(String receiver, Message message, DropReason reason) {
+                told.add(text(message) + " lost by " + receiver + " " + reason);
             }
         };
     }

@@ -2,16 +2,15 @@ package io.covey.connection.delivery;
 
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.DropReport.Cause;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.connection.settings.ConnectionParameters;
 import io.covey.connection.spi.ConnectionEffects;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.Permissions;
 import io.covey.connection.transport.ClientOutput;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
-import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.TopicFilters;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -39,11 +38,7 @@ final class DeliveryChecks {
     String skipReason(Delivery delivery, @Nullable LentDeliveries lent, long nowMillis) {
         Message message = delivery.message();
         if (message.isExpired(nowMillis)) { // [MQTT-3.3.2-5]
-            effects.reportDropped(ConnectionEvent.DROPPED_EXPIRED, ReasonCode.SUCCESS, message);
-            if (message.qos() != QoS.AT_MOST_ONCE) {
-                effects.reportLoss(DropReport.expired(parameters.clientId(), message));
-            }
-            return DropReport.Cause.MESSAGE_EXPIRED.reason();
+            return drop(Cause.MESSAGE_EXPIRED, DropReport.lifetimeSeconds(message), message);
         }
         if (message.retain() && effects.isDuplicateRetained(message)) {
             return DeliveryOutcome.RETAINED_COPY;
@@ -57,17 +52,12 @@ final class DeliveryChecks {
         if (permissions != Permissions.ALL
                 && !permissions.mayReceive(delivery.message().topic())
                 && (lent == null || !lent.wasAuthorized(delivery.message()))) {
-            effects.reportDropped(
-                    ConnectionEvent.DROPPED_NOT_AUTHORIZED, ReasonCode.NOT_AUTHORIZED, delivery.message());
-            reportLoss(DropReport.Cause.NOT_AUTHORIZED, 0, delivery.message());
-            return DropReport.Cause.NOT_AUTHORIZED.reason();
+            return drop(Cause.NOT_AUTHORIZED, 0, delivery.message());
         }
-        boolean fits = output.fits(delivery, 0);
-        if (!fits) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
-            effects.reportDropped(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE, delivery.message());
-            reportLoss(DropReport.Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
+        if (!output.fits(delivery, 0)) { // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
+            return drop(Cause.TOO_LARGE, parameters.maximumPacketBytes(), delivery.message());
         }
-        return fits ? null : DropReport.Cause.TOO_LARGE.reason();
+        return null;
     }
 
     /** Returns whether a message may go to this member of a group. Reports nothing, since another may take it. */
@@ -105,9 +95,9 @@ final class DeliveryChecks {
                         .orElse(false);
     }
 
-    private void reportLoss(DropReport.Cause cause, long limit, Message message) {
-        if (message.qos() != QoS.AT_MOST_ONCE) {
-            effects.reportLoss(DropReport.of(parameters.clientId(), cause, limit, message));
-        }
+    /** Reports a drop, and returns the reason of its outcome. */
+    private String drop(Cause cause, long limit, Message message) {
+        effects.reportDropped(cause, limit, message);
+        return cause.reason();
     }
 }

@@ -116,7 +116,7 @@ public final class OutboundDeliveries {
     }
 
     public WaitingMessages waitingMessages() {
-        waiting = waiting == null ? new WaitingMessages(effects, settings, parameters.clientId()) : waiting;
+        waiting = waiting == null ? new WaitingMessages(effects, settings) : waiting;
         return waiting;
     }
 
@@ -303,8 +303,7 @@ public final class OutboundDeliveries {
             sendAtMostOnce(delivery, nowMillis);
             return;
         }
-        SlowConsumerBuffer buffer =
-                unread == null ? new SlowConsumerBuffer(effects, settings, parameters.clientId()) : unread;
+        SlowConsumerBuffer buffer = unread == null ? new SlowConsumerBuffer(effects, settings) : unread;
         unread = buffer;
         long position =
                 sequencer != null ? sequencer.knownBelow() : waitingMessages().nextPosition();

@@ -4,11 +4,8 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
-import io.covey.protocol.QoS;
-import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class SlowConsumerBuffer {
     private final ConnectionEffects effects;
     private final SessionSettings settings;
-    private final String clientId;
     private final ArrayDeque<Buffered> messages = new ArrayDeque<>();
     private long bytes;
 
@@ -30,8 +26,7 @@ final class SlowConsumerBuffer {
     /** @param position the position of the first QoS 1 or 2 message that is newer */
     private record Buffered(Delivery delivery, long position) {}
 
-    SlowConsumerBuffer(ConnectionEffects effects, SessionSettings settings, String clientId) {
-        this.clientId = clientId;
+    SlowConsumerBuffer(ConnectionEffects effects, SessionSettings settings) {
         this.effects = effects;
         this.settings = settings;
     }
@@ -80,16 +75,11 @@ final class SlowConsumerBuffer {
     }
 
     private void drop(Message message, boolean ownLimit) {
-        effects.reportDropped(ConnectionEvent.DROPPED_SLOW_READER, ReasonCode.SUCCESS, message);
-        if (message.qos() != QoS.AT_MOST_ONCE) { // acknowledged to its publisher, although the subscription has QoS 0
-            effects.reportLoss(
-                    ownLimit
-                            ? DropReport.of(
-                                    clientId,
-                                    DropReport.Cause.UNREAD_BYTES,
-                                    settings.queue().unreadBytesMax(),
-                                    message)
-                            : DropReport.of(clientId, DropReport.Cause.NODE_UNREAD_BYTES, 0, message));
+        if (ownLimit) {
+            effects.reportDropped(
+                    DropReport.Cause.UNREAD_BYTES, settings.queue().unreadBytesMax(), message);
+        } else {
+            effects.reportDropped(DropReport.Cause.NODE_UNREAD_BYTES, 0, message);
         }
     }
 

@@ -6,11 +6,9 @@ import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.ConnectionEffects;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.SharedDeliveryCallback;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
-import io.covey.protocol.ReasonCode;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -33,7 +31,6 @@ public final class WaitingMessages {
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
-    private final String clientId;
     private ArrayDeque<QueueEntry> entries = new ArrayDeque<>();
     private long transientBytes;
     private long transientsAdded;
@@ -46,10 +43,9 @@ public final class WaitingMessages {
 
     LegacyMessages legacy = LegacyMessages.NONE;
 
-    WaitingMessages(ConnectionEffects effects, SessionSettings settings, String clientId) {
+    WaitingMessages(ConnectionEffects effects, SessionSettings settings) {
         this.effects = effects;
         this.settings = settings;
-        this.clientId = clientId;
     }
 
     public void use(LegacyMessages messages) {
@@ -88,7 +84,7 @@ public final class WaitingMessages {
         if (!dropOldestToFit(delivery.message())) {
             reportFull(delivery.message());
         } else if (add(delivery, true) == null) {
-            reportDropped(DropReport.Cause.NODE_UNREAD_BYTES, 0, delivery.message());
+            reportDropped(DropReport.Cause.TRANSIENT_QUEUE_MEMORY, 0, delivery.message());
         }
     }
 
@@ -183,8 +179,7 @@ public final class WaitingMessages {
     }
 
     private void reportDropped(DropReport.Cause cause, long limit, Message message) {
-        effects.reportDropped(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED, message);
-        effects.reportLoss(DropReport.of(clientId, cause, limit, message));
+        effects.reportDropped(cause, limit, message);
         reportOutcome(message, cause);
     }
 

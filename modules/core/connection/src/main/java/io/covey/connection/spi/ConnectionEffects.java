@@ -98,12 +98,14 @@ public interface ConnectionEffects {
     /** Reports an event for metrics and logging. */
     void report(ConnectionEvent event, ReasonCode reason);
 
-    /** Like {@link #report}, for a dropped outgoing message. */
-    default void reportDropped(ConnectionEvent event, ReasonCode reason, Message message) {
-        report(event, reason);
-    }
+    /**
+     * Counts, logs and traces a message that is dropped instead of being sent.
+     *
+     * @param limit see {@link DropReport#limit}
+     */
+    void reportDropped(DropReport.Cause cause, long limit, Message message);
 
-    /** Reports for the log that messages which were published at QoS 1 or 2 will not reach the client. */
+    /** Reports the QoS 1 and 2 messages that a transient session loses when it ends. */
     void reportLoss(DropReport drop);
 
     /** Like {@link #report}, for a rejected incoming PUBLISH, with its topic and QoS. */

@@ -16,14 +16,6 @@ public enum ConnectionEvent {
     RATE_REFUSED,
     /** A QoS 0 PUBLISH exceeded the client's rate limit and was dropped silently. */
     RATE_DROPPED,
-    /** A QoS 0 message was dropped because the client is a slow consumer. */
-    DROPPED_SLOW_READER,
-    /** A message was dropped because a transient session's queue was full. */
-    DROPPED_QUEUE_FULL,
-    /** A message was dropped because it expired. */
-    DROPPED_EXPIRED,
-    /** A message was dropped because it is larger than the client's Maximum Packet Size. */
-    DROPPED_TOO_LARGE,
     /**
      * A subscription was rejected because a quota was exceeded, the client is not authorized, or the filter is invalid.
      */
@@ -31,12 +23,5 @@ public enum ConnectionEvent {
     /**
      * A client connected with Clean Start 0 but no Session Expiry Interval, so its session ends with the connection.
      */
-    SESSION_WITHOUT_EXPIRY,
-    /** A message was dropped because the client is not authorized to receive it. */
-    DROPPED_NOT_AUTHORIZED;
-
-    /** Returns whether this event reports a dropped outgoing message. */
-    public boolean isDrop() {
-        return name().startsWith("DROPPED_");
-    }
+    SESSION_WITHOUT_EXPIRY
 }

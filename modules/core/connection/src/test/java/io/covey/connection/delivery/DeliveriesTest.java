@@ -11,12 +11,12 @@ import static io.covey.connection.TestClient.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.connection.RecordingEffects;
 import io.covey.connection.TestClient;
 import io.covey.connection.TestSettings;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.connection.spi.DisconnectInfo;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Delivery;
@@ -67,9 +67,9 @@ class DeliveriesTest {
         client.writable(true);
 
         assertThat(client.topics()).as("QoS 0 cannot keep the rest back").containsExactly("above", "a", "b");
-        assertThat(client.events())
-                .contains(ConnectionEvent.DROPPED_EXPIRED) // [MQTT-3.3.2-5]
-                .doesNotContain(ConnectionEvent.DROPPED_SLOW_READER);
+        assertThat(client.effects.dropped)
+                .contains(DropReason.EXPIRED) // [MQTT-3.3.2-5]
+                .doesNotContain(DropReason.SLOW_READER);
         assertThat(client.effects.held).isEmpty();
         client.deliver(0, "c");
         assertThat(client.topics()).containsExactly("c");
@@ -89,7 +89,7 @@ class DeliveriesTest {
             assertThat(client.topics())
                     .containsExactly(
                             overflow == QueueOverflow.DROP_OLDEST ? new String[] {"b", "c"} : new String[] {"a", "b"});
-            assertThat(client.events()).containsOnlyOnce(ConnectionEvent.DROPPED_SLOW_READER);
+            assertThat(client.effects.dropped).containsOnlyOnce(DropReason.SLOW_READER);
         }
     }
 
@@ -100,7 +100,7 @@ class DeliveriesTest {
 
         client.deliver(0, "a").deliver(0, "b");
 
-        assertThat(client.events()).containsOnlyOnce(ConnectionEvent.DROPPED_SLOW_READER);
+        assertThat(client.effects.dropped).containsOnlyOnce(DropReason.SLOW_READER);
         client.connection.lost(client.nowMillis);
         assertThat(client.effects.held).as("its room is for others").isEmpty();
     }
@@ -184,8 +184,7 @@ class DeliveriesTest {
                 .deliver(1, "a");
 
         client.deliver(1, "b").deliver(1, "c").deliver(1, "d");
-        assertThat(client.effects.reports)
-                .contains(new RecordingEffects.Report(ConnectionEvent.DROPPED_QUEUE_FULL, ReasonCode.QUOTA_EXCEEDED));
+        assertThat(client.effects.dropped).contains(DropReason.QUEUE_FULL);
 
         client.send(pubAck(1)).send(pubAck(2)).send(pubAck(3)).send(pubAck(4));
         assertThat(client.topics()).containsExactly("a", "b", "c");
@@ -204,7 +203,7 @@ class DeliveriesTest {
 
         client.send(pubAck(1)).send(pubAck(2)).send(pubAck(3)).send(pubAck(4));
         assertThat(client.topics()).containsExactly("sent", "c", "d");
-        assertThat(client.events()).containsOnlyOnce(ConnectionEvent.DROPPED_QUEUE_FULL);
+        assertThat(client.effects.dropped).containsOnlyOnce(DropReason.QUEUE_FULL);
     }
 
     @Test
@@ -217,7 +216,7 @@ class DeliveriesTest {
             client = new TestClient(settings).connected().writable(false);
 
             client.deliver(1, "a").deliver(1, "b").deliver(1, "c").deliver(1, "x".repeat(2 * size));
-            assertThat(client.events().stream().filter(event -> event == ConnectionEvent.DROPPED_QUEUE_FULL))
+            assertThat(client.effects.dropped.stream().filter(reason -> reason == DropReason.QUEUE_FULL))
                     .hasSize(2);
             client.writable(true).writable(false).deliver(1, "d").writable(true);
 
@@ -493,7 +492,7 @@ class DeliveriesTest {
 
         assertThat(client.topics()).containsExactly("t1", "t3");
         assertThat(client.effects.acknowledged).containsExactly(1L, 2L);
-        assertThat(client.events()).containsOnlyOnce(ConnectionEvent.DROPPED_EXPIRED);
+        assertThat(client.effects.dropped).containsOnlyOnce(DropReason.EXPIRED);
     }
 
     @Test
@@ -508,8 +507,8 @@ class DeliveriesTest {
         client.send(pubAck(1));
 
         assertThat(client.topics()).containsExactly("a", "c");
-        assertThat(client.effects.reports)
-                .filteredOn(report -> report.event() == ConnectionEvent.DROPPED_EXPIRED)
+        assertThat(client.effects.dropped)
+                .filteredOn(DropReason.EXPIRED::equals)
                 .hasSize(2);
     }
 
@@ -548,7 +547,7 @@ class DeliveriesTest {
                 new TestClient().with(Property.MAXIMUM_PACKET_SIZE, maximum).connected();
         client.connection.deliver(new Delivery(message, message.qos(), false, ids), client.nowMillis);
         boolean sent = !client.wire().isEmpty();
-        assertThat(client.events().contains(ConnectionEvent.DROPPED_TOO_LARGE)).isEqualTo(!sent);
+        assertThat(client.effects.dropped.contains(DropReason.TOO_LARGE)).isEqualTo(!sent);
         return sent;
     }
 
@@ -604,8 +603,7 @@ class DeliveriesTest {
 
         assertThat(client.topics()).containsExactly("t2");
         assertThat(client.effects.acknowledged).containsExactly(1L);
-        assertThat(client.effects.reports)
-                .contains(new RecordingEffects.Report(ConnectionEvent.DROPPED_TOO_LARGE, ReasonCode.PACKET_TOO_LARGE));
+        assertThat(client.effects.dropped).contains(DropReason.TOO_LARGE);
     }
 
     // Topic aliases.

@@ -33,7 +33,7 @@ class LargeTransientMessagesTest {
 
         assertThat(client.effects.losses)
                 .extracting(DropReport::cause)
-                .containsExactly(DropReport.Cause.NODE_UNREAD_BYTES, DropReport.Cause.NODE_UNREAD_BYTES);
+                .containsExactly(DropReport.Cause.TRANSIENT_QUEUE_MEMORY, DropReport.Cause.TRANSIENT_QUEUE_MEMORY);
         assertThat(client.effects.held).hasSize(1);
         client.writable(true);
         assertThat(client.effects.held).isEmpty();

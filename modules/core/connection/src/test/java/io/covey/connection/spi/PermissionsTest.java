@@ -6,6 +6,7 @@ import static io.covey.connection.TestClient.publish;
 import static io.covey.connection.TestClient.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.connection.RecordingEffects;
 import io.covey.connection.TestClient;
@@ -197,8 +198,8 @@ class PermissionsTest {
         client.deliver(0, "secret").deliver(1, "secret").deliver(2, "secret").deliver(1, "open");
 
         assertThat(client.topics()).containsExactly("open");
-        assertThat(client.events())
-                .filteredOn(ConnectionEvent.DROPPED_NOT_AUTHORIZED::equals)
+        assertThat(client.effects.dropped)
+                .filteredOn(DropReason.NOT_AUTHORIZED::equals)
                 .hasSize(3);
         assertThat(client.effects.losses)
                 .extracting(DropReport::cause)

@@ -8,8 +8,8 @@ import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.model.DeliveryWait;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.SessionKind;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.observability.ClientMessage;
 import io.covey.protocol.QoS;
 import io.covey.protocol.topic.TopicFilters;
@@ -261,15 +261,15 @@ final class Diagnosis {
                 }
             }
         }
-        long full = session.session().queue().droppedByLimit() + drops(live, ConnectionEvent.DROPPED_QUEUE_FULL);
-        long expired = session.session().queue().droppedByExpiry() + drops(live, ConnectionEvent.DROPPED_EXPIRED);
+        long full = session.session().queue().droppedByLimit() + drops(live, DropReason.QUEUE_FULL);
+        long expired = session.session().queue().droppedByExpiry() + drops(live, DropReason.EXPIRED);
         addDrops(Finding.QUEUE_FULL, full);
         addDrops(Finding.EXPIRED, expired);
-        addDrops(Finding.TOO_LARGE, drops(live, ConnectionEvent.DROPPED_TOO_LARGE));
+        addDrops(Finding.TOO_LARGE, drops(live, DropReason.TOO_LARGE));
         if (facts.topic == null) { // with a topic, the ACL is checked for it
-            addDrops(Finding.DENIED, drops(live, ConnectionEvent.DROPPED_NOT_AUTHORIZED));
+            addDrops(Finding.DENIED, drops(live, DropReason.NOT_AUTHORIZED));
         }
-        addDrops(Finding.SLOW_READER, drops(live, ConnectionEvent.DROPPED_SLOW_READER));
+        addDrops(Finding.SLOW_READER, drops(live, DropReason.SLOW_READER));
         if (facts.topic == null && live != null && session.subscriptions().isEmpty()) {
             addRefusedSubscription();
             add(Finding.NOT_SUBSCRIBED);
@@ -286,8 +286,8 @@ final class Diagnosis {
         }
     }
 
-    private static long drops(@Nullable LiveConnection live, ConnectionEvent event) {
-        return live == null ? 0 : live.drops().getOrDefault(event, 0L);
+    private static long drops(@Nullable LiveConnection live, DropReason reason) {
+        return live == null ? 0 : live.drops().getOrDefault(reason, 0L);
     }
 
     private void addDrops(Finding finding, long count) {

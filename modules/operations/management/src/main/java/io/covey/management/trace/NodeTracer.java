@@ -1,10 +1,10 @@
 package io.covey.management.trace;
 
 import io.covey.broker.spi.ClientName;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Redaction;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.connection.spi.ConnectionEvent;
@@ -412,9 +412,10 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void dropped(String receiver, Message message, DropKind loss) {
+    public void droppedFromQueue(String receiver, Message message, DropReason reason) {
+        String word = reason == DropReason.ABSENT_SESSION ? "room_needed" : word(reason);
         boolean group = TopicFilters.isShared(receiver);
-        receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word(loss), TraceReasons.of(loss));
+        receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word, TraceReasons.ofQueue(reason));
     }
 
     @Override
@@ -436,14 +437,14 @@ final class NodeTracer implements Tracer {
     }
 
     @Override
-    public void dropped(ClientName client, Message message, ConnectionEvent event) {
+    public void dropped(ClientName client, Message message, DropReason reason) {
         receiving(
                 Kind.DROPPED,
                 client.clientId(),
                 client.remoteAddress(),
                 message,
                 message.qos(),
-                word(event).substring("dropped_".length()),
-                TraceReasons.of(event));
+                word(reason),
+                TraceReasons.ofConnection(reason));
     }
 }

@@ -1,8 +1,6 @@
 package io.covey.management.trace;
 
 import io.covey.bucket.model.DropReason;
-import io.covey.bucket.memory.QueueObserver;
-import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.ReasonCode;
 import java.util.Locale;
 
@@ -52,23 +50,24 @@ final class TraceReasons {
     }
 
     /** Describes why a message was dropped from a session's queue. */
-    static String of(QueueObserver.DropKind loss) {
-        return switch (loss) {
+    static String ofQueue(DropReason reason) {
+        return switch (reason) {
             case QUEUE_FULL -> "dropped: the queue is full (mqtt.queue)";
             case EXPIRED -> "dropped: expired in the queue";
-            case ROOM_NEEDED -> "dropped: evicted from an offline session to free memory";
+            case ABSENT_SESSION -> "dropped: evicted from an offline session to free memory";
+            default -> "dropped: " + plain(reason);
         };
     }
 
     /** Describes why a connection dropped a message instead of sending it. */
-    static String of(ConnectionEvent event) {
-        return switch (event) {
-            case DROPPED_SLOW_READER -> "dropped: slow consumer, and the QoS 0 buffer is full";
-            case DROPPED_QUEUE_FULL -> "dropped: the client does not acknowledge, and its queue is full (mqtt.queue)";
-            case DROPPED_EXPIRED -> "dropped: expired before it could be sent";
-            case DROPPED_TOO_LARGE -> "dropped: larger than the client's Maximum Packet Size";
-            case DROPPED_NOT_AUTHORIZED -> "dropped: the ACL denies the client this topic";
-            default -> plain(event);
+    static String ofConnection(DropReason reason) {
+        return switch (reason) {
+            case SLOW_READER -> "dropped: slow consumer, and the QoS 0 buffer is full";
+            case QUEUE_FULL -> "dropped: the client does not acknowledge, and its queue is full (mqtt.queue)";
+            case EXPIRED -> "dropped: expired before it could be sent";
+            case TOO_LARGE -> "dropped: larger than the client's Maximum Packet Size";
+            case NOT_AUTHORIZED -> "dropped: the ACL denies the client this topic";
+            default -> plain(reason);
         };
     }
 }
