@@ -821,6 +821,8 @@ tests:
         values: '0x10 0+60x20'
       - series: 'mqtt_messages_dropped_total{job="covey",instance="a:8080",reason="expired"}'
         values: '0+60x30'
+      - series: 'mqtt_messages_dropped_total{job="covey",instance="a:8080",reason="deleted"}'
+        values: '0+60x30'
     promql_expr_test:
       - expr: 'ALERTS{alertname="CoveyMessagesDropped", alertstate="firing"}'
         eval_time: 10m

@@ -309,7 +309,7 @@ groups:
           description: "Subscribers are offline or too slow. mqtt_sessions - mqtt_sessions_connected is the number of offline sessions. covey explain diagnoses a single client."
 
       - alert: CoveyMessagesDropped
-        expr: sum by (namespace, job, reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader"}[5m])) > 0
+        expr: sum by (namespace, job, reason) (rate(mqtt_messages_dropped_total{job="covey", reason!~"expired|slow_reader|deleted"}[5m])) > 0
         for: 5m
         labels:
           severity: warning

@@ -518,7 +518,8 @@ public enum Metric {
                     + " `slow_reader`, `channel_full`: QoS 0 only. `not_authorized`: the ACL"
                     + " denies the subscriber. `publish_rate`: QoS 0 above the `mqtt.client.*` rate limits, with"
                     + " `too-fast: refuse`. `bridge_loop`: returned through a loop of bridges."
-                    + " `session_closed`: a clean session was disconnected to free memory.",
+                    + " `session_closed`: a clean session was disconnected to free memory."
+                    + " `deleted`: an operator deleted the session or purged its queue.",
             "reason"),
     PUBLISHES_REFUSED(
             Kind.COUNTER,

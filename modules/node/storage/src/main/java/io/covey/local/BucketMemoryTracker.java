@@ -1,7 +1,6 @@
 package io.covey.local;
 
 import io.covey.broker.memory.NodeAccount;
-import io.covey.bucket.model.DropReason;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.batch.Batch;
@@ -9,6 +8,7 @@ import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.eviction.OfflineDropCounts;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
 import io.covey.storage.format.HeapSize;
 import java.util.List;
@@ -368,7 +368,7 @@ public final class BucketMemoryTracker {
         if (losses.messages() > 0) {
             eviction.evicted.accept(losses);
         }
-        bucket.takeDrops().forEach(dropLog);
+        bucket.takeDrops().forEach(this::report);
         if (bucket.isDeliveryThrottled()) {
             delivery.countThrottledBatch();
         }
@@ -433,6 +433,13 @@ public final class BucketMemoryTracker {
         comparedAtNanos[partition] = nanos;
         comparedWith[partition] = active;
         return bucket.exceedsLimits(active, eviction.expirySecondsMax);
+    }
+
+    private void report(DropReport drop) {
+        dropLog.accept(drop);
+        if (drop.cause().label() == DropReason.DELETED) { // the bucket's replicated counters have the other labels
+            report(DropReason.DELETED, drop.count());
+        }
     }
 
     private void report(DropReason reason, long count) {

@@ -9,6 +9,7 @@ import io.covey.bucket.batch.Batch;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
@@ -54,11 +55,12 @@ class BucketLoadTest {
         return new Message("a", new byte[bytes], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
     }
 
-    private void queueOf(String clientId) {
+    private long queueOf(String clientId) {
         Result.SessionOpened opened = (Result.SessionOpened)
                 run(new Command.OpenSession(clientId, SHARD, false, 60, 1, null, Command.OpenSession.IMMEDIATE));
         Subscription all = new Subscription("a", QoS.AT_LEAST_ONCE, false, false, 0, 0);
         run(new Command.Subscribe(clientId, opened.epoch(), List.of(all)));
+        return opened.epoch();
     }
 
     @Test
@@ -85,6 +87,20 @@ class BucketLoadTest {
         load.removed(1);
         assertThat(load.pressure(0)).isEqualTo(MemoryPressure.ALL);
         assertThat(load.bytes()).isEqualTo(bucket.statistics().bytes());
+    }
+
+    @Test
+    void messagesThatAnOperatorPurgesAreCounted() {
+        run(new Command.CloseSession("c", queueOf("c"), -1, false, -1));
+        run(new Command.Append(message(10), "p", null));
+        run(new Command.Append(message(10), "p", null));
+        load.applied(0, bucket);
+
+        run(new MaintenanceCommand.PurgeQueue("c", List.of()));
+        load.applied(0, bucket);
+        load.applied(0, bucket);
+
+        assertThat(dropped).isEqualTo(Map.of(DropReason.DELETED, 2));
     }
 
     @Test

@@ -48,7 +48,9 @@ public enum DropReason {
     /** A will or a QoS 0 message exceeded a quota of its tenant. */
     TENANT_QUOTA,
     /** A transient session ended, because a full node disconnected its client. Other disconnects are only logged. */
-    SESSION_CLOSED;
+    SESSION_CLOSED,
+    /** An operator deleted a session or a tenant, or purged a queue. */
+    DELETED;
 
     /** Returns the label for a message that a quota has rejected, and whose publisher cannot be notified. */
     public static DropReason of(QuotaReason quota) {

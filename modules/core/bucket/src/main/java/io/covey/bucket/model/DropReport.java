@@ -1,11 +1,11 @@
 package io.covey.bucket.model;
 
-import io.covey.protocol.QoS;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import io.covey.protocol.topic.EventKind;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports QoS 1 or 2 messages that the broker accepted and then dropped for one receiver. It is input for the log, and
@@ -61,7 +61,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         /** The client replaced its session by connecting with Clean Start. */
         CLEAN_START(null),
         /** An operator deleted the session or purged its queue. */
-        DELETED(null),
+        DELETED(DropReason.DELETED),
         /** The queues of all transient members of a Shared Subscription were full. */
         GROUP_FULL(DropReason.SHARED_NO_ROOM),
         /** A Shared Subscription had no member left that could receive the message. */
@@ -151,7 +151,14 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
                 case EVICTED_FOR_BUCKET, EVICTED_FOR_NODE, EVICTED_FOR_DISK -> "evicted";
                 case GROUP_FULL -> "shared_no_room";
                 case GROUP_ENDED -> "no_member";
-                case REJECTED_BY_QUEUE, REJECTED_BY_BUCKET, REJECTED_BY_NODE, REJECTED_BY_STORAGE, REJECTED_BY_RETAINED, REJECTED_BY_TENANT, WILL_DENIED, TOPIC_TOO_LONG -> Objects.requireNonNull(label).name().toLowerCase(Locale.ROOT);
+                case REJECTED_BY_QUEUE,
+                        REJECTED_BY_BUCKET,
+                        REJECTED_BY_NODE,
+                        REJECTED_BY_STORAGE,
+                        REJECTED_BY_RETAINED,
+                        REJECTED_BY_TENANT,
+                        WILL_DENIED,
+                        TOPIC_TOO_LONG -> Objects.requireNonNull(label).name().toLowerCase(Locale.ROOT);
                 default -> name().toLowerCase(Locale.ROOT);
             };
         }

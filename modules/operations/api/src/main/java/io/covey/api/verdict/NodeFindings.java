@@ -156,6 +156,7 @@ final class NodeFindings {
 
     private void checkDrops(NodeLoad load) {
         Map<String, Long> recent = new TreeMap<>(Objects.requireNonNullElse(load.recentDrops(), Map.of()));
+        recent.remove("deleted"); // an operator has intended these
         Long recentlyEvicted = recent.remove(EVICTED);
         Evictions evictions = load.evictions();
         if (evictions != null && evictions.ageSeconds() < EVICTION_SHOWN.toSeconds()) {

@@ -4,11 +4,11 @@ import io.covey.api.ValidationsApi.InvalidMessage;
 import io.covey.api.ValidationsApi.InvalidSample;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.api.binding.PayloadData;
-import io.covey.bucket.model.DropReason;
 import io.covey.broker.tenant.TenantQuota;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.broker.tenant.TenantStatus;
+import io.covey.bucket.model.DropReason;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.topic.Namespace;
 import java.time.Duration;
@@ -114,6 +114,8 @@ public final class DropFindings {
                 new Cause(
                         "outdated retained messages were deleted, because their updates did not fit",
                         "Delete unused retained messages, or raise a limit that the log names");
+            case DELETED ->
+                new Cause("an operator deleted their session or purged its queue", "The audit log names the operator");
             case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
             case SESSION_CLOSED ->
                 new Cause(
