@@ -117,8 +117,8 @@ public final class BucketState {
         maintenance = new SessionMaintenance(memoryAccount, sessions, eviction);
         queries = new OperatorQueries(sessions);
         delayed = new DelayedStore(memoryAccount, outbox, appendOrigins);
-        ranked = new RankedSearch(sessions, maintenance, index, groups, retained, delayed);
         sliced = new SlicedSearch(sessions, maintenance, retained, delayed);
+        ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
         tenants = new TenantMaintenance(memoryAccount, sessions, groups, retained, delayed, eviction);

@@ -141,17 +141,6 @@ public final class DelayedStore {
         return new Result.DelayedCancelled(keys.size());
     }
 
-    public Result list(DelayedQuery query, int max) {
-        List<DelayedQuery.Item> first = new ArrayList<>();
-        int total = 0;
-        for (Map.Entry<DelayedKey, DelayedMessage> entry : messages.entrySet()) {
-            if (query.includes(entry.getValue()) && total++ < max) {
-                first.add(DelayedQuery.Item.of(entry.getKey(), entry.getValue()));
-            }
-        }
-        return new Result.Ranked(total, first);
-    }
-
     /** Has {@link #finishBatch} release the messages that are due. */
     public void requestRelease() {
         releaseRequested = true;

@@ -10,11 +10,16 @@ import io.covey.bucket.eviction.SessionMaintenance;
 import io.covey.bucket.model.DelayedKey;
 import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.retained.RetainedStore;
+import io.covey.bucket.session.DurableState;
 import io.covey.bucket.session.SessionMatcher;
 import io.covey.bucket.session.SessionState;
 import io.covey.bucket.session.SessionTable;
+import io.covey.protocol.Message;
+import io.covey.protocol.topic.TopicFilters;
+import io.covey.routing.Subscription;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -39,13 +44,29 @@ public final class SlicedSearch {
     private final SessionMaintenance maintenance;
     private final RetainedStore retained;
     private final DelayedStore delayed;
+    private final boolean bounded;
 
     public SlicedSearch(
             SessionTable sessions, SessionMaintenance maintenance, RetainedStore retained, DelayedStore delayed) {
+        this(sessions, maintenance, retained, delayed, true);
+    }
+
+    private SlicedSearch(
+            SessionTable sessions,
+            SessionMaintenance maintenance,
+            RetainedStore retained,
+            DelayedStore delayed,
+            boolean bounded) {
         this.sessions = sessions;
         this.maintenance = maintenance;
         this.retained = retained;
         this.delayed = delayed;
+        this.bounded = bounded;
+    }
+
+    /** Returns a search whose slices end only with the scan, or with a full page. */
+    SlicedSearch unbounded() {
+        return new SlicedSearch(sessions, maintenance, retained, delayed, false);
     }
 
     /** Runs the slice, and returns its matches and the cursor of the next one. */
@@ -65,16 +86,13 @@ public final class SlicedSearch {
         if (query instanceof RankedQuery.Subscriptions wanted) {
             Scan<Result.MatchingSubscription> scan = new Scan<>(slice, wanted);
             return scanSessions(
-                    scan,
-                    "*",
-                    session -> false,
-                    session -> 1 + RankedSearch.addSubscriptions(wanted, session, scan.found));
+                    scan, "*", session -> false, session -> 1 + addSubscriptions(wanted, session, scan.found));
         }
         if (query instanceof RankedQuery.OldestRetained wanted) {
             Scan<RankedQuery.RetainedTopic> scan = new Scan<>(slice, wanted);
             return scan.run(
                     retained.after(slice.after()), value -> value.message().topic(), value -> false, value -> {
-                        RankedSearch.addIfOld(wanted, value.message(), nowMillis, scan.found);
+                        addIfOld(wanted, value.message(), nowMillis, scan.found);
                         return 1;
                     });
         }
@@ -129,7 +147,7 @@ public final class SlicedSearch {
 
     private static int offer(Scan<Result.SessionSummary> scan, SessionState session, boolean matches) {
         if (matches) {
-            scan.found.add(RankedSearch.describe(session));
+            scan.found.add(describe(session));
         }
         return 1;
     }
@@ -138,7 +156,7 @@ public final class SlicedSearch {
     private Result.RankedSlice scanSessions(
             Scan<?> scan, String pattern, Predicate<SessionState> ends, ToIntFunction<SessionState> visit) {
         String after = scan.slice.after();
-        if (!sessions.byClientId().sort(SORTED_MAX)) {
+        if (!sessions.byClientId().sort(bounded ? SORTED_MAX : Integer.MAX_VALUE)) {
             return new Result.RankedSlice(0, List.of(), true, after);
         }
         int star = pattern.indexOf('*');
@@ -164,8 +182,58 @@ public final class SlicedSearch {
         });
     }
 
+    static Result.SessionSummary describe(SessionState session) {
+        DurableState durable = session.durable();
+        return new Result.SessionSummary(
+                session.clientId(),
+                session.owner() != null,
+                session.disconnectedAtMillis(),
+                session.expirySeconds(),
+                durable == null ? 0 : durable.subscriptionCount(),
+                durable == null ? 0 : durable.queue().messages(),
+                durable == null ? 0 : durable.queue().bytes(),
+                durable == null ? 0 : durable.queue().droppedByLimit());
+    }
+
+    /** Adds the subscriptions of a session that the query selects, and returns how many it has examined. */
+    private static int addSubscriptions(
+            RankedQuery.Subscriptions query, SessionState session, Ranking<Result.MatchingSubscription> found) {
+        DurableState durable = session.durable();
+        if (durable == null || !session.clientId().contains(query.clientIdPart())) {
+            return 0;
+        }
+        for (Subscription each : durable.subscriptions()) {
+            if (query.includes(session.clientId(), each.filter())) {
+                found.add(new Result.MatchingSubscription(
+                        session.clientId(),
+                        session.owner() != null,
+                        each.filter(),
+                        each.qos().value()));
+            }
+        }
+        return durable.subscriptionCount();
+    }
+
+    /**
+     * Adds a retained message that the query selects. Reading a topic costs a cache miss, so messages that are too new
+     * for the result are skipped first. The count is therefore only a lower bound.
+     */
+    private static void addIfOld(
+            RankedQuery.OldestRetained query,
+            Message message,
+            long nowMillis,
+            Ranking<RankedQuery.RetainedTopic> found) {
+        RankedQuery.RetainedTopic last = found.last();
+        if (message.publishedAtMillis() <= (last == null ? query.untilMillis() : last.publishedAtMillis())
+                && !message.isExpired(nowMillis)
+                && TopicFilters.matches(query.filter(), message.topic())
+                && message.topic().toLowerCase(Locale.ROOT).contains(query.topicPart())) {
+            found.add(new RankedQuery.RetainedTopic(message.topic(), message.publishedAtMillis()));
+        }
+    }
+
     /** The matches of one slice. */
-    private static final class Scan<T> {
+    private final class Scan<T> {
         private final MaintenanceCommand.RankSlice slice;
         private final Ranking<T> found;
 
@@ -197,7 +265,7 @@ public final class SlicedSearch {
                 if (ends.test(element)) {
                     break;
                 }
-                if (steps >= STEPS_MAX) {
+                if (bounded && steps >= STEPS_MAX) {
                     return result(found.total(), true, last, cursorOf);
                 }
                 steps += visit.applyAsInt(element);

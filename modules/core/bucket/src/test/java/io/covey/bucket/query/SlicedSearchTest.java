@@ -89,8 +89,8 @@ class SlicedSearchTest {
 
     /** Checks that the slices add up to the result in one piece, and returns their number. */
     private <T> int compare(RankedQuery<T> query) {
-        Result.Ranked whole = bucket.runQuietly(new Rank(query, 20));
         List<Result.RankedSlice> slices = scan(query, 20, false);
+        Result.Ranked whole = bucket.runQuietly(new Rank(query, 20));
         assertThat(query.merge(items(query, slices), 20)).as("%s", query).isEqualTo(whole.first());
         if (!(query instanceof RankedQuery.OldestRetained)) { // its count is only a lower bound
             assertThat(slices.stream().mapToInt(Result.RankedSlice::total).sum())
