@@ -182,6 +182,7 @@ final class Shard implements ShardLifecycle {
         this.link = ports.link;
         this.state = ports.state;
         this.events = ports.events;
+        events.batchPerTurn(loop::atEndOfTurn);
         this.drops = new DropReporter(events, tracing);
         this.clock = new ShardClock(loop);
         this.status = new ShardStatus(loop, state, reason -> {

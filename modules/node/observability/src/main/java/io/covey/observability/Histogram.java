@@ -47,12 +47,17 @@ abstract class Histogram {
 
     /** Records a value. */
     final void record(long value) {
+        record(value, 1);
+    }
+
+    /** Records a value several times. */
+    final void record(long value, int times) {
         int bucket = 0;
         while (bucket < bounds.length && value > bounds[bucket]) {
             bucket++;
         }
-        add(cells, bucket, 1);
-        add(cells, bounds.length + 1, value);
+        add(cells, bucket, times);
+        add(cells, bounds.length + 1, value * times);
     }
 
     /** Adds to a cell, with the synchronization that the recording threads need. */

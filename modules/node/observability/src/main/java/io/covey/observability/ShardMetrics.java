@@ -14,12 +14,16 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The message counters of one shard. Only the shard's event loop writes them, so counting needs no atomic instructions
  * and no allocation [lock-free metrics]. Rare events are passed to {@link BrokerMetrics}. The counters are not reset
  * when the node rejoins the cluster.
+ *
+ * <p>Consecutive per-message events with the same label form a <em>run</em>, which is summed in plain fields. It is added
+ * to the counters when the label changes, and at the end of the turn, before the turn's packets are written.
  */
 final class ShardMetrics implements BrokerEvents {
     /** Bucket bounds in microseconds. Delivery latency has millisecond resolution. */
@@ -74,6 +78,25 @@ final class ShardMetrics implements BrokerEvents {
     private final Histogram.SingleWriter batchCommands = new Histogram.SingleWriter(BATCH_COMMANDS);
     private final Histogram.SingleWriter takeovers = new Histogram.SingleWriter(Histogram.LATENCY_MICROS);
 
+    private final Runnable flush = this::flush;
+    private Consumer<Runnable> atEndOfTurn = Runnable::run;
+    private boolean flushScheduled;
+
+    // The current runs. One without a label, or with a negative latency, is empty.
+    private int arrived;
+    private @Nullable PublishOutcome outcome;
+    private int ended;
+    private @Nullable QoS receivedQos;
+    private int received;
+    private long receivedBytes;
+    private @Nullable MessageSource source;
+    private int admitted;
+    private @Nullable QoS sentQos;
+    private int sent;
+    private long sentBytes;
+    private long latencyMillis = -1;
+    private int delivered;
+
     ShardMetrics(BrokerMetrics node, Meters meters) {
         this.node = node;
         this.traffic = node.traffic().newRecorder();
@@ -84,20 +107,20 @@ final class ShardMetrics implements BrokerEvents {
             show(meters, Metric.MESSAGES_SENT, SENT + qos.value(), level);
             show(meters, Metric.PAYLOAD_SENT_BYTES, SENT_BYTES + qos.value(), level);
         }
-        for (MessageSource source : MessageSource.values()) {
+        for (MessageSource each : MessageSource.values()) {
             show(
                     meters,
                     Metric.MESSAGES_ADMITTED,
-                    ADMITTED + source.ordinal(),
-                    source.name().toLowerCase(Locale.ROOT));
+                    ADMITTED + each.ordinal(),
+                    each.name().toLowerCase(Locale.ROOT));
         }
         show(meters, Metric.PUBLISH_PACKETS, ARRIVED);
-        for (PublishOutcome outcome : PublishOutcome.values()) {
+        for (PublishOutcome each : PublishOutcome.values()) {
             show(
                     meters,
                     Metric.PUBLISH_OUTCOMES,
-                    OUTCOMES + outcome.ordinal(),
-                    outcome.name().toLowerCase(Locale.ROOT));
+                    OUTCOMES + each.ordinal(),
+                    each.name().toLowerCase(Locale.ROOT));
         }
         show(meters, Metric.BROADCASTS_THROTTLED, THROTTLED);
         show(meters, Metric.HINTS_LOST, LOST);
@@ -127,45 +150,145 @@ final class ShardMetrics implements BrokerEvents {
     }
 
     @Override
-    public void publishesArrived(int count) {
-        add(ARRIVED, count);
+    public void batchPerTurn(Consumer<Runnable> endOfTurn) {
+        atEndOfTurn = endOfTurn;
+    }
+
+    private void flushLater() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            atEndOfTurn.accept(flush);
+        }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        flushPackets();
+        flushReceived();
+        flushAdmitted();
+        flushSent();
+        flushDelivered();
+    }
+
+    /** Adds the arrivals first, so that no outcome is visible before its packet. */
+    private void flushPackets() {
+        add(ARRIVED, arrived);
+        arrived = 0;
+        if (outcome != null) {
+            add(OUTCOMES + outcome.ordinal(), ended);
+            outcome = null;
+        }
+    }
+
+    private void flushReceived() {
+        if (receivedQos != null) {
+            add(RECEIVED + receivedQos.value(), received);
+            add(RECEIVED_BYTES + receivedQos.value(), receivedBytes);
+            receivedQos = null;
+        }
+    }
+
+    private void flushAdmitted() {
+        if (source != null) {
+            add(ADMITTED + source.ordinal(), admitted);
+            source = null;
+        }
+    }
+
+    private void flushSent() {
+        if (sentQos != null) {
+            add(SENT + sentQos.value(), sent);
+            add(SENT_BYTES + sentQos.value(), sentBytes);
+            sentQos = null;
+        }
+    }
+
+    private void flushDelivered() {
+        if (latencyMillis >= 0) {
+            deliveries.record(latencyMillis * MICROS_PER_MILLI, delivered);
+            latencyMillis = -1;
+        }
     }
 
     @Override
-    public void publishesEnded(PublishOutcome outcome, int count) {
-        add(OUTCOMES + outcome.ordinal(), count);
+    public void publishesArrived(int count) {
+        arrived += count;
+        flushLater();
+    }
+
+    @Override
+    public void publishesEnded(PublishOutcome next, int count) {
+        if (next == outcome) {
+            ended += count;
+            return;
+        }
+        flushPackets();
+        outcome = next;
+        ended = count;
+        flushLater();
     }
 
     @Override
     public void publishesAbandoned() {
+        flushPackets();
         long pending = cells.getPlain(MARGIN + ARRIVED);
-        for (PublishOutcome outcome : PublishOutcome.values()) {
-            pending -= cells.getPlain(MARGIN + OUTCOMES + outcome.ordinal());
+        for (PublishOutcome each : PublishOutcome.values()) {
+            pending -= cells.getPlain(MARGIN + OUTCOMES + each.ordinal());
         }
         add(OUTCOMES + PublishOutcome.DROPPED_NODE_UNAVAILABLE.ordinal(), pending);
     }
 
     @Override
     public void publishReceived(String clientId, Message message) {
-        add(RECEIVED + message.qos().value(), 1);
-        add(RECEIVED_BYTES + message.qos().value(), message.payload().length);
+        if (message.qos() == receivedQos) {
+            received++;
+            receivedBytes += message.payload().length;
+            return;
+        }
+        flushReceived();
+        receivedQos = message.qos();
+        received = 1;
+        receivedBytes = message.payload().length;
+        flushLater();
     }
 
     @Override
-    public void admitted(MessageSource source, String publisher, Message message) {
-        add(ADMITTED + source.ordinal(), 1);
+    public void admitted(MessageSource next, String publisher, Message message) {
         traffic.record(publisher, message);
+        if (next == source) {
+            admitted++;
+            return;
+        }
+        flushAdmitted();
+        source = next;
+        admitted = 1;
+        flushLater();
     }
 
     @Override
     public void publishSent(QoS qos, int payloadBytes) {
-        add(SENT + qos.value(), 1);
-        add(SENT_BYTES + qos.value(), payloadBytes);
+        if (qos == sentQos) {
+            sent++;
+            sentBytes += payloadBytes;
+            return;
+        }
+        flushSent();
+        sentQos = qos;
+        sent = 1;
+        sentBytes = payloadBytes;
+        flushLater();
     }
 
     @Override
-    public void publishDelivered(long latencyMillis) {
-        deliveries.record(latencyMillis * MICROS_PER_MILLI);
+    public void publishDelivered(long millis) {
+        if (millis == latencyMillis) {
+            delivered++;
+            return;
+        }
+        flushDelivered();
+        latencyMillis = millis;
+        delivered = 1;
+        flushLater();
     }
 
     @Override

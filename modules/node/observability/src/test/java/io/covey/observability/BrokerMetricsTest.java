@@ -3,14 +3,20 @@ package io.covey.observability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.BucketStatistics;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
+import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +46,48 @@ class BrokerMetricsTest {
                 .contains("covey_lease_held 1.0")
                 .contains("jvm_memory_used_bytes")
                 .doesNotContain("client-1");
+    }
+
+    @Test
+    void countsThatAreBatchedPerTurnEqualThoseThatAreNot() {
+        BrokerMetrics direct = new BrokerMetrics();
+        Deque<Runnable> endOfTurn = new ArrayDeque<>();
+        metrics.ofShard(0).batchPerTurn(endOfTurn::add);
+        Random turns = new Random(1);
+        for (int turn = 0; turn < 50; turn++) {
+            for (int i = turns.nextInt(20); i > 0; i--) {
+                long seed = turns.nextLong();
+                reportMessage(metrics.ofShard(0), new Random(seed));
+                reportMessage(direct.ofShard(0), new Random(seed));
+            }
+            if (turn % 10 == 9) { // the packets that are still in a run must not count twice
+                metrics.ofShard(0).publishesAbandoned();
+                direct.ofShard(0).publishesAbandoned();
+            }
+            assertThat(endOfTurn).hasSizeLessThan(2);
+            while (!endOfTurn.isEmpty()) {
+                endOfTurn.remove().run();
+            }
+            assertThat(messageCounts(metrics)).isEqualTo(messageCounts(direct)).isNotEmpty();
+        }
+    }
+
+    private static void reportMessage(BrokerEvents events, Random random) {
+        QoS qos = QoS.of(random.nextInt(2));
+        Message message = new Message("t", new byte[random.nextInt(9)], qos, false, Properties.EMPTY, 0, Message.NEVER);
+        events.publishesArrived(2);
+        events.publishReceived("c", message);
+        events.admitted(random.nextBoolean() ? MessageSource.CLIENT : MessageSource.WILL, "c", message);
+        events.publishSent(qos, random.nextInt(9));
+        events.publishDelivered(3L * random.nextInt(2));
+        events.publishesEnded(random.nextBoolean() ? PublishOutcome.ROUTED : PublishOutcome.UNMATCHED, 1);
+    }
+
+    private static List<String> messageCounts(BrokerMetrics of) {
+        return of.scrape()
+                .lines()
+                .filter(line -> line.matches("(mqtt|covey)_(messages|payload|publish).*"))
+                .toList();
     }
 
     @Test

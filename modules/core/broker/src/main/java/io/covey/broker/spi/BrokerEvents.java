@@ -8,6 +8,7 @@ import io.covey.connection.spi.PublishOutcome;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * that every implementation has to handle a new event.
  */
 public interface BrokerEvents {
+    /** Allows per-message counts to become visible only at the end of a turn. Called before the shard's first event. */
+    default void batchPerTurn(Consumer<Runnable> atEndOfTurn) {}
+
     /** Reports a connection event. */
     void connection(String listener, String clientId, ConnectionEvent event, ReasonCode reason);
 

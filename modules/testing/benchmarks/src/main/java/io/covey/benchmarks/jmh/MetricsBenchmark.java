@@ -14,6 +14,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
@@ -28,11 +29,21 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class MetricsBenchmark {
+    private static final int MESSAGES_PER_TURN = 32;
+
     private final BrokerMetrics metrics = new BrokerMetrics();
     private final BrokerEvents events = metrics.ofShard(0);
     private final Message message = new Message(
             "plant/1/temperature", new byte[64], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, 0, Message.NEVER);
     private long latencyMicros = 1;
+    private Runnable endOfTurn = () -> {};
+    private int messages;
+
+    /** Batches the counts as a shard does. */
+    @Setup
+    public void batch() {
+        events.batchPerTurn(flush -> endOfTurn = flush);
+    }
 
     /** Records a QoS 1 message with one receiver. */
     @Benchmark
@@ -43,6 +54,9 @@ public class MetricsBenchmark {
         events.publishAcknowledged(latencyMicros);
         events.publishSent(QoS.AT_LEAST_ONCE, 64);
         events.publishDelivered(latencyMicros >> 10);
+        if (++messages % MESSAGES_PER_TURN == 0) {
+            endOfTurn.run();
+        }
     }
 
     /** Renders the Prometheus scrape page. */
