@@ -1,5 +1,7 @@
 package io.covey.routing;
 
+import java.nio.ByteBuffer;
+
 /**
  * When and how a route table stores the routes of partitions as hashes. It is local to a node.
  *
@@ -10,6 +12,7 @@ package io.covey.routing;
 public record RouteHashing(long key, int routesMin, int bits) {
     private static final int ROUTES_MIN = 1_024;
     private static final int BITS_MAX = 48;
+    private static final long LENGTH_FACTOR = 0x9E3779B97F4A7C15L;
 
     public RouteHashing {
         if (bits < 1 || bits > BITS_MAX) {
@@ -20,6 +23,25 @@ public record RouteHashing(long key, int routesMin, int bits) {
     /** Returns the settings of a running node. */
     public static RouteHashing withKey(long key) {
         return new RouteHashing(key, ROUTES_MIN, BITS_MAX);
+    }
+
+    /** Hashes a name that is already encoded, in half as many steps as {@link FilterPattern#hash} needs for its text. */
+    public long hash(byte[] name) {
+        ByteBuffer words = ByteBuffer.wrap(name);
+        long hash = key;
+        int i = 0;
+        for (; i < name.length - Long.BYTES; i += Long.BYTES) {
+            hash = ShardRoute.mix(hash ^ words.getLong(i)) + key;
+        }
+        long rest = 0;
+        if (name.length >= Long.BYTES) {
+            rest = words.getLong(name.length - Long.BYTES); // may overlap the word before
+        } else {
+            for (byte each : name) {
+                rest = (rest << Byte.SIZE) | (each & 0xFF);
+            }
+        }
+        return ShardRoute.mix(hash ^ rest) + LENGTH_FACTOR * name.length;
     }
 
     long truncate(long hash) {

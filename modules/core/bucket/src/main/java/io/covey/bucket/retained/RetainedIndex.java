@@ -9,6 +9,7 @@ import io.covey.bucket.slot.SlotTable;
 import io.covey.bucket.slot.SortedSlots;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -34,79 +35,19 @@ final class RetainedIndex {
     private final ByteWriter buffer = new ByteWriter(0);
     private int encoded;
 
-    /**
-     * The state of a binary search for a topic. Every topic between the two bounds shares the prefix that both bounds
-     * have in common with the target, so comparisons skip that prefix.
-     */
-    private final class BinarySearch implements IntPredicate {
-        private final String topic;
-        private final boolean inclusive;
-        private final boolean isAscii;
-        private int sharedWithLower;
-        private int sharedWithUpper;
-
-        BinarySearch(String topic, boolean inclusive) {
-            this.topic = topic;
-            this.inclusive = inclusive;
-            int bits = 0;
-            for (int i = 0; i < topic.length(); i++) {
-                bits |= topic.charAt(i);
-            }
-            this.isAscii = bits < 0x80;
-        }
-
-        /** Returns whether the slot's topic sorts after the target, and makes it the new upper or lower bound. */
-        @Override
-        public boolean test(int slot) {
-            int known = Math.min(sharedWithLower, sharedWithUpper);
-            if (isAscii && slots.get(slot) instanceof byte[] bytes) {
-                return testEncoded(bytes, known);
-            }
-            String other = topicAt(slot);
-            int shared = TopicOrder.mismatch(other, topic, known);
-            return narrow(TopicOrder.compareFrom(other, topic, shared), shared);
-        }
-
-        /** Compares without decoding. Every byte of another character sorts after ASCII, as that character does. */
-        private boolean testEncoded(byte[] bytes, int known) {
-            ByteReader in = RetainedValue.atTopic(bytes);
-            int length = in.varInt();
-            int start = bytes.length - in.remaining();
-            int common = Math.min(length, topic.length());
-            int shared = known;
-            while (shared < common && bytes[start + shared] == topic.charAt(shared)) {
-                shared++;
-            }
-            return narrow(
-                    shared == common
-                            ? length - topic.length()
-                            : TopicOrder.compareDifferent(bytes[start + shared] & 0xFF, topic.charAt(shared)),
-                    shared);
-        }
-
-        private boolean narrow(int order, int shared) {
-            boolean after = inclusive ? order >= 0 : order > 0;
-            if (after) {
-                sharedWithUpper = shared;
-            } else {
-                sharedWithLower = shared;
-            }
-            return after;
-        }
-    }
-
     /** A position in the index, valid until the index is modified. It must seek before it is used. */
     final class Cursor {
         private SortedSlots.@Nullable Cursor position;
 
         /** Moves to the first value after the given topic. */
         void seekAfter(String topic) {
-            position = sorted.seek(new BinarySearch(topic, false));
+            position = sorted.seek(isAfter(topic.getBytes(StandardCharsets.UTF_8)));
         }
 
         /** Moves to the first value at or after the given topic. */
         void seek(String topic) {
-            position = sorted.seek(new BinarySearch(topic, true));
+            byte[] utf8 = topic.getBytes(StandardCharsets.UTF_8);
+            position = sorted.seek(slot -> compare(slot, utf8) >= 0);
         }
 
         /** Like {@link #seek}, for a topic after the current one. The next value is often the wanted one. */
@@ -153,22 +94,18 @@ final class RetainedIndex {
         return (long) SAVED_BYTES * encoded;
     }
 
+    /** Returns the stored value that has the topic of this one, or null. */
     @Nullable
-    RetainedValue get(String topic) {
-        for (int slot : byTopic.find(keyHash.of(topic))) {
-            RetainedValue value = valueAt(slot);
-            if (value.topic().equals(topic)) {
-                return value;
-            }
-        }
-        return null;
+    RetainedValue find(RetainedValue value) {
+        int found = byTopic.find(hashOf(value), slot -> compare(slot, value.topicUtf8()) == 0);
+        return found == SlotTable.NONE ? null : valueAt(found);
     }
 
     /** Adds a value whose topic is not yet in the index. */
     void add(RetainedValue value) {
         int slot = slots.add(value);
-        byTopic.add(keyHash.of(value.topic()), slot);
-        sorted.add(slot, new BinarySearch(value.topic(), false));
+        byTopic.add(hashOf(value), slot);
+        sorted.add(slot, isAfter(value.topicUtf8()));
         store(slot, value);
     }
 
@@ -201,8 +138,8 @@ final class RetainedIndex {
     /** Removes a value that this index has returned. */
     void remove(RetainedValue value) {
         encoded -= saves(value) ? 1 : 0;
-        sorted.remove(new BinarySearch(value.topic(), false));
-        byTopic.remove(keyHash.of(value.topic()), value.slot);
+        sorted.remove(isAfter(value.topicUtf8()));
+        byTopic.remove(hashOf(value), value.slot);
         slots.remove(value.slot);
     }
 
@@ -237,6 +174,29 @@ final class RetainedIndex {
                 stored instanceof byte[] bytes ? RetainedValue.read(new ByteReader(bytes)) : (RetainedValue) stored;
         value.slot = slot;
         return value;
+    }
+
+    private int hashOf(RetainedValue value) {
+        if (value.hash == 0) {
+            value.hash = keyHash.of(value.topicUtf8());
+        }
+        return value.hash;
+    }
+
+    private IntPredicate isAfter(byte[] topic) {
+        return slot -> compare(slot, topic) > 0;
+    }
+
+    /** Compares the topic in a slot with another one in UTF-8. */
+    private int compare(int slot, byte[] topic) {
+        Object stored = slots.get(slot);
+        if (stored instanceof byte[] bytes) {
+            ByteReader in = RetainedValue.atTopic(bytes);
+            int length = in.varInt();
+            return TopicOrder.compareUtf8(bytes, bytes.length - in.remaining(), length, topic);
+        }
+        byte[] decoded = ((RetainedValue) stored).topicUtf8();
+        return TopicOrder.compareUtf8(decoded, 0, decoded.length, topic);
     }
 
     private String topicAt(int slot) {

@@ -80,13 +80,14 @@ public final class RetainedStore {
 
     public Result retain(Command.StoreRetained retain, long nowMillis) {
         Message message = retain.message();
-        RetainedValue present = index.get(message.topic());
+        RetainedValue value = new RetainedValue(message, version + 1);
+        RetainedValue present = index.find(value);
         DeduplicationId origin = retain.origin();
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
         }
         boolean stores = message.payload().length > 0;
-        long added = stores ? RetainedValue.bytesOf(message) - (present == null ? 0 : present.bytes()) : 0;
+        long added = stores ? value.bytes() - (present == null ? 0 : present.bytes()) : 0;
         QuotaReason quotaReason = added > 0 ? quotaReason(retain, present == null, added) : null;
         if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
             quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
@@ -103,12 +104,11 @@ public final class RetainedStore {
                 remove(present); // [MQTT-3.3.1-6]
             }
         } else if (present == null) {
-            add(new RetainedValue(message, version)); // [MQTT-3.3.1-5] [MQTT311-3.1.2-7] [MQTT311-3.3.1-7]
+            add(value); // [MQTT-3.3.1-5] [MQTT311-3.1.2-7] [MQTT311-3.3.1-7]
         } else {
-            uncount(present);
-            RetainedValue value = new RetainedValue(message, version);
+            count(present, -1);
             index.replace(present, value); // [MQTT-3.3.1-5]
-            count(value);
+            count(value, 1);
         }
         return new Result.RetainedStored(version, null, shapes.version());
     }
@@ -353,7 +353,7 @@ public final class RetainedStore {
 
         index.add(value);
         shapes.added(value);
-        count(value);
+        count(value, 1);
     }
 
     public void restoreVersion(long restoredVersion) {
@@ -364,27 +364,28 @@ public final class RetainedStore {
 
         index.remove(value);
         shapes.removed(index.size());
-        uncount(value);
+        count(value, -1);
     }
 
-    private void count(RetainedValue value) {
-        memoryAccount.add(value.bytes());
-        memoryAccount.holdPayload(value.message());
-        bytes += value.bytes();
-        memoryAccount.tenants().addFor(value.topic(), TenantLedger.Item.RETAINED_BYTES, value.bytes());
-        bridgeStates += RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
-        if (value.kind() == RetainedKind.ADMIN_RECORD) {
-            admin.add(value);
+    /** Counts a value that enters (1) or leaves (-1) the store. */
+    private void count(RetainedValue value, int sign) {
+        long added = sign * value.bytes();
+        bytes += added;
+        memoryAccount.add(added);
+        if (sign > 0) {
+            memoryAccount.holdPayload(value.message());
+        } else {
+            memoryAccount.releasePayload(value.message());
         }
-    }
-
-    private void uncount(RetainedValue value) {
-        memoryAccount.add(-value.bytes());
-        memoryAccount.releasePayload(value.message());
-        bytes -= value.bytes();
-        memoryAccount.tenants().addFor(value.topic(), TenantLedger.Item.RETAINED_BYTES, -value.bytes());
-        bridgeStates -= RetainedKind.isBridgeState(value.topic()) ? 1 : 0;
-        if (value.kind() == RetainedKind.ADMIN_RECORD) {
+        String topic = value.topic();
+        if (!topic.startsWith("$")) {
+            return; // tenants, bridges and administrative records have reserved topics
+        }
+        memoryAccount.tenants().addFor(topic, TenantLedger.Item.RETAINED_BYTES, added);
+        bridgeStates += RetainedKind.isBridgeState(topic) ? sign : 0;
+        if (value.kind() == RetainedKind.ADMIN_RECORD && sign > 0) {
+            admin.add(value);
+        } else if (value.kind() == RetainedKind.ADMIN_RECORD) {
             admin.remove(value);
         }
     }

@@ -5,6 +5,8 @@ import io.covey.bucket.model.RetainedKind;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Message;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** The retained message of a topic. */
 public final class RetainedValue {
@@ -12,8 +14,12 @@ public final class RetainedValue {
 
     private final Message message;
     private final long version;
-    /** Used only by {@link RetainedIndex}. */
+    private final int bytes;
+    private byte @Nullable [] topicUtf8;
+
+    // Used only by RetainedIndex. The hash is 0 until it is needed.
     int slot;
+    int hash;
 
     /**
      * Creates a value.
@@ -21,13 +27,23 @@ public final class RetainedValue {
      * @param version the store's {@link RetainedStore#version()} when the message was stored
      */
     RetainedValue(Message message, long version) {
-
         this.message = message;
         this.version = version;
+        this.bytes = VALUE_BYTES
+                + message.sizeBytes()
+                - (AdminRecords.isSpread(message.topic()) ? RetainedIndex.SAVED_BYTES : 0);
     }
 
     String topic() {
         return message.topic();
+    }
+
+    /** Returns the topic as the index hashes and compares it. The array must not be modified. */
+    byte[] topicUtf8() {
+        if (topicUtf8 == null) {
+            topicUtf8 = message.topic().getBytes(StandardCharsets.UTF_8);
+        }
+        return topicUtf8;
     }
 
     public Message message() {
@@ -39,17 +55,11 @@ public final class RetainedValue {
     }
 
     long bytes() {
-        return bytesOf(message);
-    }
-
-    static long bytesOf(Message message) {
-        return (long) VALUE_BYTES
-                + message.sizeBytes()
-                - (AdminRecords.isSpread(message.topic()) ? RetainedIndex.SAVED_BYTES : 0);
+        return bytes;
     }
 
     RetainedKind kind() {
-        return RetainedKind.of(topic());
+        return RetainedKind.of(message.topic());
     }
 
     void write(ByteWriter out) {

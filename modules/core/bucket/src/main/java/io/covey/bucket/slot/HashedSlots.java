@@ -1,6 +1,7 @@
 package io.covey.bucket.slot;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -64,6 +65,16 @@ public final class HashedSlots {
             Arrays.sort(found);
         }
         return found;
+    }
+
+    /** Returns the slot with this hash that has the wanted key, or {@link SlotTable#NONE}. Keys must be unique. */
+    public int find(int hash, IntPredicate hasKey) {
+        for (int i = wrap(hash); entries[i] != 0; i = wrap(i + 1)) {
+            if (hashOf(entries[i]) == hash && hasKey.test(slotOf(entries[i]))) {
+                return slotOf(entries[i]);
+            }
+        }
+        return SlotTable.NONE;
     }
 
     IntStream stream() {

@@ -30,6 +30,11 @@ public final class KeyHash {
         return of(name, FilterPattern.EXACT);
     }
 
+    /** Hashes a name in UTF-8. The result differs from that for its text. */
+    public int of(byte[] name) {
+        return (int) (hashing.hash(name) >>> Integer.SIZE);
+    }
+
     /** Returns a hash that is equal for a filter with this pattern and for the topics that match it. */
     public int of(String filterOrTopic, FilterPattern pattern) {
         return (int) (pattern.hash(filterOrTopic, hashing) >>> Integer.SIZE)

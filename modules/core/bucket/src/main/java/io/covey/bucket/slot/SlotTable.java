@@ -1,10 +1,8 @@
 package io.covey.bucket.slot;
 
 import io.covey.protocol.Message;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.IntBinaryOperator;
@@ -20,7 +18,7 @@ public final class SlotTable {
     private static final int PAGE_SLOTS = 64;
 
     /** Has null for a page without values. */
-    private final List<@Nullable Page> pages = new ArrayList<>();
+    private @Nullable Page[] pages = new Page[0];
 
     private final BitSet used = new BitSet();
     /** The pages that have a deadline, by their earliest one. */
@@ -61,14 +59,18 @@ public final class SlotTable {
         int slot = used.nextClearBit(usedBelow);
         used.set(slot);
         usedBelow = slot + 1;
-        if (slot / PAGE_SLOTS == pages.size()) {
-            pages.add(new Page());
-        } else if (pages.get(slot / PAGE_SLOTS) == null) {
-            pages.set(slot / PAGE_SLOTS, new Page());
+        int number = slot / PAGE_SLOTS;
+        if (number == pages.length) {
+            pages = Arrays.copyOf(pages, 2 * number + 1);
         }
-        pageOf(slot).size++;
+        Page page = pages[number];
+        if (page == null) {
+            page = new Page();
+            pages[number] = page;
+        }
+        page.values[slot % PAGE_SLOTS] = value;
+        page.size++;
         size++;
-        set(slot, value);
         return slot;
     }
 
@@ -86,7 +88,7 @@ public final class SlotTable {
         Page page = pageOf(slot);
         page.values[slot % PAGE_SLOTS] = null;
         if (--page.size == 0) {
-            pages.set(slot / PAGE_SLOTS, null);
+            pages[slot / PAGE_SLOTS] = null;
         }
         used.clear(slot);
         usedBelow = Math.min(usedBelow, slot);
@@ -159,6 +161,6 @@ public final class SlotTable {
     }
 
     private Page pageOf(int slot) {
-        return Objects.requireNonNull(pages.get(slot / PAGE_SLOTS));
+        return Objects.requireNonNull(pages[slot / PAGE_SLOTS]);
     }
 }
