@@ -158,8 +158,18 @@ public final class BucketState {
 
     /** With a full queue, an event that pushes out a message and thereby raises the next event would empty the queue. */
     private void setOrigin(@Nullable DeduplicationId origin) {
-        events.mute(DeduplicationId.mayStemFromEvent(origin));
-        memoryAccount.setAppendsReceipt(DeduplicationId.isOfReceipt(origin));
+        if (origin != null) {
+            events.mute(DeduplicationId.mayStemFromEvent(origin));
+            memoryAccount.setAppendsReceipt(DeduplicationId.isOfReceipt(origin));
+        }
+    }
+
+    /** Reverts {@link #setOrigin}. */
+    private void clearOrigin(@Nullable DeduplicationId origin) {
+        if (origin != null) {
+            events.mute(false);
+            memoryAccount.setAppendsReceipt(false);
+        }
     }
 
     private Result.Appended paced(Result.Appended result, Message message) {
@@ -171,7 +181,7 @@ public final class BucketState {
     private Result append(Command.Append append, long nowMillis) {
         setOrigin(append.origin());
         Result.Appended result = paced(queues.append(append, nowMillis), append.message());
-        setOrigin(null);
+        clearOrigin(append.origin());
         return append.shared().isEmpty()
                 ? result
                 : groups.queues().redirect(result, append.shared(), append.origin(), nowMillis);
@@ -180,14 +190,14 @@ public final class BucketState {
     private Result appendToGroup(GroupCommand.Append append, long nowMillis) {
         setOrigin(append.origin());
         Result result = groups.queues().append(append, nowMillis);
-        setOrigin(null);
+        clearOrigin(append.origin());
         return result instanceof Result.Appended appended ? paced(appended, append.message()) : result;
     }
 
     private Result appendToSinks(Command.AppendToSinks append, long nowMillis) {
         setOrigin(append.origin());
         Result result = sinks.append(append, batchOwner, nowMillis);
-        setOrigin(null);
+        clearOrigin(append.origin());
         return result;
     }
 

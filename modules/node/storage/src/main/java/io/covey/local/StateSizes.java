@@ -4,6 +4,7 @@ import io.covey.broker.memory.MemoryKind;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.model.MemoryShare;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -24,6 +25,9 @@ final class StateSizes {
     private final long[] recordBytes;
 
     private final AtomicLongArray nodeBytes = new AtomicLongArray(KINDS + 1);
+
+    /** The sum of all kinds, which each batch reads several times. */
+    private final AtomicLong totalBytes = new AtomicLong();
 
     StateSizes(int partitions, SharedPayloads payloads) {
         this.payloads = payloads;
@@ -53,12 +57,18 @@ final class StateSizes {
         long[] known = partitionBytes[partition];
         if (bytes != known[slot]) {
             nodeBytes.addAndGet(slot, bytes - known[slot]);
+            if (slot != PAYLOADS) {
+                totalBytes.addAndGet(bytes - known[slot]);
+            }
             known[slot] = bytes;
         }
     }
 
     /** Returns the size of all kinds. */
     long bytes() {
+        if (nodeBytes.get(PAYLOADS) == 0) {
+            return totalBytes.get();
+        }
         long bytes = 0;
         for (MemoryShare share : SHARES) {
             bytes += bytes(kindOf(share));
@@ -68,11 +78,7 @@ final class StateSizes {
 
     /** Returns the size of all kinds as the buckets count it, without what the heap adds to large payloads. */
     long bucketBytes() {
-        long bytes = 0;
-        for (int kind = 0; kind < KINDS; kind++) {
-            bytes += nodeBytes.get(kind);
-        }
-        return bytes;
+        return totalBytes.get();
     }
 
     /** Returns the size of a kind. Retained and delayed messages share what the heap adds to their large payloads. */

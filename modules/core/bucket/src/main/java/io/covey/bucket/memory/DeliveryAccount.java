@@ -55,7 +55,7 @@ public final class DeliveryAccount {
 
     /** Records the progress of a consumer with this many recent bytes. Returns the time that it must store. */
     public long progressed(long recent, long previousAtMillis) {
-        if (previousAtMillis != nowMillis) {
+        if (recent != 0 && previousAtMillis != nowMillis) {
             addRecent(previousAtMillis, -recent);
             addRecent(nowMillis, recent);
         }

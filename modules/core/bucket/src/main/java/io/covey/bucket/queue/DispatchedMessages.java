@@ -169,9 +169,12 @@ final class DispatchedMessages {
         }
         if (sequence < lowestSequence) {
             stragglers.remove(QueueEntry.packetId(sequence));
+        } else if (sequence == lowestSequence) {
+            ring.removeFirst();
+            lowestSequence++;
+            trim();
         } else {
             ring.replace((int) (sequence - lowestSequence), null);
-            trim();
         }
         count(entry, -1);
         progressAtMillis = account.progressed(budgetedBytes(), progressAtMillis);
@@ -251,12 +254,19 @@ final class DispatchedMessages {
 
     private void count(QueuedMessage entry, int by) {
         long before = budgetedBytes();
-        long added = entry.isPlaceholder() ? 0 : by * entry.queueBytes();
+        long added = 0;
+        if (entry.isPlaceholder()) {
+            placeholders += by;
+        } else {
+            added = by * entry.queueBytes();
+        }
         count += by;
-        placeholders += entry.isPlaceholder() ? by : 0;
         bytes += added;
-        account.add(added, budgetedBytes() - before);
-        account.addRecent(progressAtMillis, budgetedBytes() - before);
+        long budgeted = budgetedBytes() - before;
+        account.add(added, budgeted);
+        if (budgeted != 0) {
+            account.addRecent(progressAtMillis, budgeted);
+        }
     }
 
     private long budgetedBytes() {

@@ -19,14 +19,15 @@ public final class QueuedMessage {
     private static final int RECEIVED = 1;
     private static final int UNLESS_OUTDATED = 2;
     private static final int PLACEHOLDER = 4;
+    private static final int RETAIN = 8;
 
     private final RefCountedMessage held;
-    private final QoS qos;
-    private final boolean retain;
+    private final int queueBytes;
+    private final byte qos;
     private final int[] subscriptionIds;
     private final @Nullable SharedSubscriptionState share;
 
-    /** Bits instead of booleans, so that an entry takes 40 bytes. */
+    /** Bits instead of booleans, and the QoS as a byte, so that an entry takes 40 bytes. */
     private byte marks;
 
     private char parkedPacketId;
@@ -49,8 +50,9 @@ public final class QueuedMessage {
             @Nullable SharedSubscriptionState share) {
         this.share = share;
         this.held = held;
-        this.qos = qos;
-        this.retain = retain;
+        this.queueBytes = held.sizeBytes() + QueueEntry.ownBytes(subscriptionIds.length);
+        this.qos = (byte) qos.value();
+        this.marks = (byte) (retain ? RETAIN : 0);
         this.subscriptionIds = subscriptionIds.length == 0 ? NO_IDS : subscriptionIds;
     }
 
@@ -133,11 +135,11 @@ public final class QueuedMessage {
     }
 
     public QoS qos() {
-        return qos;
+        return QoS.of(qos);
     }
 
     public boolean retain() {
-        return retain;
+        return (marks & RETAIN) != 0;
     }
 
     public int[] subscriptionIds() {
@@ -146,7 +148,7 @@ public final class QueuedMessage {
 
     /** Returns whether both entries are sent with the same QoS, RETAIN flag and Subscription Identifiers. */
     public boolean hasOptionsOf(QueuedMessage other) {
-        return qos == other.qos && retain == other.retain && Arrays.equals(subscriptionIds, other.subscriptionIds);
+        return qos == other.qos && retain() == other.retain() && Arrays.equals(subscriptionIds, other.subscriptionIds);
     }
 
     /** Returns the Shared Subscription that delivered the message, or null. */
@@ -160,7 +162,7 @@ public final class QueuedMessage {
 
     /** Records the PUBREC for a QoS 2 entry. Has no effect on other entries. */
     void markReceived() {
-        mark(RECEIVED, qos == QoS.EXACTLY_ONCE);
+        mark(RECEIVED, qos() == QoS.EXACTLY_ONCE);
     }
 
     /** Returns whether the entry still has to pass the {@link OutdatedRetainedFilter}. */
@@ -187,13 +189,13 @@ public final class QueuedMessage {
     /** Like {@link #retain(MemoryAccount)}, and charges the message's tenant if this session or group has none. */
     public void retain(MemoryAccount memoryAccount, String consumer) {
         retain(memoryAccount);
-        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes(), 1);
+        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes, 1);
     }
 
     /** Reverts {@link #retain(MemoryAccount, String)}. */
     public void release(MemoryAccount memoryAccount, String consumer) {
         release(memoryAccount);
-        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes(), -1);
+        memoryAccount.tenants().addShared(consumer, held.message(), queueBytes, -1);
     }
 
     public boolean isExpired(long nowMillis) {
@@ -205,7 +207,7 @@ public final class QueuedMessage {
      * it.
      */
     public long queueBytes() {
-        return (long) held.sizeBytes() + ownBytes();
+        return queueBytes;
     }
 
     /** Returns the bytes that the entry adds to the bucket without its message. */
@@ -217,7 +219,7 @@ public final class QueuedMessage {
     QueueEntry entry(long sequence, boolean dup) {
         return new QueueEntry(
                 sequence,
-                new Delivery(held.message(), qos, retain, subscriptionIds),
+                new Delivery(held.message(), qos(), retain(), subscriptionIds),
                 received() ? QueueEntry.State.RECEIVED : QueueEntry.State.HANDED,
                 dup || isPlaceholder()); // a connection skips a duplicate at QoS 0
     }

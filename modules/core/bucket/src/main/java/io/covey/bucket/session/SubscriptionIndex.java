@@ -44,6 +44,10 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
     private String publisher = "";
     private QoS published = QoS.AT_LEAST_ONCE;
     private long matchNumber;
+
+    /** Whether the last search found a subscription that does not queue the message by itself. */
+    private boolean matchedAtQos0;
+
     private int size;
     private int sharedSize;
     private long excessBytes;
@@ -255,6 +259,7 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         }
         publisher = publishingClientId;
         matchNumber++;
+        matchedAtQos0 = false;
         trie.match(topic, this);
         if (matched.size() > 1) {
             matched.sort(BY_INCARNATION);
@@ -262,7 +267,9 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
         if (separate.size() > 1) {
             separate.sort(BY_SESSION_AND_FILTER);
         }
-        removeQos0Only();
+        if (matchedAtQos0) {
+            removeQos0Only();
+        }
         return matched;
     }
 
@@ -307,26 +314,31 @@ public final class SubscriptionIndex implements Consumer<FilterEntry> {
 
     private void collect(Subscriber subscriber) {
         DurableState session = subscriber.session();
-        if (subscriber.subscription().noLocal() && session.clientId().equals(publisher)) { // [MQTT-3.8.3-3]
+        Subscription subscription = subscriber.subscription();
+        if (subscription.noLocal() && session.clientId().equals(publisher)) { // [MQTT-3.8.3-3]
             return;
         }
         if (session.session().owner() == null) {
             offline.add(session);
         }
-        if (subscriber.subscription().separateCopy()) {
-            if (subscriber.subscription().queues(published)) {
+        boolean queues = subscription.queues(published);
+        if (subscription.separateCopy()) {
+            if (queues) {
                 separate.add(subscriber);
             }
             return;
         }
-        if (!session.match().isOf(session, matchNumber)) {
+        matchedAtQos0 |= !queues;
+        SubscriptionMatch match = session.match();
+        if (!match.isOf(session, matchNumber)) {
             if (matchPool.size() == matched.size()) {
                 matchPool.add(new SubscriptionMatch());
             }
-            matchPool.get(matched.size()).lendTo(session);
+            match = matchPool.get(matched.size());
+            match.lendTo(session);
             matched.add(session);
         }
-        session.match().add(subscriber.subscription(), matchNumber);
+        match.add(subscription, matchNumber);
     }
 
     /** Removes sessions that receive the message at QoS 0 and do not queue it. */
