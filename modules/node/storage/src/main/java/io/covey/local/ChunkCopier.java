@@ -81,8 +81,9 @@ final class ChunkCopier {
             stalledNow += System.nanoTime() - progressNanos[partition] > STALLED_NANOS && !copied && incomplete ? 1 : 0;
         }
         stalled = stalledNow;
-        lacksAnySpace = due && spareBytes() < WRITE_BYTES;
-        outOfSpace = due && !hasSpace();
+        long spareBytes = due ? spareBytes() : 0;
+        lacksAnySpace = due && spareBytes < WRITE_BYTES;
+        outOfSpace = due && !hasSpace(spareBytes);
         report();
         return progress;
     }
@@ -93,17 +94,14 @@ final class ChunkCopier {
     }
 
     private long spareBytes() throws IOException {
-        long unwritten = IntStream.range(0, partitions.size())
-                .mapToLong(partition -> store.of(partition).unwrittenBytes())
-                .sum();
-        return volume.measure().spareBytes() - unwritten;
+        return volume.measure().spareBytes() - store.unwrittenBytes();
     }
 
-    private boolean hasSpace() throws IOException {
+    private boolean hasSpace(long spareBytes) {
         boolean isRepair = IntStream.range(0, partitions.size())
                 .anyMatch(partition -> store.of(partition).hasDamaged());
         long forNewMessages = host.isFailover() && !isRepair ? limit.failoverHeadroomBytes() : 0;
-        return spareBytes() - forNewMessages >= WRITE_BYTES;
+        return spareBytes - forNewMessages >= WRITE_BYTES;
     }
 
     /** Returns whether messages are due to be copied, and the volume has no space for them. */
@@ -127,7 +125,7 @@ final class ChunkCopier {
                 new ChunkCopy(partition, chunks.lacking(replica.missing()), reader.suppliers(partition), chunks::has);
         long begun = System.nanoTime();
         long bytes = 0;
-        while (replica.isPresent() && System.nanoTime() - begun < TURN_NANOS && hasSpace()) {
+        while (replica.isPresent() && System.nanoTime() - begun < TURN_NANOS && hasSpace(spareBytes())) {
             List<Chunk> next = copy.next(Math.min(WRITE_BYTES, bytesPerSecond));
             if (next.isEmpty() || !store.addAndThrottle(partition, next)) {
                 break;

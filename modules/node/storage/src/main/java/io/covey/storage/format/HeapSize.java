@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 /** Estimates the heap use of payloads and chunks. Thread-safe. */
 public final class HeapSize {
     private static final int ARRAY_HEADER_BYTES = 16;
+    private static final int REGION_BYTES_MIN = 1 << 20;
 
     private HeapSize() {}
 
@@ -14,7 +15,8 @@ public final class HeapSize {
      * its length.
      */
     public static long of(byte[] array) {
-        return of(array.length, G1Regions.BYTES);
+        boolean isSmall = array.length < REGION_BYTES_MIN / 2 - ARRAY_HEADER_BYTES;
+        return isSmall ? array.length : of(array.length, G1Regions.BYTES);
     }
 
     public static long of(int length, long regionBytes) {

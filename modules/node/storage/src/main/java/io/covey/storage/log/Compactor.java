@@ -161,6 +161,9 @@ final class Compactor {
         }
         synchronized (reserveLock) {
             long position = log.written();
+            if (position - coveredPosition <= reserve.margin()) {
+                return; // another writer has enlarged the reserve meanwhile
+            }
             try {
                 reserve.expectCompaction(compactionBytes(), reserve.usableBytes());
                 // A larger step would delay the partition, so it is left to the compactor's thread.
