@@ -5,6 +5,7 @@ import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.memory.NodeAccount;
 import io.covey.broker.operator.AdminPort;
+import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.ConnectionShedding;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.operator.PreparationOutcome;
@@ -293,9 +294,9 @@ public final class Node {
         shard.loop.submit(() -> shard.changes().adopt(clientId, tenant, done));
     }
 
-    /** Reports, once per shard, the topic of a client's will that waits for its stored user, or "". Thread-safe. */
-    public void findWaitingWill(String clientId, Consumer<String> topic) {
-        eachShard(shard -> topic.accept(shard.willQueues.awaitingUser(clientId)));
+    /** Reports, once per shard, what the messages of a client wait for. Thread-safe. */
+    public void findWaits(String clientId, Consumer<ClientWaits> waits) {
+        eachShard(shard -> waits.accept(shard.waits(clientId)));
     }
 
     /** Sets the configured declarations of groups by {@code $share/name/filter}. Thread-safe. */

@@ -40,7 +40,7 @@ final class OutboxDelivery {
     private final LegacyGroups legacy;
     private final WillDelivery wills;
     private final DelayedPublisher delayed;
-    private final EventPublisher.Factory eventPages;
+    private final EventPublisher.Pages eventPages;
     private final Map<EntryKey, InFlightEntry> inFlight = new HashMap<>();
 
     private record EntryKey(int partition, long number) {}
@@ -60,7 +60,7 @@ final class OutboxDelivery {
             LegacyGroups legacy,
             WillDelivery wills,
             DelayedPublisher delayed,
-            EventPublisher.Factory eventPages) {
+            EventPublisher.Pages eventPages) {
         this.loop = loop;
         this.state = state;
         this.lanes = lanes;
@@ -127,9 +127,7 @@ final class OutboxDelivery {
         } else if (entry.effect() instanceof OutboxEffect.PublishDelayed due) {
             delayed.publish(origin, due, () -> done(key, true));
         } else if (entry.effect() instanceof OutboxEffect.PublishEvents page) {
-            eventPages
-                    .create(partition, entry.number(), page, () -> done(key, true), () -> leave(key))
-                    .dispatch();
+            eventPages.publish(partition, entry.number(), page, () -> done(key, true), () -> leave(key));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.covey.broker;
 
 import io.covey.broker.declared.DeclaredGroups;
+import io.covey.broker.deferral.Deferrals;
+import io.covey.broker.deferral.DeferredQueues;
 import io.covey.broker.delayed.DelayedPort;
 import io.covey.broker.delayed.DelayedPublisher;
 import io.covey.broker.delivery.DeliveryMonitor;
@@ -23,6 +25,7 @@ import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.operator.AdminPort;
 import io.covey.broker.operator.ClientSearch;
+import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.LocalClients;
 import io.covey.broker.operator.OperatorChanges;
 import io.covey.broker.operator.RankingPort;
@@ -32,20 +35,20 @@ import io.covey.broker.operator.TenantDeletion;
 import io.covey.broker.operator.TopicSearch;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.BroadcastThrottle;
-import io.covey.broker.publish.Deferrals;
 import io.covey.broker.publish.DispatchedWills;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.IncomingPublishes;
-import io.covey.broker.publish.MessageStamps;
+import io.covey.broker.publish.InternalPublisher;
+import io.covey.broker.publish.PublishFeatures;
+import io.covey.broker.publish.PublishPath;
 import io.covey.broker.publish.PublishPipeline;
 import io.covey.broker.publish.Publisher;
 import io.covey.broker.publish.RouteCache;
-import io.covey.broker.publish.SparkplugBirths;
-import io.covey.broker.publish.SparkplugCertificates;
 import io.covey.broker.publish.SpreadAppends;
 import io.covey.broker.publish.TenantAdmission;
-import io.covey.broker.publish.TrackedPublishes;
+import io.covey.broker.publish.WaitingPublish;
 import io.covey.broker.query.BucketQueries;
+import io.covey.broker.receipt.TrackedPublishes;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.retained.RetainedLocator;
 import io.covey.broker.retained.RetainedMessages;
@@ -75,10 +78,9 @@ import io.covey.broker.shared.GroupMember;
 import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.shared.SharedMemberships;
-import io.covey.broker.sink.DeferredQueues;
-import io.covey.broker.sink.RepublishBatch;
 import io.covey.broker.sink.SinkAppends;
 import io.covey.broker.sink.SinkPort;
+import io.covey.broker.sparkplug.SparkplugPublishes;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.BucketGateway;
@@ -97,7 +99,6 @@ import io.covey.broker.will.WillDelivery;
 import io.covey.broker.will.WillPublisher;
 import io.covey.broker.will.WillQueues;
 import io.covey.bucket.command.LoanGrant;
-import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.connection.Connection;
 import io.covey.control.EventLoop;
@@ -107,7 +108,9 @@ import io.covey.control.RouteAnnouncer;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +140,6 @@ final class Shard implements ShardLifecycle {
     final TenantMonitor tenantMonitor;
     final DeclaredGroups declaredGroups;
     final SharedFanOut shared;
-    final WillQueues willQueues;
     final ActiveTracer tracing = new ActiveTracer();
 
     private final LocalSubscriptions<Receiver> subscriptions = new LocalSubscriptions<>();
@@ -157,8 +159,10 @@ final class Shard implements ShardLifecycle {
     private final LegacyGroups legacy;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
-    private final FanOut fanOut;
-    private final SparkplugCertificates certificates;
+    private final InternalPublisher.Context publishing;
+    private final PublishPipeline.Context pipelines;
+    private final DelayedPublisher delayedPublisher;
+    private final WillQueues willQueues;
 
     private final SessionOwnership<ShardConnection> ownership;
     private final OutboxDelivery outbox;
@@ -237,35 +241,23 @@ final class Shard implements ShardLifecycle {
                 settings.shared(),
                 (topic, above0) -> routes.destinations(topic, above0).shared());
         this.sinkAppends = new SinkAppends(state, tracing, lanes, hints);
-        this.fanOut = new FanOut(
-                routes,
-                lanes,
-                retainedWrites,
-                channels,
-                local,
-                shared,
-                legacy,
-                spread,
-                hints,
-                sinkAppends,
-                new DispatchedWills(loop, channels, recent),
-                new BroadcastThrottle(loop, status, channels, events, lanes.count()),
+        DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
+        BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
+        FanOut fanOut = new FanOut(routes, lanes, channels, local, shared, legacy, spread, hints, sinkAppends, dispatchedWills, broadcasts);
+        PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, fanOut);
+        this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
+        PublishFeatures features = new PublishFeatures(
                 new TrackedPublishes(loop, status, lanes),
-                new Deferrals(tenants, lanes, channels, sinkAppends, loop::uniqueLong));
-        this.admission = new Admission(
-                state,
-                limits,
-                new TenantAdmission(tenants, status, limits, drops),
-                events,
-                drops,
-                tracing,
-                new MessageStamps(limits, status, loop::uniqueLong),
-                new SparkplugBirths(clock, limits, status, retained(), sinkAppends::selects));
-        this.certificates = new SparkplugCertificates(clock, limits, drops, retainedWrites, admission, fanOut);
+                new SparkplugPublishes(publishing, clock, retained(), sinkAppends::selects),
+                new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong));
+        TenantAdmission tenantAdmission = new TenantAdmission(tenants, status, limits, drops, features.deferral());
+        this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);
 
         this.eventReports = new EventReports(loop, status, drops, eventInterest, lanes, registry, local);
         WillPublisher wills = new WillPublisher(this::hasEarlierConnection);
-        this.willQueues = new WillQueues(self, loop, clock, status, lanes, registry, fanOut, wills);
+        this.willQueues = new WillQueues(self, publishing, admission, lanes, registry, wills);
+        this.pipelines = new PublishPipeline.Context(clock, wheel, status, limits, lanes, admission, path, willQueues);
+        this.delayedPublisher = new DelayedPublisher(publishing, limits, admission);
         this.ownership = new SessionOwnership<>(self, loop, status, link, state, clock, registry, wills);
         this.outbox = new OutboxDelivery(
                 loop,
@@ -273,9 +265,9 @@ final class Shard implements ShardLifecycle {
                 lanes,
                 hints,
                 legacy,
-                new WillDelivery(loop, drops, tracing, admission, fanOut, wills, willQueues),
-                new DelayedPublisher(loop, clock, limits, drops, tracing, admission, fanOut, certificates),
-                this::eventPublisher);
+                new WillDelivery(wills, willQueues, dispatchedWills),
+                delayedPublisher,
+                EventPublisher.pages(publishing, admission, eventInterest));
 
         this.localClients = new LocalClients(loop, status, registry, subscriptions, routes);
         this.sessionLookup = new SessionLookup(self, loop, status, link, lanes, registry);
@@ -339,19 +331,22 @@ final class Shard implements ShardLifecycle {
         return connection.input();
     }
 
+    /** Returns what a client's oldest incomplete publishes, wills and delayed messages wait for on this shard. */
+    ClientWaits waits(String clientId) {
+        ShardConnection connection = registry.current(clientId);
+        List<WaitingPublish> publishes = Stream.of(
+                        connection == null ? null : connection.waitingPublish(),
+                        willQueues.waiting(clientId),
+                        delayedPublisher.waiting(clientId))
+                .filter(Objects::nonNull)
+                .toList();
+        return new ClientWaits(willQueues.awaitingUser(clientId), publishes);
+    }
+
     // Components without state of their own, which any thread may create.
 
     SinkPort sinkPort() {
-        return new SinkPort(
-                self,
-                loop,
-                status,
-                lanes,
-                hints,
-                sinkAppends,
-                eventReports,
-                (items, callback) -> new RepublishBatch(
-                        loop, clock, status, state, admission, fanOut, certificates, items, callback));
+        return new SinkPort(self, state, lanes, hints, sinkAppends, eventReports, publishing, admission);
     }
 
     RetainedMessages retained() {
@@ -395,12 +390,6 @@ final class Shard implements ShardLifecycle {
     }
 
     // Callbacks of components.
-
-    private EventPublisher eventPublisher(
-            int partition, long number, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned) {
-        return new EventPublisher(
-                loop, clock, status, drops, eventInterest, admission, fanOut, partition, number, page, done, abandoned);
-    }
 
     private @Nullable Receiver receiverOf(String clientId) {
         ShardConnection connection = registry.current(clientId);
@@ -479,19 +468,7 @@ final class Shard implements ShardLifecycle {
         @Override
         public PublishPipeline pipeline(ShardConnection client, WireOutput output, ClientConnection wire) {
             Publisher publisher = new ClientPublisher(client, clock, status, eventReports, output);
-            return new PublishPipeline(
-                    client,
-                    publisher,
-                    clock,
-                    wheel,
-                    status,
-                    wire,
-                    admission,
-                    limits,
-                    lanes,
-                    fanOut,
-                    certificates,
-                    willQueues);
+            return new PublishPipeline(pipelines, client, publisher, wire);
         }
 
         @Override

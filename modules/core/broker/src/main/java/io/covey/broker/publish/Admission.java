@@ -9,6 +9,7 @@ import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
+import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReport.Cause;
@@ -27,7 +28,6 @@ import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
-import io.covey.protocol.topic.SparkplugMetrics;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one step by which every message enters the broker, before it is numbered, retained or queued. Only this class
- * creates a {@link Publication}. It validates the message, caps its expiry, and reports it to metrics and traces. A new
- * rule belongs in {@link #validate}. Confined to the shard's event loop.
+ * creates a {@link Publication}. It validates the message, caps its expiry, attaches the {@link PublishFeatures}, and
+ * reports it to metrics and traces. A new rule belongs in {@link #validate}. Confined to the shard's event loop.
  */
 public final class Admission {
     private static final Violation WILL_DENIED = new Violation(ReasonCode.NOT_AUTHORIZED, "the ACL denies the will");
@@ -50,8 +50,7 @@ public final class Admission {
     private final BrokerEvents events;
     private final DropReporter drops;
     private final ActiveTracer tracing;
-    private final MessageStamps stamps;
-    final SparkplugBirths births;
+    private final PublishFeatures features;
     private volatile WillAuthorizer wills = (clientId, subject, will) -> true;
     private volatile @Nullable MessageValidator validator;
 
@@ -62,10 +61,8 @@ public final class Admission {
             BrokerEvents events,
             DropReporter drops,
             ActiveTracer tracing,
-            MessageStamps stamps,
-            SparkplugBirths births) {
-        this.births = births;
-        this.stamps = stamps;
+            PublishFeatures features) {
+        this.features = features;
         this.tenants = tenants;
         this.state = state;
         this.limits = limits;
@@ -92,22 +89,14 @@ public final class Admission {
     Publication admit(
             MessageSource source,
             SessionHandle connection,
-            Publication.Owner owner,
+            PublicationOwner owner,
             Message message,
             long token,
             int packetId,
             int delaySeconds) {
-        Publication publication =
-                stamps.apply(source, new Publication(owner, message, connection.clientId(), token, packetId, null));
-        publication.delaySeconds = delaySeconds;
-        if (births.isEnabled()
-                && !publication.isDelayed()
-                && births.isNeeded(message.topic(), validatorOf(message) != null)) {
-            publication.sparkplugMetrics = null;
-            // Retaining and numbering begin earlier. Sparkplug allows neither for data and commands.
-            publication.validatesLate = !message.retain() && packetId == 0;
-        }
-        publication.violation = validate(source, publication);
+        Publication publication = prepare(
+                new Publication(source, owner, message, connection.clientId(), token, packetId, delaySeconds),
+                connection);
         if (publication.violation != null) {
             return publication;
         }
@@ -116,9 +105,9 @@ public final class Admission {
         if (tracer != null) {
             tracer.received(connection.name(), publication.message);
         }
-        tenants.admit(source, connection, publication);
+        tenants.admit(publication, connection);
         if (!source.isApi() && state.isBridgeLoop(message)) {
-            publication.returned = true;
+            publication.dropped = true;
             drops.report(Cause.BRIDGE_LOOP, source, publication.publisher, message);
         } else if (message.qos() != QoS.AT_MOST_ONCE && state.storageFull()) {
             publication.refused = QuotaReason.STORAGE;
@@ -129,39 +118,77 @@ public final class Admission {
         return publication;
     }
 
-    /** Completes the admission of a Sparkplug message, when the births before it are known. */
-    void declare(Publication publication, SparkplugMetrics metrics) {
-        publication.sparkplugMetrics = metrics;
-        MessageValidator content = publication.validatesLate ? validatorOf(publication.message) : null;
-        if (content != null) {
-            publication.violation = content.validate(publication.owner.sinkInput(publication), tracing.get());
+    /** Stamps and validates a message, and attaches the features that depend on its topic. */
+    private Publication prepare(Publication received, @Nullable SessionHandle connection) {
+        SessionSettings.Extensions settings = limits.sessionSettings().extensions();
+        Publication publication = features.receipts().stamp(received, settings);
+        // Retaining and numbering begin before the birth is known. Sparkplug allows neither for data and commands.
+        boolean validatesLate = attach(publication, connection, settings)
+                && !publication.message.retain()
+                && publication.packetId == 0;
+        if (publication.violation == null) {
+            publication.violation = validate(publication, validatesLate);
         }
+        return publication;
     }
 
-    /** Admits a message from a tenant's deferred queue. It was validated, stamped and counted before it went there. */
+    /** Returns whether the message's Sparkplug birth will be looked up. */
+    private boolean attach(
+            Publication publication, @Nullable SessionHandle connection, SessionSettings.Extensions settings) {
+        if (publication.message.isTracked()) {
+            features.receipts().attach(publication);
+        }
+        return settings.sparkplugAware()
+                && !publication.isDelayed()
+                && features.sparkplug().attach(publication, connection, this);
+    }
+
+    /**
+     * Admits a message from a tenant's deferred queue. It was validated, stamped and counted before it went there.
+     *
+     * @param only the only receivers that lack the message, or null for all
+     */
     public Publication admitDeferred(
-            Publication.Owner owner,
+            PublicationOwner owner,
             Message message,
             String publisher,
             long token,
             DeduplicationId origin,
-            boolean retained,
+            @Nullable Remainder only,
             long nowMillis) {
-        Publication publication = new Publication(owner, message, publisher, token, 0, origin);
-        publication.retained = retained;
+        Publication publication = create(MessageSource.REPUBLISH, owner, message, publisher, token, origin);
+        if (only != null) {
+            publication.skipRetaining();
+        }
+        if (only == null || !features.deferral().attachRemainder(publication, only)) {
+            attach(publication, null, limits.sessionSettings().extensions());
+        }
         tenants.admitDeferred(publication, nowMillis);
+        return publication;
+    }
+
+    private static Publication create(
+            MessageSource source,
+            PublicationOwner owner,
+            Message message,
+            String publisher,
+            long token,
+            @Nullable DeduplicationId origin) {
+        Publication publication = new Publication(source, owner, message, publisher, token, 0, -1);
+        publication.origin = origin;
         return publication;
     }
 
     /** Rejects a connection's publish without validating it. */
     static Publication reject(
+            MessageSource source,
             SessionHandle connection,
-            Publication.Owner owner,
+            PublicationOwner owner,
             Message message,
             long token,
             int packetId,
             Violation violation) {
-        Publication publication = new Publication(owner, message, connection.clientId(), token, packetId, null);
+        Publication publication = new Publication(source, owner, message, connection.clientId(), token, packetId, -1);
         publication.violation = violation;
         return publication;
     }
@@ -169,12 +196,12 @@ public final class Admission {
     /** Admits a message that the broker publishes by itself. The caller must not start it if it has a violation. */
     public Publication admit(
             MessageSource source,
-            Publication.Owner owner,
+            PublicationOwner owner,
             Message message,
             String publisher,
             long token,
             @Nullable DeduplicationId origin) {
-        return admit(source, new Publication(owner, capExpiry(message), publisher, token, 0, origin));
+        return admit(create(source, owner, capExpiry(message), publisher, token, origin));
     }
 
     /** Returns a test of whether {@link #admitWill} can decide; see {@link WillAuthorizer#prepare}. */
@@ -187,27 +214,27 @@ public final class Admission {
 
     /** Admits the will of an outbox entry, if the current ACL allows it. The caller must not start it if it has a violation. */
     public Publication admitWill(
-            Publication.Owner owner, OutboxEffect.PublishWill will, int partition, DeduplicationId origin) {
+            PublicationOwner owner, OutboxEffect.PublishWill will, DeduplicationId origin) {
         Publication publication =
-                new Publication(owner, capExpiry(will.message()), will.clientId(), origin.number(), partition, origin);
+                create(MessageSource.WILL, owner, capExpiry(will.message()), will.clientId(), origin.number(), origin);
         Will.Sender sender = will.sender();
         if (sender == null
                 || sender.subject().isEmpty()
                 || wills.mayPublish(will.clientId(), sender.subject(), will.message())) {
-            return admit(MessageSource.WILL, publication);
+            return admit(publication);
         }
         publication.violation = WILL_DENIED;
         drops.report(Cause.WILL_DENIED, MessageSource.WILL, publication.publisher, publication.message);
         return publication;
     }
 
-    private Publication admit(MessageSource source, Publication unstamped) {
-        Publication publication = stamps.apply(source, unstamped);
-        publication.violation = validate(source, publication);
+    private Publication admit(Publication received) {
+        MessageSource source = received.source;
+        Publication publication = prepare(received, null);
         if (publication.violation == null) {
-            tenants.admit(source, publication);
+            tenants.admit(publication);
         }
-        if (publication.refused == QuotaReason.TENANT || publication.discarded) {
+        if (publication.refused == QuotaReason.TENANT || publication.dropped) {
             return publication;
         }
         if (publication.violation == null) {
@@ -252,14 +279,47 @@ public final class Admission {
     }
 
     /** Applies the rules that the message has not passed yet, except those from which its source is exempt. */
-    private @Nullable Violation validate(MessageSource source, Publication publication) {
-        Violation violation =
-                publication.violation != null ? publication.violation : checkProtocol(source, publication.message);
-        violation = violation != null ? violation : TenantAdmission.checkResponseTopic(publication.message);
-        MessageValidator content = violation == null ? validatorOf(publication.message) : null;
-        return content != null && hasNewContent(source) && !publication.validatesLate
-                ? content.validate(publication.owner.sinkInput(publication), tracing.get())
-                : violation;
+    private @Nullable Violation validate(Publication publication, boolean late) {
+        Message message = publication.message;
+        Violation violation = checkProtocol(publication.source, message);
+        violation = violation != null ? violation : TenantAdmission.checkResponseTopic(message);
+        if (violation != null || validator == null || !hasNewContent(publication.source)) {
+            return violation;
+        }
+        if (late) {
+            publication.attach(new LateValidation(publication));
+            return null;
+        }
+        return validateContent(publication);
+    }
+
+    private @Nullable Violation validateContent(Publication publication) {
+        MessageValidator content = validatorOf(publication.message);
+        return content == null ? null : content.validate(publication.owner.sinkInput(publication), tracing.get());
+    }
+
+    /** Validates the content once, after the earlier hook has found the message's Sparkplug birth. */
+    private final class LateValidation implements StageHook {
+        private final Publication publication;
+        private boolean done;
+
+        LateValidation(Publication publication) {
+            this.publication = publication;
+        }
+
+        @Override
+        public @Nullable PublishWait beforeRetaining() {
+            if (!done && publication.violation == null) {
+                publication.violation = validateContent(publication);
+            }
+            done = true;
+            return null;
+        }
+    }
+
+    /** Returns whether a validation applies to the content of this message. */
+    public boolean validates(Message message) {
+        return validatorOf(message) != null;
     }
 
     private static boolean hasNewContent(MessageSource source) {

@@ -4,12 +4,13 @@ import io.covey.broker.link.Channels;
 import io.covey.broker.runtime.RepeatingTimer;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.BrokerEvents;
+import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the receivers that each publisher's broadcasts have in flight [bounded resources]. The rest of a burst waits
@@ -59,16 +60,29 @@ public final class BroadcastThrottle {
                 loop, status, () -> !windows.isEmpty(), () -> windows.values().removeIf(Window::expire));
     }
 
-    /** Returns the window of a publisher that has broadcast recently, or null. */
-    @Nullable
-    Window find(String publisher) {
-        return windows.isEmpty() ? null : windows.get(publisher);
+    /** Returns whether a publication has to wait for its publisher's earlier broadcasts. If so, it is suspended. */
+    boolean suspends(Publication publication, RouteCache.Destinations to) {
+        Window window = windows.isEmpty() || !isCounted(publication) ? null : windows.get(publication.publisher);
+        if (window == null || !window.blocks(publication.message, to.appends().partitions().length)) {
+            return false;
+        }
+        // Reading continues up to the limit of pending publishes, so that pings and acknowledgements arrive.
+        window.waiting.add(publication.suspend());
+        events.broadcastThrottled();
+        return true;
+    }
+
+    /** Returns false for the messages that come singly from many publishers, which would only shrink each share. */
+    private static boolean isCounted(Publication publication) {
+        return publication.source != MessageSource.WILL
+                && publication.source != MessageSource.EVENT
+                && publication.source != MessageSource.CERTIFICATE;
     }
 
     /** Counts a publication that is sent to this many partitions, until they have confirmed it. */
     void appending(Publication publication, int partitions) {
-        if (isBroadcast(publication.message, partitions)) {
-            open(publication.publisher).appending(publication, partitions);
+        if (isBroadcast(publication.message, partitions) && isCounted(publication)) {
+            publication.broadcast = open(publication.publisher).appending(publication, partitions);
         }
     }
 
@@ -83,7 +97,7 @@ public final class BroadcastThrottle {
 
     /** Counts a publication that has been delivered directly to this many connections of the shard. */
     void delivered(Publication publication, int receivers) {
-        if (receivers >= DIRECT_RECEIVERS_MIN) {
+        if (receivers >= DIRECT_RECEIVERS_MIN && isCounted(publication)) {
             open(publication.publisher).delivered(receivers);
         }
     }
@@ -112,8 +126,33 @@ public final class BroadcastThrottle {
         return Math.max(1, RECEIVERS_MAX / windows.size());
     }
 
+    /** One broadcast that buckets have yet to confirm. */
+    static final class Broadcast {
+        private final Window window;
+        private final Publication publication;
+        /** The receivers that the window has counted in advance. */
+        private final int estimate;
+        /** The receivers that the buckets have reported. A bucket's broadcast logs count as one. */
+        private int receivers;
+
+        private Broadcast(Window window, Publication publication, int estimate) {
+            this.window = window;
+            this.publication = publication;
+            this.estimate = estimate;
+        }
+
+        void appended(Result.Appended appended) {
+            receivers += appended.isDuplicate() ? 0 : appended.matched() - Math.max(0, appended.logged() - 1);
+        }
+
+        /** Releases the broadcast, after all buckets have confirmed it. */
+        void confirmed() {
+            window.confirmed(this);
+        }
+    }
+
     /** The broadcasts of one publisher. */
-    final class Window {
+    private final class Window {
         /** One client id can have several queues, such as its connection and its delayed messages. */
         private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(1);
 
@@ -132,30 +171,23 @@ public final class BroadcastThrottle {
             return yielding || (appending >= share() && isBroadcast(message, partitions));
         }
 
-        /** Runs the callback once, when the window has capacity. */
-        void await(Runnable resume) {
-            waiting.add(resume);
-            events.broadcastThrottled();
-        }
-
-        private void appending(Publication publication, int partitions) {
+        private Broadcast appending(Publication publication, int partitions) {
             boolean measured = publication.message.topic().equals(measuredTopic);
-            publication.window = this;
-            publication.receivers = 0;
             int byReceivers = Math.max(estimate, measured ? partitions : partitions * UNMEASURED_PER_PARTITION);
             long byBytes = copiedBytes(publication.message, partitions) / BYTES_PER_RECEIVER;
-            publication.estimate = Math.max(byReceivers, (int) Math.min(RECEIVERS_MAX, byBytes));
-            appending += publication.estimate;
+            Broadcast broadcast =
+                    new Broadcast(this, publication, Math.max(byReceivers, (int) Math.min(RECEIVERS_MAX, byBytes)));
+            appending += broadcast.estimate;
+            return broadcast;
         }
 
-        /** Releases a publication that all buckets have confirmed. */
-        void confirmed(Publication publication) {
-            appending -= publication.estimate;
-            boolean duplicate = publication.origin != null && publication.receivers == 0;
+        private void confirmed(Broadcast broadcast) {
+            appending -= broadcast.estimate;
+            boolean duplicate = broadcast.publication.origin != null && broadcast.receivers == 0;
             if (!duplicate) {
                 // The estimate falls gradually, because a burst may mix small and large broadcasts.
-                estimate = Math.max(publication.receivers, estimate / 2);
-                measuredTopic = publication.message.topic();
+                estimate = Math.max(broadcast.receivers, estimate / 2);
+                measuredTopic = broadcast.publication.message.topic();
             }
             resume();
         }

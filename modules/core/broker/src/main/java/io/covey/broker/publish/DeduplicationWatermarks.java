@@ -5,6 +5,7 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Notifies buckets when they may forget the deduplication numbers of a QoS 2 publisher. Each publish carries that
@@ -33,19 +34,23 @@ final class DeduplicationWatermarks {
         this.highest = new long[lanes.count()];
     }
 
-    void sent(long number, int[] partitions) {
-        for (int partition : partitions) {
+    /** Records the partitions that a numbered publication is about to be sent to, or has been stored in. */
+    void dispatched(Publication publication, FanOut fanOut) {
+        long number = Objects.requireNonNull(publication.origin).number();
+        String topic = publication.message.topic();
+        for (int partition : fanOut.partitions(topic)) {
             sent(number, partition);
+        }
+        if (publication.message.retain()) {
+            sent(number, lanes.partitionOfTopic(topic));
+        }
+        if (publication.isDeferrable() && deferrals.isEmpty()) {
+            deferrals = List.of(DeduplicationId.Deferral.values()); // buckets also record its path
         }
     }
 
     void sent(long number, int partition) {
         highest[partition] = Math.max(highest[partition], number);
-    }
-
-    /** Also sends the watermarks for what buckets record about deferrable publishes. */
-    void includeDeferrals() {
-        deferrals = deferrals.isEmpty() ? List.of(DeduplicationId.Deferral.values()) : deferrals;
     }
 
     void raise(long newFloor, long nowMillis) {

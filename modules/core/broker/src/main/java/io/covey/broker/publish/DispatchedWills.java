@@ -4,6 +4,7 @@ import io.covey.broker.delivery.PublishDeduplicator;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
 import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
@@ -51,12 +52,17 @@ public final class DispatchedWills {
         this.recent = recent;
     }
 
-    boolean isEmpty() {
-        return byClient.isEmpty();
+    /** Handles a publication that is being sent to these other shards. */
+    void dispatching(Publication publication, List<ShardAddress> shards) {
+        if (!byClient.isEmpty()) {
+            precede(publication, shards);
+        }
+        if (publication.source == MessageSource.WILL) {
+            add(publication, shards);
+        }
     }
 
-    /** Records a will that is being sent to these other shards. */
-    void add(Publication will, List<ShardAddress> shards) {
+    private void add(Publication will, List<ShardAddress> shards) {
         byClient.computeIfAbsent(will.publisher, id -> new ArrayList<>(1))
                 .add(new Dispatched(
                         will.message.topic(),
@@ -69,7 +75,7 @@ public final class DispatchedWills {
      * Marks the publisher's wills of the same topic as delivered, here and at those of the shards that do not know
      * them.
      */
-    void precede(Publication later, List<ShardAddress> shards) {
+    private void precede(Publication later, List<ShardAddress> shards) {
         for (Dispatched will : byClient.getOrDefault(later.publisher, List.of())) {
             if (will.topic.equals(later.message.topic())) {
                 recent.isDuplicate(will.origin);
@@ -85,7 +91,7 @@ public final class DispatchedWills {
     }
 
     /** Forgets a will that its outbox has removed, after a second attempt that has begun has had time to arrive. */
-    void finished(String clientId, DeduplicationId origin) {
+    public void finished(String clientId, DeduplicationId origin) {
         for (Dispatched will : byClient.getOrDefault(clientId, List.of())) {
             if (will.origin.equals(origin)) {
                 boolean slow = loop.monotonicMillis() - will.atMillis >= SLOW_MILLIS;

@@ -6,23 +6,18 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
 import io.covey.broker.link.ShardMessage;
-import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.shared.LegacyGroups;
 import io.covey.broker.shared.SharedAppends;
 import io.covey.broker.shared.SharedFanOut;
 import io.covey.broker.tenant.Remainder;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.command.Command.StoreRetained.OnRejection;
-import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.SharedRoute;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +28,6 @@ public final class FanOut {
 
     private final RouteCache routes;
     private final Lanes lanes;
-    private final RetainedWrites retained;
     private final Channels channels;
     private final LocalDelivery local;
     private final SharedFanOut shared;
@@ -43,8 +37,6 @@ public final class FanOut {
     private final Sinks sinks;
     private final DispatchedWills wills;
     private final BroadcastThrottle broadcasts;
-    private final TrackedPublishes tracked;
-    private final Deferrals deferrals;
 
     /** Appends the output of rules to the queues of sinks. */
     public interface Sinks {
@@ -60,7 +52,6 @@ public final class FanOut {
     public FanOut(
             RouteCache routes,
             Lanes lanes,
-            RetainedWrites retained,
             Channels channels,
             LocalDelivery local,
             SharedFanOut shared,
@@ -69,14 +60,9 @@ public final class FanOut {
             HintRouter hints,
             Sinks sinks,
             DispatchedWills wills,
-            BroadcastThrottle broadcasts,
-            TrackedPublishes tracked,
-            Deferrals deferrals) {
-        this.deferrals = deferrals;
-        this.tracked = tracked;
+            BroadcastThrottle broadcasts) {
         this.routes = routes;
         this.lanes = lanes;
-        this.retained = retained;
         this.channels = channels;
         this.local = local;
         this.shared = shared;
@@ -88,151 +74,96 @@ public final class FanOut {
         this.broadcasts = broadcasts;
     }
 
-    /** Stores a publication as its topic's retained message, unless that is in flight. Its owner gets the result. */
-    public void retain(Publication publication) {
-        if (!publication.retaining) {
-            publication.retaining = true;
-            OnRejection onRejection = publication.owner.onRetainedRejection(publication);
-            retained.store(publication.message, publication.origin, onRejection, publication); // [MQTT-3.3.1-5]
-        }
-    }
-
     /**
-     * Sends a publication to all its destinations. If no bucket is among them, its owner is notified immediately that
-     * it has finished.
+     * Sends a publication to all its destinations.
      *
      * @return the overloaded lane or channel for which the publisher has to pause, or null
      */
-    public @Nullable BackPressureSource start(Publication publication, long nowMillis) {
-        return start(publication, nowMillis, false);
-    }
-
-    /** Like {@link #start}, and counts the receivers of a broadcast. Check {@link #throttles} first. */
-    public @Nullable BackPressureSource startCounted(Publication publication, long nowMillis) {
-        return start(publication, nowMillis, true);
-    }
-
-    /** Returns whether a publication has to wait for its publisher's earlier broadcasts, or for its {@link DeferralPath}. */
-    public boolean throttles(Publication publication) {
-        if (deferrals.needsPath(publication)) {
-            return true;
-        }
-        BroadcastThrottle.Window window = broadcasts.find(publication.publisher);
-        if (window == null) {
-            return false;
-        }
-        Message message = publication.message;
-        RouteCache.Destinations to = routes.destinations(message.topic(), message.qos() != QoS.AT_MOST_ONCE);
-        return window.blocks(message, to.appends().partitions().length);
-    }
-
-    /** Runs the callback once, when a publication for which {@link #throttles} has just returned true may start. */
-    public void whenUnthrottled(Publication publication, Runnable resume) {
-        if (deferrals.needsPath(publication)) {
-            deferrals.choosePaths(publication, resume);
-        } else {
-            Objects.requireNonNull(broadcasts.find(publication.publisher)).await(resume);
-        }
-    }
-
-    private @Nullable BackPressureSource start(Publication publication, long nowMillis, boolean counted) {
-        Message message = publication.message;
-        boolean above0 = message.qos() != QoS.AT_MOST_ONCE;
-        Deferrals.Attempt deferral = publication.deferral;
-        if (deferral != null) {
-            deferral.start();
-        }
-        if (publication.discarded || (deferral != null && !deferral.fansOut())) {
-            publication.addDestination();
-            publication.confirmed(null);
-            return null;
-        }
-        QuotaReason refusedBefore = publication.refused;
+    @Nullable
+    BackPressureSource start(Publication publication, RouteCache.Destinations to, long nowMillis) {
         BackPressureSource congested = sinks.start(publication);
-
-        if (above0 && publication.refused != refusedBefore) {
-            if (publication.outstanding == 0 && !publication.postponesCompletion()) {
-                publication.owner.finished(publication);
-            }
+        if (publication.refused != null && publication.message.qos() != QoS.AT_MOST_ONCE) {
             return null; // a full sink: the publisher retries, so no one gets it now
         }
-        publication.tracking = message.isTracked() ? tracked.begin(publication) : null;
-        RouteCache.Destinations to = routes.destinations(message.topic(), above0);
-        if (!wills.isEmpty()) {
-            wills.precede(publication, to.others());
+        for (int i = 0; i < publication.hooks.length; i++) {
+            publication.hooks[i].afterSinks();
         }
+        wills.dispatching(publication, to.others());
         SharedAppends appends = publication.origin == null ? to.appends() : to.numbered();
-        if (counted) {
-            broadcasts.appending(publication, appends.partitions().length);
+        if (appends.partitions().length > 0) {
+            congested = either(congested, toBuckets(publication, appends));
         }
-        BackPressureSource full = append(publication, appends);
-        congested = full == null ? congested : full;
         if (to.own()) {
             publication.matched++;
-            int receivers = local.deliver(message, publication.publisher, publication.origin, nowMillis);
-            if (counted) {
-                broadcasts.delivered(publication, receivers);
-            }
+            int receivers = local.deliver(publication.message, publication.publisher, publication.origin, nowMillis);
+            broadcasts.delivered(publication, receivers);
         }
-        for (int i = 0; i < to.others().size(); i++) {
-            publication.matched++;
-            publication.channelled = true;
-            BackPressureSource busy = channels.offer(
-                    to.others().get(i),
-                    new ShardMessage.Publishes.PublishItem(publication.publisher, message, publication.origin, null));
-            congested = busy == null ? congested : busy;
+        if (!to.others().isEmpty()) {
+            congested = either(congested, toShards(publication, to.others()));
         }
-        for (int i = 0; i < to.shared().size(); i++) {
-            BackPressureSource busy = null;
-            if (to.appends().isSpread(i)) {
-                busy = spread.start(publication, to.shared().get(i).filter());
-            } else if (!appends.isThroughBucket(i)) {
-                busy = startShared(publication, to.shared().get(i));
-            }
-            congested = busy == null ? congested : busy;
-        }
-        if (publication.outstanding == 0 && !publication.postponesCompletion()) {
-            publication.owner.finished(publication);
-        }
-        return congested;
+        return to.shared().isEmpty() ? congested : either(congested, toGroups(publication, to, appends));
     }
 
-    private @Nullable BackPressureSource append(Publication publication, SharedAppends appends) {
+    private static @Nullable BackPressureSource either(
+            @Nullable BackPressureSource earlier, @Nullable BackPressureSource later) {
+        return later == null ? earlier : later;
+    }
+
+    private @Nullable BackPressureSource toBuckets(Publication publication, SharedAppends appends) {
         int[] partitions = appends.partitions();
-        if (partitions.length == 0) {
-            return null;
-        }
+        broadcasts.appending(publication, partitions.length);
         publication.outstanding += partitions.length;
         BackPressureSource congested = null;
         Command.Append append = new Command.Append(
-                publication.message, publication.publisher, publication.origin, List.of(), publication.fence());
-        Deferrals.Attempt deferral = publication.deferral;
+                publication.message, publication.publisher, publication.origin, List.of(), publication.fence);
         for (int i = 0; i < partitions.length; i++) {
-            Lane lane = lanes.lane(partitions[i]);
+            int partition = partitions[i];
+            Lane lane = lanes.lane(partition);
             Command.Append command = appends.withShared(append, i);
-            if (deferral != null) {
-                int partition = partitions[i];
+            if (publication.hooks.length == 0 && command.shared().isEmpty()) {
+                lane.submit(command, true, publication);
+            } else {
                 lane.submit(
                         command,
                         true,
-                        result ->
-                                spread.completed(publication, deferral.appended(partition, command.shared(), result)));
-            } else if (command.shared().isEmpty()) {
-                lane.submit(command, true, publication);
-            } else {
-                lane.submit(command, true, result -> spread.completed(publication, result));
+                        result -> spread.completed(
+                                publication, publication.fromBucket(partition, command.shared(), result)));
             }
-            BackPressureSource full = lane.congestion();
-            congested = full == null ? congested : full;
+            congested = either(congested, lane.congestion());
         }
         return congested;
     }
 
-    /** Sends a deferred publication to the queues that lack it. Returns false if it needs a {@link #start} instead. */
-    public boolean startRemainder(Publication publication, Remainder remainder) {
-        if (publication.discarded || remainder.partitions() != lanes.count()) {
-            return false;
+    private @Nullable BackPressureSource toShards(Publication publication, List<ShardAddress> shards) {
+        publication.matched += shards.size();
+        publication.channelled = true;
+        ShardMessage.Publishes.PublishItem item = new ShardMessage.Publishes.PublishItem(
+                publication.publisher, publication.message, publication.origin, null);
+        BackPressureSource congested = null;
+        for (int i = 0; i < shards.size(); i++) {
+            congested = either(congested, channels.offer(shards.get(i), item));
         }
+        return congested;
+    }
+
+    /** Sends a publication to the groups that its appends do not name. */
+    private @Nullable BackPressureSource toGroups(
+            Publication publication, RouteCache.Destinations to, SharedAppends appends) {
+        BackPressureSource congested = null;
+        for (int i = 0; i < to.shared().size(); i++) {
+            if (to.appends().isSpread(i)) {
+                congested = either(
+                        congested, spread.start(publication, to.shared().get(i).filter()));
+            } else if (!appends.isThroughBucket(i)) {
+                congested =
+                        either(congested, startShared(publication, to.shared().get(i)));
+            }
+        }
+        return congested;
+    }
+
+    /** Sends a deferred publication only to the queues that lack it. The partition count must be unchanged. */
+    public void startRemainder(Publication publication, Remainder remainder) {
         for (Remainder.InBucket bucket : remainder.buckets()) {
             publication.addDestination();
             Command append =
@@ -240,7 +171,6 @@ public final class FanOut {
             lanes.lane(bucket.partition()).submit(append, true, result -> spread.completed(publication, result));
         }
         remainder.parts().forEach(part -> spread.sendToPart(publication, part.queue(), part.generation()));
-        return true;
     }
 
     private @Nullable BackPressureSource startShared(Publication publication, SharedRoute route) {
@@ -254,25 +184,13 @@ public final class FanOut {
     }
 
     /** Forwards a publication that a bucket has queued to the connected subscribers. */
-    public void sendHints(Publication publication, Result.Appended appended) {
+    void sendHints(Publication publication, Result.Appended appended) {
         hints.appended(publication.message, appended.recipients());
     }
 
     /** Runs the callback, possibly immediately, once the other shards have all publications so far, or have left. */
-    public void whenReceived(Runnable arrived) {
+    void whenReceived(Runnable arrived) {
         channels.whenReceived(arrived);
-    }
-
-    /** Like {@link #start}, for a will. Call {@link #willFinished} when its outbox has removed it. */
-    public void startWill(Publication will, long nowMillis) {
-        List<ShardAddress> shards = routes.destinations(will.message.topic(), will.message.qos() != QoS.AT_MOST_ONCE)
-                .others();
-        start(will, nowMillis);
-        wills.add(will, shards);
-    }
-
-    public void willFinished(String clientId, DeduplicationId origin) {
-        wills.finished(clientId, origin);
     }
 
     /** Sends the pending hints, so that a message in a channel cannot overtake them. */
@@ -281,7 +199,7 @@ public final class FanOut {
     }
 
     /** Runs the callback later, once the responsive shards have all publications so far. */
-    void afterChannels(Runnable received) {
+    public void afterChannels(Runnable received) {
         broadcasts.afterChannels(received);
     }
 
@@ -300,11 +218,10 @@ public final class FanOut {
      * Returns the full channel that blocks this message, or null. QoS 0 is never blocked, since a full channel drops
      * it.
      */
-    public @Nullable BackPressureSource blocked(Message message) {
+    @Nullable BackPressureSource fullChannel(Message message, RouteCache.Destinations to) {
         if (message.qos() == QoS.AT_MOST_ONCE) {
             return null;
         }
-        RouteCache.Destinations to = routes.destinations(message.topic(), true);
         for (int i = 0; i < to.others().size(); i++) {
             BackPressureSource full = channels.full(to.others().get(i));
             if (full != null) {

@@ -74,12 +74,22 @@ final class MixedQosOrder {
         return unconfirmedRetained > 0;
     }
 
+    /** Returns the oldest QoS 1 or 2 publication that buckets have yet to confirm, or null. */
+    @Nullable
+    Publication oldestUnconfirmed() {
+        Publication oldest = newest;
+        while (oldest != null && oldest.olderUnconfirmed != null) {
+            oldest = oldest.olderUnconfirmed;
+        }
+        return oldest;
+    }
+
     /** Records a publication that was sent to its destinations. */
     void dispatched(Publication publication) {
         if (publication.message.qos() == QoS.AT_MOST_ONCE) {
             channelledTopics |=
                     publication.channelled ? 1L << publication.message.topic().hashCode() : 0;
-        } else if (publication.outstanding > 0) {
+        } else if (publication.stage == Publication.Stage.DISPATCHED) {
             publication.olderUnconfirmed = newest;
             if (newest != null) {
                 newest.newerUnconfirmed = publication;

@@ -39,9 +39,11 @@ public final class OrderingBarrier {
 
     /** A pending step. */
     private final class Step implements Runnable {
+        private final PublishWait reason;
         private final long untilMillis;
 
-        private Step(long untilMillis) {
+        private Step(PublishWait reason, long untilMillis) {
+            this.reason = reason;
             this.untilMillis = untilMillis;
         }
 
@@ -73,8 +75,8 @@ public final class OrderingBarrier {
      * @param millisMax the longest that later publishes wait for it
      * @return the callback that completes the step. It must not run from within a call of the connection
      */
-    Runnable begin(int millisMax) {
-        Step step = new Step(clock.lastMillis() + millisMax);
+    Runnable begin(PublishWait reason, int millisMax) {
+        Step step = new Step(reason, clock.lastMillis() + millisMax);
         steps.add(step);
         return step;
     }
@@ -82,14 +84,17 @@ public final class OrderingBarrier {
     /**
      * Starts the timer, so that {@code over} runs when the last step completes or times out. Called when a publish
      * starts waiting.
+     *
+     * @return the reason of the oldest step
      */
-    void await() {
+    PublishWait await() {
         awaited = true;
         long lastMillis = 0;
         for (int i = 0; i < steps.size(); i++) {
             lastMillis = Math.max(lastMillis, steps.get(i).untilMillis);
         }
         wheel.atLatest(timer, lastMillis);
+        return steps.get(0).reason;
     }
 
     private void expire() {

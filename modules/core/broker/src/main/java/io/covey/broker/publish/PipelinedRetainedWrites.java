@@ -3,10 +3,9 @@ package io.covey.broker.publish;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
- * Stores a connection's retained messages while earlier packets are still queued, so that a client that sends many does
+ * Stores a publisher's retained messages while earlier packets are still queued, so that one that sends many does
  * not pay one round trip for each. They are still fanned out in order. Exists only while packets are queued.
  *
  * <p>A message is not stored until all earlier ones on its topic have been fanned out, or a new subscriber would
@@ -14,8 +13,6 @@ import java.util.function.Consumer;
  * client would receive it as an existing retained message [per-client ordering]. Confined to the shard's event loop.
  */
 final class PipelinedRetainedWrites {
-    private final Consumer<Publication> retain;
-
     /** The latest queued message of each topic. Earlier ones link to it through {@link Publication#nextOfTopic}. */
     private final Map<String, Publication> newest = new HashMap<>();
 
@@ -25,12 +22,8 @@ final class PipelinedRetainedWrites {
     /** The number of queued SUBSCRIBEs and UNSUBSCRIBEs. */
     private int requests;
 
-    /**
-     * @param retain stores a message
-     * @param waiting the packets that are already queued, in order
-     */
-    PipelinedRetainedWrites(Consumer<Publication> retain, Iterable<QueuedPacket> waiting) {
-        this.retain = retain;
+    /** @param waiting the packets that are already queued, in order */
+    PipelinedRetainedWrites(Iterable<QueuedPacket> waiting) {
         waiting.forEach(this::added);
     }
 
@@ -64,19 +57,17 @@ final class PipelinedRetainedWrites {
     }
 
     private void release(Publication publication) {
-        if (publication.message.retain()) {
+        if (publication.stage == Publication.Stage.UNRETAINED) {
             free.add(publication);
         }
     }
 
     /** Stores the messages that are no longer blocked. */
-    void go() {
+    void start(PublishPath path) {
         Publication publication = free.peek();
-        while (publication != null && requests == 0 && !publication.numbering) {
+        while (publication != null && requests == 0 && !publication.suspended) {
             free.remove();
-            if (publication.refused == null && !publication.retaining && publication.awaitsRetaining()) {
-                retain.accept(publication);
-            }
+            path.retain(publication);
             publication = free.peek();
         }
     }

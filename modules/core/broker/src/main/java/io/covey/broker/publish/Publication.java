@@ -1,53 +1,92 @@
 package io.covey.broker.publish;
 
-import io.covey.broker.spi.TenantTraffic;
-import io.covey.broker.tenant.LocalTenant;
-import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.tenant.DeferralFence;
 import io.covey.protocol.Message;
-import io.covey.protocol.topic.SparkplugMetrics;
-import java.util.Iterator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message in flight to all its receivers. Receives the results of its bucket commands and notifies its owner.
- * Confined to the shard's event loop.
- *
- * <table><caption>Stages</caption>
- * <tr><td>numbering</td><td>the publisher's bucket assigns a deduplication number (QoS 2 of a persistent session
- * only)</td></tr>
- * <tr><td>retaining</td><td>the topic's bucket stores it (RETAIN only)</td></tr>
- * <tr><td>fan-out</td><td>every bucket with a matching session is sent an append</td></tr>
- * <tr><td>finished</td><td>every bucket has confirmed its append</td></tr></table>
+ * One message on its way through the stages of {@link PublishPath}. Receives the results of its bucket commands, and
+ * notifies its owner. Confined to the shard's event loop.
  */
 public final class Publication implements Consumer<Result>, QueuedPacket {
-    public final Owner owner;
+    private static final StageHook[] NO_HOOKS = {};
+
+    public final MessageSource source;
+    public final PublicationOwner owner;
     public final Message message;
     /** The publisher's client id, for No Local. */
     public final String publisher;
-    /** The owner's id for this publication: the connection's token, or the number of the outbox entry. */
+    /** The owner's id for this publication, such as the connection's token or the number of the outbox entry. */
     public final long token;
     /** The Packet Identifier if the publisher's bucket numbers this publish, otherwise 0. */
     public final int packetId;
+    /** The delay of a message that is stored in its publisher's bucket instead of being fanned out, otherwise -1. */
+    final int delaySeconds;
 
-    long startedMicros;
+    /** How far a publication has come. */
+    enum Stage {
+        /** It is queued, and has yet to be stored as its topic's retained message. */
+        UNRETAINED,
+        /** It is queued, and the topic's bucket is storing it. */
+        RETAINING,
+        /** It is queued, and needs nothing but its turn and capacity. */
+        READY,
+        /** It has left the queue, and buckets have yet to respond. */
+        DISPATCHED,
+        /** Its owner has the outcome. */
+        FINISHED
+    }
 
+    // Its progress.
+    Stage stage;
+    StageHook[] hooks = NO_HOOKS;
+    /** Why it did not advance at the last attempt, or null. */
+    @Nullable
+    PublishWait wait;
+    /** Whether only the callback of {@link #suspend} ends the wait. */
+    boolean suspended;
+    /** The number of unconfirmed commands. */
+    int outstanding;
+
+    // Its outcome.
     /** Why admission has rejected the message, or null. */
     @Nullable
     Violation violation;
+    /** The limit for which the message was rejected, or null. */
+    @Nullable
+    QuotaReason refused;
+    /** Whether admission has dropped the message without rejecting it: for a bridge loop or a deleted tenant. */
+    boolean dropped;
+    /** The number of matching sessions, shards, groups and sinks. */
+    int matched;
+    /** Whether the message was also sent to other shards. */
+    boolean channelled;
+
+    // What its receivers need.
     /** The number by which buckets detect a duplicate; null for a publish that is never resent. */
     @Nullable
     DeduplicationId origin;
+    /** The {@link DeferralFence} of its appends. */
+    int fence;
+    /** Null unless the topic belongs to a tenant. */
+    TenantAdmission.@Nullable Terms tenancy;
+    /** Set while a window counts this broadcast. */
+    BroadcastThrottle.@Nullable Broadcast broadcast;
 
-    /** The connection's next queued publication on this topic. Used only by {@link PipelinedRetainedWrites}. */
+    // What a connection records.
+    long startedMicros;
+    /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
+    boolean resent;
+    /** The owner's next queued publication on this topic, for {@link PipelinedRetainedWrites}. */
     @Nullable
     Publication nextOfTopic;
-
     // The neighbours in the list of MixedQosOrder.
     @Nullable
     Publication olderUnconfirmed;
@@ -55,162 +94,90 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     @Nullable
     Publication newerUnconfirmed;
 
-    /** The tenant whose rates must still allow this publish, or null. */
-    @Nullable
-    LocalTenant uncharged;
-    /** The billing counters of the topic's tenant, if the message comes from outside the broker. */
-    @Nullable
-    TenantTraffic traffic;
-    /** Whether the message is deferred instead of being rejected for its tenant. */
-    boolean deferrable;
-
-    /** Whether the tenant lacks capacity for this deferrable message. */
-    boolean deferred;
-
-    /** Set from the choice of a deferrable message's path until the end of its fan-out. */
-    Deferrals.@Nullable Attempt deferral;
-    /** Whether the message is dropped because its tenant is deleted. */
-    boolean discarded;
-    /** Whether this QoS 0 message must not be queued by sinks, because of its tenant's quota. */
-    boolean overQuota;
-
-    /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
-    boolean resent;
-
-    /** What the message's Sparkplug birth has declared, or null until its certificate has been read. */
-    @Nullable
-    SparkplugMetrics sparkplugMetrics = SparkplugMetrics.NONE;
-    /** Whether the content is validated when {@link #sparkplugMetrics} is known. */
-    boolean validatesLate;
-
-    boolean numbering;
-    boolean retaining;
-    boolean retained;
-    /** Whether the message is dropped because it returned through a ring of bridges. */
-    boolean returned;
-    /** The delay of a message that is stored in its publisher's bucket instead of being fanned out, otherwise -1. */
-    int delaySeconds = -1;
-
-    /** The number of unconfirmed appends. */
-    int outstanding;
-    /** The number of matching sessions and shards. */
-    int matched;
-    /** Whether the message was also sent to other shards. */
-    boolean channelled;
-    /** The limit for which a bucket rejected the message, or null. */
-    @Nullable
-    QuotaReason refused;
-
-    /** The window that counts this broadcast until all buckets have confirmed it, or null. */
-    BroadcastThrottle.@Nullable Window window;
-    /** The receivers that {@link #window} has counted in advance. */
-    int estimate;
-    /** The receivers that the buckets have reported. A bucket's broadcast logs count as one. */
-    int receivers;
-    /** Set during the fan-out of a tracked message. */
-    TrackedPublishes.@Nullable Attempt tracking;
-
-    /** Receives the progress of a publication. All results have been confirmed by the backups. */
-    public interface Owner {
-
-        /** The publisher's bucket has assigned the message a number. */
-        void numbered(Publication publication, Result.Qos2Received number);
-
-        /** The topic's bucket has stored or rejected the retained message. */
-        void retained(Publication publication);
-
-        /** Returns what happens to the topic's old retained value if a limit rejects this one. */
-        default OnRejection onRetainedRejection(Publication publication) {
-            return OnRejection.KEEP_OLD;
-        }
-
-        /** A bucket has queued the message. */
-        void appended(Publication publication, Result.Appended appended);
-
-        /** All buckets have confirmed the message. */
-        void finished(Publication publication);
-
-        /** Another connection has taken over the publisher's session. */
-        void fenced(Publication publication);
-
-        /** Describes the message and its publisher for the rules of sinks. */
-        SinkInput sinkInput(Publication publication);
-
-        /** Returns whether the publisher waits for delivery receipts, whatever the topic. */
-        default boolean awaitsOutcomes() {
-            return false;
-        }
-
-        /** Returns whether a full sink may reject the message. */
-        default boolean isRejectable() {
-            return true;
-        }
-
-        /** Returns whether a full sink rejects a message that is otherwise not rejectable, because it is retried. */
-        default boolean waitsForFullSink(Publication publication) {
-            return false;
-        }
-
-        /**
-         * Decides about a message that is not rejectable, when both a sink and the storage are full. Returns true, after
-         * reporting the loss, if no sink is to get it.
-         */
-        default boolean dropForSinks(Publication publication) {
-            return false;
-        }
-
-        /** The message is being sent to a partition without a route for it: for a sink, or for a part of a group. */
-        default void sentTo(Publication publication, int partition) {}
-
-        /** Returns the publication that starts next, followed by the publisher's other waiting packets. */
-        default Iterator<? extends QueuedPacket> waitingFrom(Publication first) {
-            return List.of(first).iterator();
-        }
-    }
-
     Publication(
-            Owner owner,
+            MessageSource source,
+            PublicationOwner owner,
             Message message,
             String publisher,
             long token,
             int packetId,
-            @Nullable DeduplicationId origin) {
+            int delaySeconds) {
+        this.source = source;
         this.owner = owner;
         this.message = message;
         this.publisher = publisher;
         this.token = token;
         this.packetId = packetId;
-        this.origin = origin;
+        this.delaySeconds = delaySeconds;
+        this.stage = message.retain() && delaySeconds < 0 ? Stage.UNRETAINED : Stage.READY;
     }
 
-    /** Whether the topic's bucket must store the message before anyone receives it. */
-    public boolean awaitsRetaining() {
-        return message.retain()
-                && !retained
-                && !returned
-                && !deferred
-                && !discarded
-                && violation == null
-                && !isDelayed();
+    /** Returns a publication like this one with another message. Only admission may replace it. */
+    public Publication withMessage(Message stamped) {
+        Publication copy = new Publication(source, owner, stamped, publisher, token, packetId, delaySeconds);
+        copy.origin = origin;
+        return copy;
     }
 
+    /** Adds a feature's hook. Only possible at admission. */
+    public void attach(StageHook hook) {
+        hooks = Arrays.copyOf(hooks, hooks.length + 1);
+        hooks[hooks.length - 1] = hook;
+    }
+
+    /** Returns the attached hook of this type, or null. */
+    public <H> @Nullable H hook(Class<H> type) {
+        for (StageHook hook : hooks) {
+            if (type.isInstance(hook)) {
+                return type.cast(hook);
+            }
+        }
+        return null;
+    }
+
+    /** Stops the publication until the returned callback runs. That must happen in a later call of the event loop. */
+    public Runnable suspend() {
+        suspended = true;
+        return () -> {
+            suspended = false;
+            owner.resume();
+        };
+    }
+
+    /** Returns whether the publication has its id and has passed the stage retain. */
+    public boolean isReady() {
+        return stage == Stage.READY && !suspended;
+    }
+
+    /** Returns whether nothing has rejected or dropped the message so far. */
+    public boolean isAccepted() {
+        return refused == null && violation == null && !dropped;
+    }
+
+    public boolean isDelayed() {
+        return delaySeconds >= 0;
+    }
+
+    /** Omits the stage retain, because the message has been stored before or will be stored later. */
+    public void skipRetaining() {
+        stage = Stage.READY;
+    }
+
+    /** Returns whether the message is deferred instead of being rejected for its tenant. */
     public boolean isDeferrable() {
-        return deferrable;
+        return tenancy != null && tenancy.deferrable;
     }
 
+    /** Returns whether sinks must not queue this QoS 0 message, because of its tenant's quota. */
     public boolean isOverQuota() {
-        return overQuota;
+        return tenancy != null && tenancy.overQuota;
     }
 
     /** Counts this accepted message for its tenant. */
     public void bill() {
-        if (traffic != null) {
-            traffic.count(true, message.payload().length);
+        if (tenancy != null && tenancy.billed) {
+            tenancy.tenant.traffic().count(true, message.payload().length);
         }
-    }
-
-    boolean isDelayed() {
-        return delaySeconds >= 0;
     }
 
     /** Returns the number by which buckets detect a duplicate, or null. */
@@ -228,9 +195,14 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         return refused;
     }
 
-    /** Returns whether a session, a group or a sink has taken the message. A bucket does not report a duplicate. */
-    public boolean hasReceivers() {
-        return matched > 0;
+    /** Returns the number of sessions, shards, groups and sinks that have taken the message, except as a duplicate. */
+    public int matched() {
+        return matched;
+    }
+
+    /** Returns whether the message was accepted, but nothing has taken it. */
+    public boolean isUnmatched() {
+        return matched == 0 && !dropped;
     }
 
     /** Returns whether the message was also sent to other shards. */
@@ -242,14 +214,18 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         refused = reason;
     }
 
-    /** Clears the rejection before another attempt. */
-    public void clearRejection() {
-        refused = null;
+    public void reject(Violation reason) {
+        violation = reason;
     }
 
-    /** Makes the next attempt store the retained message again. */
-    public void retainAgain() {
-        retained = false;
+    /** Sets the {@link DeferralFence} for the appends of this attempt. */
+    public void fence(int value) {
+        fence = value;
+    }
+
+    /** Counts a destination that has taken the message and does not respond. */
+    public void addReceiver() {
+        matched++;
     }
 
     /** Counts a matching destination, whose result is passed to {@link #confirmed}. */
@@ -258,65 +234,80 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         matched++;
     }
 
-    /** Records that a bucket has confirmed an append, which the given quota has rejected unless it is null. */
+    /** Makes a dispatched publication wait for one more call of {@link #confirmed}. */
+    public void addStep() {
+        outstanding++;
+    }
+
+    /** Records that a destination or a step is complete. The given quota has rejected the message unless it is null. */
     public void confirmed(@Nullable QuotaReason rejection) {
         refused = refused == null ? rejection : refused;
         outstanding--;
-        if (outstanding != 0 || postponesCompletion()) {
+        finishIfConfirmed();
+    }
+
+    /** Ends the stage confirm, unless responses are missing or a hook adds a step. */
+    void finishIfConfirmed() {
+        if (outstanding != 0) {
             return;
         }
-
-        BroadcastThrottle.Window counting = window;
-        window = null;
+        for (int i = 0; i < hooks.length; i++) {
+            if (hooks[i].postponesCompletion()) {
+                return;
+            }
+        }
+        stage = Stage.FINISHED;
+        BroadcastThrottle.Broadcast counted = broadcast;
+        broadcast = null;
         try {
             owner.finished(this); // first, so that the owner can hold back the messages behind a rejected one
         } finally {
-            if (counting != null) {
-                counting.confirmed(this);
+            if (counted != null) {
+                counted.confirmed();
             }
         }
     }
 
-    /** Takes the steps that follow the last response of a bucket. Returns whether the publication waits for one. */
-    boolean postponesCompletion() {
-        return (tracking != null && tracking.postponesCompletion())
-                || (deferral != null && deferral.postponesCompletion());
+    /** Returns a bucket's response as the hooks have changed it. */
+    Result fromBucket(int partition, List<String> groups, Result result) {
+        Result seen = result;
+        for (StageHook hook : hooks) {
+            seen = hook.fromBucket(partition, groups, seen);
+        }
+        return seen;
     }
 
-    /** Returns the {@link DeferralFence} for its appends. */
-    int fence() {
-        return deferral == null ? DeferralFence.NONE : deferral.fence();
+    /** Returns the response of a spread group's part as the hooks have changed it. */
+    Result fromPart(QueueName part, long generation, Result result) {
+        Result seen = result;
+        for (StageHook hook : hooks) {
+            seen = hook.fromPart(part, generation, seen);
+        }
+        return seen;
     }
 
     @Override
     public void accept(Result result) {
         if (result instanceof Result.Appended appended) {
             matched += appended.matched();
-            receivers += appended.isDuplicate() ? 0 : appended.matched() - Math.max(0, appended.logged() - 1);
-            if (tracking != null) {
-                tracking.lags(appended.receiptLagMillis());
+            if (broadcast != null) {
+                broadcast.appended(appended);
+            }
+            for (int i = 0; i < hooks.length; i++) {
+                hooks[i].appended(appended);
             }
             owner.appended(this, appended);
             confirmed(appended.refused());
         } else if (result instanceof Result.RetainedStored stored) {
-            retaining = false;
-            retained = true;
-            refused = stored.refused();
-            if (deferrable
-                    && (refused == QuotaReason.TENANT
-                            || refused == QuotaReason.RETAINED_BYTES
-                            || refused == QuotaReason.RETAINED_MESSAGES)) {
-                deferred = true;
-                refused = null;
-            }
-            owner.retained(this);
-        } else if (result instanceof Result.Qos2Received number) {
-            numbering = false;
-            owner.numbered(this, number);
-        } else if (result instanceof Result.Fenced) {
-            owner.fenced(this);
+            stage = Stage.READY;
+            QuotaReason rejection = stored.refused();
+            owner.retained(this, rejection == null || isRetainedLater(rejection) ? null : rejection);
         } else {
             throw new IllegalStateException("unexpected result for a publish: " + result);
         }
+    }
+
+    private boolean isRetainedLater(QuotaReason rejection) {
+        return Arrays.stream(hooks).anyMatch(hook -> hook.retainsLater(rejection));
     }
 }

@@ -57,7 +57,7 @@ final class PublishResponses {
         if (reason.isError()) {
             return PublishOutcome.REJECTED;
         }
-        if (publication.returned) {
+        if (publication.dropped) {
             return PublishOutcome.DROPPED_BRIDGE_LOOP;
         }
         return reason == ReasonCode.SUCCESS ? PublishOutcome.ROUTED : PublishOutcome.UNMATCHED;
@@ -100,7 +100,7 @@ final class PublishResponses {
         } else {
             // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
             boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
-            if (unmatched && !publication.returned) {
+            if (unmatched && !publication.dropped) {
                 connection.unrouted(publication.message);
             }
             answer(publication, unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS);

@@ -2,7 +2,7 @@ package io.covey.broker.publish;
 
 import java.util.function.BooleanSupplier;
 
-/** A PUBLISH, SUBSCRIBE or UNSUBSCRIBE in a connection's {@link PublishPipeline}. */
+/** A PUBLISH, SUBSCRIBE or UNSUBSCRIBE in a {@link PacketQueue}. */
 sealed interface QueuedPacket permits Publication, QueuedPacket.Request {
     /**
      * A SUBSCRIBE or UNSUBSCRIBE that is queued.

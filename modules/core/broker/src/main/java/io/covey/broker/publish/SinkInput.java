@@ -28,6 +28,11 @@ public record SinkInput(
     /** Replaces the ids of the REST API's in-process clients, which contain U+0000 and differ for each request. */
     public static final String OPERATOR = "$operator";
 
+    /** The {@link StageHook} of a publication that knows its Sparkplug birth. */
+    public interface Declarations {
+        SparkplugMetrics sparkplugMetrics();
+    }
+
     /** Creates the input for a message without a Sparkplug birth. */
     public SinkInput(
             Message message, String clientId, Identity identity, String peerAddress, List<String> republishedBy) {

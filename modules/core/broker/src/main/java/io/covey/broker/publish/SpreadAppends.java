@@ -100,13 +100,12 @@ public final class SpreadAppends {
     }
 
     private static void appended(Publication publication, QueueName part, long generation, Result result) {
-        publication.accept(
-                publication.deferral == null ? result : publication.deferral.appended(part, generation, result));
+        publication.accept(publication.fromPart(part, generation, result));
     }
 
     private static Command append(QueueName queue, long generation, Publication publication) {
         // A home does not deduplicate this command, so the worker of a deferred queue could not retry it.
-        int fence = queue.part() == QueueName.HOME ? DeferralFence.NONE : publication.fence();
+        int fence = queue.part() == QueueName.HOME ? DeferralFence.NONE : publication.fence;
         return new GroupCommand.Append(
                 queue, generation, publication.message, publication.publisher, publication.origin, fence);
     }

@@ -34,8 +34,27 @@ public final class TenantAdmission {
     private final ShardStatus status;
     private final ShardLimits limits;
     private final DropReporter drops;
+    private final PublishFeatures.Deferral deferral;
 
-    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, DropReporter drops) {
+    /** How its tenant's quotas apply to a publication. */
+    static final class Terms {
+        final LocalTenant tenant;
+        /** Whether the message comes from outside the broker, so that it counts in the tenant's traffic. */
+        boolean billed;
+        /** Whether the tenant's rates must still allow the message. */
+        boolean uncharged;
+        /** Whether the message is deferred instead of being rejected. */
+        boolean deferrable;
+        /** Whether sinks must not queue this QoS 0 message. */
+        boolean overQuota;
+
+        private Terms(LocalTenant tenant) {
+            this.tenant = tenant;
+        }
+    }
+
+    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, DropReporter drops, PublishFeatures.Deferral deferral) {
+        this.deferral = deferral;
         this.tenants = tenants;
         this.status = status;
         this.limits = limits;
@@ -58,46 +77,51 @@ public final class TenantAdmission {
     }
 
     /** Rejects or defers a connection's publish, if its tenant requires that. */
-    void admit(MessageSource source, SessionHandle connection, Publication publication) {
+    void admit(Publication publication, SessionHandle connection) {
         LocalTenant tenant = tenants.of(publication.message.topic());
         if (tenant == null) {
             return;
         }
         boolean isMember = Namespace.isScoped(publication.publisher);
-        publication.uncharged = isMember ? tenant : null;
-        publication.traffic = tenant.traffic();
+        Terms terms = new Terms(tenant);
+        publication.tenancy = terms;
+        terms.uncharged = isMember;
+        terms.billed = true;
         // These publishers resend a rejected message ahead of all their others.
         boolean resends = !isMember
                 && publication.message.qos() != QoS.AT_MOST_ONCE
-                && (source == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5);
+                && (publication.source == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5);
         if (tenant.isDeleted()) {
             publication.violation = DELETED;
         } else if (!resends || publication.isDelayed() || !hasDeferredQueues()) {
-            rejectIfFull(tenant, publication);
+            rejectIfFull(terms, publication);
         } else if (tenant.isDeferredFull()) {
             publication.refused = QuotaReason.TENANT;
         } else {
-            deferIfFull(tenant, publication);
+            deferIfFull(terms, publication);
         }
     }
 
     /** Rejects, defers or discards a message that the broker publishes by itself, if its tenant requires that. */
-    void admit(MessageSource source, Publication publication) {
+    void admit(Publication publication) {
         LocalTenant tenant = tenants.of(publication.message.topic());
         if (tenant == null) {
             return;
         }
+        MessageSource source = publication.source;
+        Terms terms = new Terms(tenant);
+        publication.tenancy = terms;
         if (tenant.isDeleted() && source == MessageSource.REPUBLISH) {
             discard(publication); // a dead letter would outlast the deletion
         } else if (tenant.isDeleted()) {
             publication.violation = DELETED;
         } else if (source == MessageSource.KAFKA) {
-            publication.traffic = tenant.traffic();
-            rejectIfFull(tenant, publication);
+            terms.billed = true;
+            rejectIfFull(terms, publication);
         } else if (hasDeferredQueues()
                 && (source == MessageSource.REPUBLISH
                         || (source == MessageSource.DELAYED && publication.message.qos() != QoS.AT_MOST_ONCE))) {
-            deferIfFull(tenant, publication); // the message only moves, so it needs no further space
+            deferIfFull(terms, publication); // the message only moves, so it needs no further space
         }
     }
 
@@ -107,7 +131,7 @@ public final class TenantAdmission {
         if (tenant.isDeleted()) {
             discard(publication);
         } else if (publication.message.isExpired(nowMillis)) {
-            publication.retained = true;
+            publication.skipRetaining();
         } else if (tenant.rejectsAccepted()) {
             publication.refused = QuotaReason.TENANT;
         }
@@ -121,27 +145,27 @@ public final class TenantAdmission {
         return Objects.requireNonNull(tenants.of(publication.message.topic()));
     }
 
-    private void rejectIfFull(LocalTenant tenant, Publication publication) {
+    private void rejectIfFull(Terms terms, Publication publication) {
         if (!mayBeQueued(publication)) {
-            keepFromSinksIfFull(tenant, publication);
-        } else if (tenant.rejectsQueued(publication.isDelayed())) {
+            keepFromSinksIfFull(terms, publication);
+        } else if (terms.tenant.rejectsQueued(publication.isDelayed())) {
             publication.refused = QuotaReason.TENANT;
         }
     }
 
-    private static void keepFromSinksIfFull(LocalTenant tenant, Publication publication) {
-        publication.overQuota = publication.message.qos() == QoS.AT_MOST_ONCE && tenant.isQueueFull();
+    private static void keepFromSinksIfFull(Terms terms, Publication publication) {
+        terms.overQuota = publication.message.qos() == QoS.AT_MOST_ONCE && terms.tenant.isQueueFull();
     }
 
-    private void deferIfFull(LocalTenant tenant, Publication publication) {
-        publication.deferrable = true;
-        publication.deferred = tenant.isDeferring() || (mayBeQueued(publication) && tenant.rejectsAccepted());
-        keepFromSinksIfFull(tenant, publication);
+    private void deferIfFull(Terms terms, Publication publication) {
+        terms.deferrable = true;
+        deferral.attach(
+                publication, terms.tenant.isDeferring() || (mayBeQueued(publication) && terms.tenant.rejectsAccepted()));
+        keepFromSinksIfFull(terms, publication);
     }
 
     private void discard(Publication publication) {
-
-        publication.discarded = true;
+        publication.dropped = true;
         drops.report(Cause.REJECTED_BY_TENANT, MessageSource.REPUBLISH, publication.publisher, publication.message);
     }
 

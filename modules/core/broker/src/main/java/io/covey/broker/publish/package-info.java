@@ -1,4 +1,4 @@
-/** Owns the path of a PUBLISH from its connection to all destinations, with its ordering and acknowledgement. */
+/** Owns the path of a message from its publisher to all destinations. Start with {@link io.covey.broker.publish.PublishPath}. */
 @NullMarked
 package io.covey.broker.publish;
 

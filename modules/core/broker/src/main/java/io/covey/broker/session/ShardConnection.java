@@ -10,6 +10,7 @@ import io.covey.broker.lane.Lanes;
 import io.covey.broker.memory.ClientMemory;
 import io.covey.broker.operator.ManagedClient;
 import io.covey.broker.publish.PublishPipeline;
+import io.covey.broker.publish.WaitingPublish;
 import io.covey.broker.runtime.ActiveTracer;
 import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardClock;
@@ -144,6 +145,11 @@ public final class ShardConnection
 
     Connection protocol() {
         return connection;
+    }
+
+    /** Returns the client's oldest incomplete publish and why it waits, or null. */
+    public @Nullable WaitingPublish waitingPublish() {
+        return pipeline.waiting();
     }
 
     PublishPipeline pipeline() {

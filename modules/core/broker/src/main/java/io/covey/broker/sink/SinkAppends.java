@@ -2,7 +2,6 @@ package io.covey.broker.sink;
 
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.publish.Deferrals;
 import io.covey.broker.publish.FanOut;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.runtime.ActiveTracer;
@@ -29,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the output of rules to the queues of sinks, with one command per partition. Confined to the shard's loop. */
-public final class SinkAppends implements FanOut.Sinks, Deferrals.Queues {
+public final class SinkAppends implements FanOut.Sinks {
     private static final int[] NO_IDS = {};
 
     private final NodeState state;
@@ -158,7 +157,7 @@ public final class SinkAppends implements FanOut.Sinks, Deferrals.Queues {
         sinks.forEach(sink -> tracer.sinkStep(publisher, publication.message, sink, outcome, reason));
     }
 
-    @Override
+    /** Returns whether a sink may reject the publication because of its tenant. */
     public boolean isFullFor(Publication publication) {
         SinkRouter rules = router;
         String topic = publication.message.topic();
@@ -169,7 +168,7 @@ public final class SinkAppends implements FanOut.Sinks, Deferrals.Queues {
                         || (publication.message.isTracked() && rejectsReceipts(rules, topic)));
     }
 
-    @Override
+    /** Submits a row. The callback receives the quota that rejected it, or null. */
     public void append(
             Command.AppendToSinks.Row row,
             @Nullable DeduplicationId origin,

@@ -3,6 +3,8 @@ package io.covey.broker.sink;
 import io.covey.broker.delivery.HintRouter;
 import io.covey.broker.event.EventReports;
 import io.covey.broker.lane.Lanes;
+import io.covey.broker.publish.Admission;
+import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
@@ -14,6 +16,7 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.control.EventLoop;
+import io.covey.control.NodeState;
 import io.covey.protocol.Message;
 import io.covey.routing.ShardAddress;
 import java.util.List;
@@ -32,7 +35,9 @@ public final class SinkPort {
     private final HintRouter hints;
     private final SinkAppends sinkAppends;
     private final EventReports eventReports;
-    private final RepublishBatch.Factory republishing;
+    private final NodeState state;
+    private final InternalPublisher.Context publishing;
+    private final Admission admission;
 
     /** A message to republish, and the position of its source in the sink's queue. */
     public record Republished(long position, SinkInput input) {}
@@ -61,21 +66,23 @@ public final class SinkPort {
 
     public SinkPort(
             ShardAddress self,
-            EventLoop loop,
-            ShardStatus status,
+            NodeState state,
             Lanes lanes,
             HintRouter hints,
             SinkAppends sinkAppends,
             EventReports eventReports,
-            RepublishBatch.Factory republishing) {
+            InternalPublisher.Context publishing,
+            Admission admission) {
         this.self = self;
-        this.loop = loop;
-        this.status = status;
+        this.loop = publishing.loop();
+        this.status = publishing.status();
+        this.state = state;
         this.lanes = lanes;
         this.hints = hints;
         this.sinkAppends = sinkAppends;
         this.eventReports = eventReports;
-        this.republishing = republishing;
+        this.publishing = publishing;
+        this.admission = admission;
     }
 
     /** Returns the shard's event loop. Thread-safe. */
@@ -160,7 +167,7 @@ public final class SinkPort {
         List<Numbered> numbered = messages.stream()
                 .map(each -> new Numbered(new DeduplicationId(issuer, 0, each.position(), floor), each.input()))
                 .toList();
-        republishing.create(numbered, callback).start(MessageSource.REPUBLISH, source);
+        publish(MessageSource.REPUBLISH, source, numbered, callback);
     }
 
     /**
@@ -170,12 +177,24 @@ public final class SinkPort {
      * @param messages at least one
      */
     public void publishRecords(String publisher, List<Numbered> messages, RepublishCallback callback) {
-        republishing.create(messages, callback).start(MessageSource.KAFKA, publisher);
+        publish(MessageSource.KAFKA, publisher, messages, callback);
+    }
+
+    private void publish(MessageSource source, String publisher, List<Numbered> messages, RepublishCallback callback) {
+        publish(messages, callback, (batch, item, index) -> admission.admit(source, batch, item.input().message(), publisher, index, item.id()));
+    }
+
+    private void publish(List<Numbered> messages, RepublishCallback callback, RepublishBatch.Admit admit) {
+        if (state.storageFull()) {
+            callback.rejected(0, QuotaReason.STORAGE);
+        } else {
+            new RepublishBatch(publishing, messages, callback).start(admit);
+        }
     }
 
     /** Publishes messages of one publisher from a tenant's deferred queue, in order. */
-    void publishDeferred(
+    public void publishDeferred(
             String publisher, @Nullable Remainder only, List<Numbered> messages, RepublishCallback callback) {
-        republishing.create(messages, callback).startDeferred(publisher, only);
+        publish(messages, callback, (batch, item, index) -> admission.admitDeferred(batch, item.input().message(), publisher, index, item.id(), only, publishing.nowMillis()));
     }
 }

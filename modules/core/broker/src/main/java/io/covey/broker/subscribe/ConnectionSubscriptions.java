@@ -2,6 +2,7 @@ package io.covey.broker.subscribe;
 
 import io.covey.broker.publish.OrderingBarrier;
 import io.covey.broker.publish.PublishPipeline;
+import io.covey.broker.publish.PublishWait;
 import io.covey.broker.shared.SharedMemberships;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
@@ -68,7 +69,7 @@ public final class ConnectionSubscriptions {
             for (Subscription subscription : subscriptions) {
                 table.add(connection, subscription);
             }
-            table.announceRoutes(pipeline.holdBack(OrderingBarrier.MOVED_MILLIS_MAX));
+            table.announceRoutes(pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.MOVED_MILLIS_MAX));
         }
     }
 
@@ -131,7 +132,7 @@ public final class ConnectionSubscriptions {
         if (connection.persistent()) {
             Command unsubscribe = new Command.Unsubscribe(
                     connection.clientId(), connection.session().epoch(), filters);
-            Runnable active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
+            Runnable active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection.session().lane().submit(unsubscribe, true, result -> {
                 if (result instanceof Result.SubscriptionsChanged changed) {
                     filters.forEach(filter -> table.remove(connection, filter));

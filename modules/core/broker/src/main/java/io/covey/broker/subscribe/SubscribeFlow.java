@@ -5,6 +5,7 @@ import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.OrderingBarrier;
 import io.covey.broker.publish.PublishPipeline;
+import io.covey.broker.publish.PublishWait;
 import io.covey.broker.retained.RetainedReads;
 import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.shared.SharedMemberships;
@@ -151,7 +152,7 @@ final class SubscribeFlow {
             joinGroups(); // a disconnected client joins when it reconnects
         }
         if (connection.persistent()) {
-            active = pipeline.holdBack(OrderingBarrier.BUCKETS_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.SUBSCRIPTION_STORE, OrderingBarrier.BUCKETS_MILLIS_MAX);
             connection
                     .session()
                     .lane()
@@ -166,7 +167,7 @@ final class SubscribeFlow {
                 existed.add(table.add(connection, subscription));
             }
             search.plan(subscriptions, existed);
-            active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
             table.announceRoutes(this::routesLive);
         }
     }
@@ -184,7 +185,7 @@ final class SubscribeFlow {
     private void stored(Result result) {
         Runnable atBucket = active;
         if (result instanceof Result.SubscriptionsChanged) {
-            active = pipeline.holdBack(OrderingBarrier.ROUTES_MILLIS_MAX);
+            active = pipeline.holdBack(PublishWait.ROUTES, OrderingBarrier.ROUTES_MILLIS_MAX);
         }
         atBucket.run();
         if (!connection.session().isOpen()) {

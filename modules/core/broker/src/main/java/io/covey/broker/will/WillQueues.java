@@ -1,36 +1,40 @@
 package io.covey.broker.will;
 
-import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
-import io.covey.broker.publish.FanOut;
+import io.covey.broker.publish.Admission;
+import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.PendingWills;
 import io.covey.broker.publish.Publication;
+import io.covey.broker.publish.PublishWait;
+import io.covey.broker.publish.RejectionPolicy;
+import io.covey.broker.publish.SinkInput;
+import io.covey.broker.publish.WaitingPublish;
 import io.covey.broker.registry.ConnectionRegistry;
 import io.covey.broker.registry.SessionHandle;
-import io.covey.broker.runtime.ShardClock;
-import io.covey.broker.runtime.ShardStatus;
+import io.covey.broker.runtime.BackPressureSource;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.Result;
-import io.covey.control.EventLoop;
+import io.covey.bucket.model.Will;
+import io.covey.protocol.Identity;
 import io.covey.routing.ShardAddress;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One FIFO queue per client of the wills that this shard has started to publish but not yet dispatched to lanes and
  * channels. Lanes and channels keep the order from there on, so only a will in these queues can be overtaken
  * [message ordering]. Bounded by the outboxes. Confined to the shard's event loop.
  *
- * <p>The first will of a queue waits until it is stored (RETAIN only) and the channels have capacity. A delayed will
- * also waits for a lookup of its client: if the client has reconnected at another shard, that shard publishes the will
- * instead.
+ * <p>A delayed will waits for a lookup of its client: if the client has reconnected at another shard, that shard
+ * publishes the will instead.
  */
 public final class WillQueues implements PendingWills {
-    private static final int RETRY_MICROS = 50_000;
-
     /** From this age of a will on, its client may have reconnected and published. */
     private static final int DELAYED_MILLIS = 100;
 
@@ -41,144 +45,46 @@ public final class WillQueues implements PendingWills {
     private static final int LEFT_MILLIS_MAX = SessionHandle.OPEN_MILLIS_MAX;
 
     private final ShardAddress self;
-    private final EventLoop loop;
-    private final ShardClock clock;
-    private final ShardStatus status;
+    private final InternalPublisher.Context context;
+    private final Admission admission;
     private final Lanes lanes;
     private final ConnectionRegistry<?> registry;
-    private final FanOut fanOut;
     private final WillPublisher wills;
     private final UnauthorizedWills unauthorized;
     private final Map<String, ClientQueue> queues = new HashMap<>();
 
-    private static final class ClientQueue {
-        private final ArrayDeque<QueuedWill> wills = new ArrayDeque<>(1);
-        /** Connections with a publish that waits for one of these wills. */
-        private final List<SessionHandle> blocked = new ArrayList<>(0);
-
-        private boolean lookupPending;
-        private boolean retryScheduled;
-    }
-
-    private record QueuedWill(Publication publication, Runnable left) {}
+    /**
+     * The will of an outbox entry.
+     *
+     * @param delivered runs when all receivers have the will
+     * @param left runs instead if the will is left to the shard that now has the client
+     */
+    record DueWill(OutboxEffect.PublishWill effect, DeduplicationId origin, Runnable delivered, Runnable left) {}
 
     public WillQueues(
             ShardAddress self,
-            EventLoop loop,
-            ShardClock clock,
-            ShardStatus status,
+            InternalPublisher.Context context,
+            Admission admission,
             Lanes lanes,
             ConnectionRegistry<?> registry,
-            FanOut fanOut,
             WillPublisher wills) {
         this.self = self;
-        this.loop = loop;
-        this.clock = clock;
-        this.status = status;
+        this.context = context;
+        this.admission = admission;
         this.lanes = lanes;
         this.registry = registry;
-        this.fanOut = fanOut;
         this.wills = wills;
-        this.unauthorized = new UnauthorizedWills(loop, status, this::resume);
+        this.unauthorized = new UnauthorizedWills(context.loop(), context.status(), this::unblock);
     }
 
-    /** Returns the wills that will be added once the ACL can decide about them. */
-    UnauthorizedWills unauthorized() {
-        return unauthorized;
-    }
-
-    /**
-     * Queues a will behind the earlier ones of its client, and dispatches it if it need not wait.
-     *
-     * @param left runs if the will is left to another shard
-     */
-    void add(Publication will, Runnable left) {
-        queues.computeIfAbsent(will.publisher, id -> new ClientQueue()).wills.add(new QueuedWill(will, left));
-        dispatch(will.publisher);
-    }
-
-    /** Dispatches the client's wills that need not wait any longer. */
-    void dispatch(String clientId) {
-        dispatch(clientId, false);
-    }
-
-    /** @param lookedUp whether a lookup has just shown that no other shard has the client */
-    private void dispatch(String clientId, boolean lookedUp) {
-        for (ClientQueue queue = queues.get(clientId); queue != null; queue = queues.get(clientId)) {
-            Publication will = queue.wills.element().publication;
-            if (will.awaitsRetaining()) {
-                return;
-            }
-            if (fanOut.blocked(will.message) != null) {
-                retryLater(clientId, queue);
-                return;
-            }
-            // A connection here that waits for the will makes the lookup moot, and the client's bucket may be
-            // unavailable.
-            if (!lookedUp && !wills.isAwaited(clientId) && (queue.lookupPending || isDelayed(will))) {
-                lookUp(clientId, queue);
-                return;
-            }
-            queue.wills.remove();
-            if (queue.wills.isEmpty()) {
-                queues.remove(clientId);
-            }
-            fanOut.startWill(will, clock.nowMillis());
-            resume(queue.blocked);
-        }
-    }
-
-    private boolean isDelayed(Publication will) {
-        long age = clock.nowMillis() - will.message.publishedAtMillis();
-        return age > DELAYED_MILLIS && age < LEFT_MILLIS_MAX;
-    }
-
-    private void retryLater(String clientId, ClientQueue queue) {
-        if (!queue.retryScheduled) {
-            queue.retryScheduled = true;
-            loop.schedule(RETRY_MICROS, () -> {
-                queue.retryScheduled = false;
-                dispatch(clientId);
-            });
-        }
-    }
-
-    private void lookUp(String clientId, ClientQueue queue) {
-        if (queue.lookupPending) {
-            return;
-        }
-        queue.lookupPending = true;
-        Lane lane = lanes.lane(lanes.partitionOfClient(clientId));
-        lane.submit(new Command.DescribeSession(clientId), true, result -> {
-            queue.lookupPending = false;
-            if (queue.wills.isEmpty()) {
-                return; // dispatched meanwhile
-            }
-            Result.SessionDescription session = ((Result.SessionDescribed) result).session();
-            ShardAddress owner = session == null ? null : session.owner();
-            if (owner == null || owner.equals(self) || wills.isAwaited(clientId)) {
-                dispatch(clientId, true);
-            } else if (isConnecting(clientId)) {
-                lookUp(clientId, queue); // a CONNECT later in the same batch may have moved the client here
-            } else {
-                leave(clientId, queue);
-            }
-        });
-    }
-
-    private boolean isConnecting(String clientId) {
-        return registry.unsettled(clientId).stream().anyMatch(connection -> !connection.isEnding());
-    }
-
-    /**
-     * Leaves all queued wills to the shard that has the client: the bucket listed them in its response to that CONNECT.
-     */
-    private void leave(String clientId, ClientQueue queue) {
-        queues.remove(clientId);
-        while (!queue.wills.isEmpty()) {
-            queue.wills.remove().left.run();
-        }
-        resume(queue.blocked);
+    /** Publishes a will behind the earlier ones of its client, once the ACL can decide about it. */
+    void add(DueWill will) {
+        String clientId = will.effect.clientId();
+        unauthorized.add(
+                clientId,
+                will.effect.message().topic(),
+                admission.prepareWill(will.effect),
+                () -> queues.computeIfAbsent(clientId, ClientQueue::new).publish(will));
     }
 
     @Override
@@ -189,15 +95,16 @@ public final class WillQueues implements PendingWills {
     @Override
     public void precede(String clientId, Runnable next) {
         wills.precede(clientId, next);
-        dispatch(clientId);
+        ClientQueue queue = queues.get(clientId);
+        if (queue != null) {
+            queue.resume();
+        }
     }
 
     @Override
     public boolean blocks(SessionHandle connection, String topic) {
         ClientQueue queue = queues.get(connection.clientId());
-        if (queue == null
-                || queue.wills.stream()
-                        .noneMatch(will -> will.publication.message.topic().equals(topic))) {
+        if (queue == null || queue.queued().noneMatch(will -> will.message.topic().equals(topic))) {
             return unauthorized.blocks(connection, topic);
         }
         if (!queue.blocked.contains(connection)) {
@@ -206,11 +113,11 @@ public final class WillQueues implements PendingWills {
         return true;
     }
 
-    private void resume(List<SessionHandle> blocked) {
+    private void unblock(List<SessionHandle> blocked) {
         for (SessionHandle connection : blocked) {
-            loop.atEndOfTurn(() -> {
-                if (status.mayServe()) {
-                    clock.nowMillis();
+            context.loop().atEndOfTurn(() -> {
+                if (context.status().mayServe()) {
+                    context.nowMillis();
                     connection.settle();
                 }
             });
@@ -226,6 +133,125 @@ public final class WillQueues implements PendingWills {
 
     /** Returns the topic of a client's will that waits for its stored user, or the empty string. */
     public String awaitingUser(String clientId) {
-        return unauthorized().waitingTopic(clientId);
+        return unauthorized.waitingTopic(clientId);
+    }
+
+    /** Returns a client's oldest will that is admitted and waits, or null. */
+    public @Nullable WaitingPublish waiting(String clientId) {
+        ClientQueue queue = queues.get(clientId);
+        return queue == null ? null : queue.waiting();
+    }
+
+    /** The wills of one client, which cannot retry them. The next will gets a new queue once all are dispatched. */
+    private final class ClientQueue extends InternalPublisher {
+        private final String clientId;
+
+        /** The wills that are not complete, by outbox number. */
+        private final Map<Long, DueWill> due = new HashMap<>(2);
+
+        /** Connections with a publish that waits for one of these wills. */
+        private final List<SessionHandle> blocked = new ArrayList<>(0);
+
+        private boolean lookupPending;
+
+        /** True only while the result of a lookup is handled, which has shown that no other shard has the client. */
+        private boolean lookedUp;
+
+        ClientQueue(String clientId) {
+            super(WillQueues.this.context, RejectionPolicy.DROP);
+            this.clientId = clientId;
+        }
+
+        void publish(DueWill will) {
+            due.put(will.origin.number(), will);
+            Publication publication = admission.admitWill(this, will.effect, will.origin);
+            if (publication.violation() == null) {
+                add(publication);
+                resume();
+            } else {
+                due.remove(will.origin.number());
+                context.loop().atEndOfTurn(will.delivered);
+                closeIfEmpty();
+            }
+        }
+
+        private void closeIfEmpty() {
+            if (!hasQueued()) {
+                queues.remove(clientId, this);
+            }
+        }
+
+        @Override
+        public @Nullable PublishWait beforeDispatch(Publication will) {
+            long ageMillis = context.nowMillis() - will.message.publishedAtMillis();
+            boolean isDelayed = ageMillis > DELAYED_MILLIS && ageMillis < LEFT_MILLIS_MAX;
+            // A connection here that waits for the will makes the lookup moot, and the client's bucket may be
+            // unavailable.
+            if (lookedUp || wills.isAwaited(clientId) || !(lookupPending || isDelayed)) {
+                return null;
+            }
+            lookUp();
+            return PublishWait.SESSION_LOOKUP;
+        }
+
+        private void lookUp() {
+            if (!lookupPending) {
+                lookupPending = true;
+                lanes.lane(lanes.partitionOfClient(clientId))
+                        .submit(new Command.DescribeSession(clientId), true, this::found);
+            }
+        }
+
+        private void found(Result result) {
+            lookupPending = false;
+            if (!hasQueued()) {
+                return; // dispatched meanwhile
+            }
+            Result.SessionDescription session = ((Result.SessionDescribed) result).session();
+            ShardAddress owner = session == null ? null : session.owner();
+            if (owner == null || owner.equals(self) || wills.isAwaited(clientId)) {
+                lookedUp = true;
+                resume();
+                lookedUp = false;
+            } else if (registry.unsettled(clientId).stream().anyMatch(connection -> !connection.isEnding())) {
+                lookUp(); // a CONNECT later in the same batch may have moved the client here
+            } else {
+                leave();
+            }
+        }
+
+        /** Leaves all queued wills to the shard that has the client: the bucket listed them in its response there. */
+        private void leave() {
+            queues.remove(clientId, this);
+            removeQueued().forEach(will -> willOf(will).left.run());
+            unblock(blocked);
+        }
+
+        private DueWill willOf(Publication publication) {
+            return Objects.requireNonNull(due.get(publication.token));
+        }
+
+        @Override
+        public void dispatched(Publication will, @Nullable BackPressureSource congested) {
+            closeIfEmpty();
+            unblock(blocked);
+        }
+
+        @Override
+        protected void completed(Publication will) {
+            Runnable delivered = willOf(will).delivered;
+            due.remove(will.token);
+            // The client may reconnect to another node, whose messages bypass this shard's channels.
+            context.whenReceived(() -> context.loop().atEndOfTurn(delivered));
+        }
+
+        @Override
+        public SinkInput sinkInput(Publication will) {
+            Will.Sender sender = willOf(will).effect.sender();
+            return sender == null
+                    ? new SinkInput(will.message, clientId, Identity.NONE, "", List.of())
+                    : new SinkInput(
+                            will.message, clientId, Identity.decode(sender.identity()), sender.peerAddress(), List.of());
+        }
     }
 }

@@ -214,7 +214,7 @@ class AdmissionTest {
         assertThat(routed).isEmpty();
 
         List<String> waiting = new ArrayList<>();
-        node.node.findWaitingWill("device", waiting::add);
+        node.node.findWaits("device", waits -> waiting.add(waits.unauthorizedWill()));
         cluster.time.pass(1);
         assertThat(waiting).containsExactly("t");
         isLoaded[0] = true;

@@ -1,9 +1,12 @@
-package io.covey.broker.publish;
+package io.covey.broker.sparkplug;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.publish.MessageValidator;
+import io.covey.broker.publish.SinkInput;
+import io.covey.broker.publish.Violation;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.Tracer;
 import io.covey.connection.settings.DelayedSettings;

@@ -1,6 +1,8 @@
-package io.covey.broker.publish;
+package io.covey.broker.receipt;
 
-import io.covey.broker.runtime.ShardLimits;
+import io.covey.broker.publish.Publication;
+import io.covey.broker.publish.SinkInput;
+import io.covey.broker.publish.Violation;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.DeduplicationId;
@@ -27,7 +29,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /** Adds the id for delivery receipts, and the sender, to a message's User Properties. Confined to the shard's loop. */
-public final class MessageStamps {
+final class MessageStamps {
     private static final String CLIENT_ID = "sender-client-id";
     private static final String USER = "sender-username";
     private static final String RECEIVED_AT = "received-at";
@@ -37,21 +39,19 @@ public final class MessageStamps {
             "the User Property " + Message.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
                     + " characters");
 
-    private final ShardLimits limits;
     private final ShardStatus status;
     private final LongSupplier random;
     private String idPrefix = "";
     private long lastId;
 
-    public MessageStamps(ShardLimits limits, ShardStatus status, LongSupplier random) {
-        this.limits = limits;
+    MessageStamps(ShardStatus status, LongSupplier random) {
         this.status = status;
         this.random = random;
     }
 
     /** Returns the publication, or one with the stamped message. It may have a violation or a rejection. */
-    Publication apply(MessageSource source, Publication original) {
-        SessionSettings.Extensions settings = limits.sessionSettings().extensions();
+    Publication apply(Publication original, SessionSettings.Extensions settings) {
+        MessageSource source = original.source;
         Message message = original.message;
         boolean namesSender = matches(settings.senderFilters(), message.topic());
         boolean tracks = message.qos() != QoS.AT_MOST_ONCE
@@ -71,18 +71,21 @@ public final class MessageStamps {
         tracks &= !sender.republishedBy().contains(SinkInput.RECEIPT); // a rule must not make receipts of receipts
         String id = Message.idOf(message.properties());
         if (tracks && id == null) {
-            entries.add(entry(Message.ID_PROPERTY, original.origin == null ? nextId() : idOf(original.origin)));
+            DeduplicationId origin = original.origin();
+            entries.add(entry(Message.ID_PROPERTY, origin == null ? nextId() : idOf(origin)));
         }
         boolean supported = status.hasFormat(FormatVersion.RECEIPTS);
         Message stamped =
                 message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
-        Publication publication = new Publication(
-                original.owner, stamped, original.publisher, original.token, original.packetId, original.origin);
+        Publication publication = original.withMessage(stamped);
         // Wills and delayed messages were accepted earlier, so they must not be dropped now.
         if (tracks && source != MessageSource.WILL && source != MessageSource.DELAYED) {
-            publication.violation =
-                    id != null && (id.isEmpty() || id.length() > TrackedMessage.ID_CHARS_MAX) ? INVALID_ID : null;
-            publication.refused = supported ? null : QuotaReason.UPGRADE;
+            if (id != null && (id.isEmpty() || id.length() > TrackedMessage.ID_CHARS_MAX)) {
+                publication.reject(INVALID_ID);
+            }
+            if (!supported) {
+                publication.reject(QuotaReason.UPGRADE);
+            }
         }
         return publication;
     }

@@ -1,5 +1,6 @@
-package io.covey.broker.sink;
+package io.covey.broker.deferral;
 
+import io.covey.broker.sink.SinkPort;
 import io.covey.broker.tenant.TenantReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.Partitions;

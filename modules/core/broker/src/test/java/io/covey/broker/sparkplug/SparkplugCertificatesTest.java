@@ -1,4 +1,4 @@
-package io.covey.broker.publish;
+package io.covey.broker.sparkplug;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.covey.broker.publish;
+package io.covey.broker.deferral;
 
+import io.covey.broker.publish.SinkInput;
 import io.covey.broker.tenant.Remainder;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param remainder null if no receiver has the message yet
  */
-public record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder remainder) {
+record DeferredMessage(String publisher, SinkInput input, @Nullable Remainder remainder) {
     private static final int HEADER_BYTES = 128;
 
     /** Precedes a remainder, in place of the publisher. No client may send U+0000 [MQTT-1.5.4-2]. */
@@ -42,7 +43,7 @@ public record DeferredMessage(String publisher, SinkInput input, @Nullable Remai
                 Message.NEVER);
     }
 
-    public static DeferredMessage decode(Message entry) {
+    static DeferredMessage decode(Message entry) {
         ByteReader in = new ByteReader(entry.payload());
         String first = in.string();
         Remainder remainder = first.equals(WITH_REMAINDER) ? Remainder.read(in) : null;

@@ -1,7 +1,9 @@
-package io.covey.broker.publish;
+package io.covey.broker.deferral;
 
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.link.Channels;
+import io.covey.broker.publish.Publication;
+import io.covey.broker.sink.SinkAppends;
 import io.covey.broker.tenant.LocalTenant;
 import io.covey.broker.tenant.Remainder;
 import io.covey.broker.tenant.ShardTenants;
@@ -17,45 +19,36 @@ import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Switches the messages of publishers that serve many tenants between the fan-out and their tenant's deferred queue,
- * without duplicating or reordering them (ADR 0040). The queue's bucket chooses each message's path. Bounded by the
- * publishes in flight. Confined to the shard's event loop.
+ * The attempts of deferrable messages that are in flight. Moves those that a queue has rejected to their tenant's
+ * deferred queue, in the order in which they were started [message ordering]. Confined to the shard's event loop.
  */
-public final class Deferrals {
-    /** How many of a publisher's waiting packets share one round trip for their paths. */
-    private static final int LOOKAHEAD_MAX = 256;
-
+final class DeferralAttempts {
     private final ShardTenants tenants;
     private final Lanes lanes;
     private final Channels channels;
-    private final Queues queues;
+    private final SinkAppends sinks;
     private final LongSupplier random;
-    private final Map<String, InFlight> inFlight = new HashMap<>();
+    private final Map<String, InFlight> byTenant = new HashMap<>();
+
+    /** Each publisher's latest attempt on a topic that has no deduplication id. */
+    private final Map<TopicKey, Attempt> unnumbered = new HashMap<>();
+
+    private boolean channelledUnnumbered;
 
     /** Counts the messages that were deferred after a rejection. Each outdates the direct paths chosen before it. */
     private int rejections;
 
-    /** The queues of sinks, of which a deferred queue is one. */
-    public interface Queues {
-        /** Submits a row. The callback receives the quota that rejected it, or null. */
-        void append(
-                Command.AppendToSinks.Row row,
-                @Nullable DeduplicationId origin,
-                Consumer<@Nullable QuotaReason> confirmed);
-
-        /** Returns whether a sink may reject the publication because of its tenant. */
-        boolean isFullFor(Publication publication);
+    private record TopicKey(String publisher, String topic) {
+        static TopicKey of(Publication publication) {
+            return new TopicKey(publication.publisher, publication.message.topic());
+        }
     }
 
     /** One tenant's started attempts, oldest first. They enter the deferred queue in that order. */
@@ -68,67 +61,35 @@ public final class Deferrals {
         }
     }
 
-    public Deferrals(ShardTenants tenants, Lanes lanes, Channels channels, Queues queues, LongSupplier random) {
+    DeferralAttempts(ShardTenants tenants, Lanes lanes, Channels channels, SinkAppends sinks, LongSupplier random) {
         this.tenants = tenants;
         this.lanes = lanes;
         this.channels = channels;
-        this.queues = queues;
+        this.sinks = sinks;
         this.random = random;
     }
 
-    /** Returns whether a publication must wait for {@link #choosePaths} before it starts. */
-    boolean needsPath(Publication publication) {
-        Attempt attempt = publication.deferral;
-        return publication.deferrable
-                && (attempt == null || (attempt.path == DeferralPath.DIRECT && attempt.rejectionsBefore != rejections));
+    /** Creates an attempt whose path was requested when {@link #rejections} had the given value. */
+    Attempt create(Publication publication, DeferralPath path, int rejectionsBefore) {
+        return new Attempt(publication, path, rejectionsBefore);
     }
 
-    /** Obtains the paths of a publisher's next publications, and then runs the callback. */
-    void choosePaths(Publication first, Runnable chosen) {
-        Map<String, List<Publication>> byTenant = new LinkedHashMap<>();
-        Iterator<? extends QueuedPacket> waiting = first.owner.waitingFrom(first);
-        for (int i = 0; i < LOOKAHEAD_MAX && waiting.hasNext(); i++) {
-            if (waiting.next() instanceof Publication next
-                    && next.deferrable
-                    && next.refused == null
-                    && !next.returned) {
-                if (next.numbering || next.awaitsRetaining()) {
-                    break; // it has no id yet, or the retained store may still reject it
-                }
-                byTenant.computeIfAbsent(tenantOf(next).name(), name -> new ArrayList<>())
-                        .add(next);
-            }
-        }
-        int[] pending = {byTenant.size()};
-        byTenant.forEach((tenant, some) -> choosePaths(tenant, some, () -> {
-            if (--pending[0] == 0) {
-                chosen.run();
-            }
-        }));
+    int rejections() {
+        return rejections;
     }
 
-    private void choosePaths(String tenant, List<Publication> some, Runnable chosen) {
-        String queue = SharedBacklog.deferredQueue(tenant);
-        int partition = lanes.partitionOfClient(queue);
-        int before = rejections;
-        Command choose = new Command.ChoosePaths(
-                queue,
-                tenantOf(some.get(0)).isDeferring()
-                        || some.stream().anyMatch(each -> each.deferred || queues.isFullFor(each)),
-                some.stream().map(each -> Optional.ofNullable(each.origin)).toList());
-        lanes.lane(partition).submit(choose, true, result -> {
-            Iterator<DeferralPath> paths = ((Result.PathsChosen) result).paths().iterator();
-            for (Publication each : some) {
-                DeferralPath path = paths.next();
-                // The bucket cannot recognize a message without an id, which must stay ahead of resumed ones.
-                boolean resumes = path == DeferralPath.DEFERRED && each.deferral != null && each.deferral.fansOut();
-                each.deferral = new Attempt(each, tenant, partition, resumes ? DeferralPath.RESUMED : path, before);
-            }
-            chosen.run();
-        });
+    /** Returns the unconfirmed attempt without an id that precedes a client's numbered message on its topic, or null. */
+    @Nullable
+    Attempt unnumberedBefore(Publication later) {
+        return later.packetId == 0 || unnumbered.isEmpty() ? null : unnumbered.get(TopicKey.of(later));
     }
 
-    private LocalTenant tenantOf(Publication publication) {
+    /** Returns whether an attempt without an id has ever been sent to another shard, which may not have it yet. */
+    boolean hasChannelledUnnumbered() {
+        return channelledUnnumbered;
+    }
+
+    LocalTenant tenantOf(Publication publication) {
         return Objects.requireNonNull(tenants.of(publication.message.topic()));
     }
 
@@ -136,19 +97,17 @@ public final class Deferrals {
     final class Attempt {
         private final Publication publication;
         private final String tenant;
-        private final int queuePartition;
         private final DeferralPath path;
         private final int rejectionsBefore;
         private @Nullable Remainder remainder;
-        private int fence;
+        private List<Runnable> successors = List.of();
+        private boolean started;
         private boolean enqueues;
         private boolean ready;
 
-        private Attempt(
-                Publication publication, String tenant, int queuePartition, DeferralPath path, int rejectionsBefore) {
+        private Attempt(Publication publication, DeferralPath path, int rejectionsBefore) {
             this.publication = publication;
-            this.tenant = tenant;
-            this.queuePartition = queuePartition;
+            this.tenant = tenantOf(publication).name();
             this.path = path;
             this.rejectionsBefore = rejectionsBefore;
         }
@@ -157,28 +116,43 @@ public final class Deferrals {
             return path == DeferralPath.DIRECT || path == DeferralPath.RESUMED;
         }
 
-        int fence() {
-            return fence;
+        /** Returns whether the path must be chosen again, because a message was deferred after it was requested. */
+        boolean isOutdated() {
+            return path == DeferralPath.DIRECT && rejectionsBefore != rejections;
         }
 
-        void start() {
+        /** Starts the attempt. Returns whether the message is to be fanned out. */
+        boolean start() {
+            started = true;
             InFlight others =
-                    inFlight.computeIfAbsent(tenant, name -> new InFlight(DeferralFence.of(random.getAsLong())));
+                    byTenant.computeIfAbsent(tenant, name -> new InFlight(DeferralFence.of(random.getAsLong())));
             others.attempts.add(this);
             if (path == DeferralPath.RESUMED) {
                 others.fence = DeferralFence.CLOSED; // later messages must follow its remainder
             }
-            fence = others.fence;
-            publication.owner.sentTo(publication, queuePartition);
+            publication.fence(others.fence);
+            publication.owner.sentTo(publication, lanes.partitionOfClient(SharedBacklog.deferredQueue(tenant)));
+            if (!fansOut()) {
+                publication.addReceiver();
+            } else if (publication.origin() == null) {
+                unnumbered.put(TopicKey.of(publication), this);
+            }
+            return fansOut();
+        }
+
+        /** Runs the callback when all buckets have responded to this attempt. */
+        void whenEnded(Runnable successor) {
+            successors = successors.isEmpty() ? new ArrayList<>(1) : successors;
+            successors.add(successor);
         }
 
         /** Notes the receivers for which a bucket has rejected the message, and returns the result without that rejection. */
-        Result appended(int partition, List<String> groups, Result result) {
+        Result fromBucket(int partition, List<String> groups, Result result) {
             if (result instanceof Result.Redirected redirected) {
                 List<String> atHome = new ArrayList<>(groups);
                 redirected.groups().forEach(group -> atHome.remove(group.filter()));
                 return new Result.Redirected(
-                        (Result.Appended) appended(partition, atHome, redirected.others()), redirected.groups());
+                        (Result.Appended) fromBucket(partition, atHome, redirected.others()), redirected.groups());
             }
             if (result instanceof Result.Appended appended && appended.refused() == QuotaReason.TENANT) {
                 remainder().buckets().add(new Remainder.InBucket(partition, groups));
@@ -188,7 +162,7 @@ public final class Deferrals {
         }
 
         /** Notes a group's part that has rejected the message, and returns the result without that rejection. */
-        Result appended(QueueName part, long generation, Result result) {
+        Result fromPart(QueueName part, long generation, Result result) {
             if (result instanceof Result.Appended appended && appended.refused() == QuotaReason.TENANT) {
                 remainder().parts().add(new Remainder.InPart(part, generation));
                 return new Result.Appended(List.of(), appended.matched(), 0, null);
@@ -204,9 +178,16 @@ public final class Deferrals {
         }
 
         /** Ends the attempt, after all buckets have responded. Returns whether the publication waits for the deferred queue. */
-        boolean postponesCompletion() {
-            publication.deferral = null;
-            enqueues = publication.refused == null && (remainder != null || path == DeferralPath.DEFERRED);
+        boolean end() {
+            if (!started) {
+                return false; // the message was rejected in its queue
+            }
+            if (publication.origin() == null) {
+                unnumbered.remove(TopicKey.of(publication), this);
+                channelledUnnumbered |= publication.isChannelled();
+                successors.forEach(Runnable::run);
+            }
+            enqueues = publication.rejection() == null && (remainder != null || path == DeferralPath.DEFERRED);
             if (enqueues) {
                 rejections += remainder == null ? 0 : 1;
                 publication.addDestination();
@@ -220,7 +201,7 @@ public final class Deferrals {
 
         private void release() {
             ready = true;
-            ArrayDeque<Attempt> attempts = Objects.requireNonNull(inFlight.get(tenant)).attempts;
+            ArrayDeque<Attempt> attempts = Objects.requireNonNull(byTenant.get(tenant)).attempts;
             while (!attempts.isEmpty() && attempts.element().ready) {
                 Attempt oldest = attempts.remove();
                 if (oldest.enqueues) {
@@ -228,7 +209,7 @@ public final class Deferrals {
                 }
             }
             if (attempts.isEmpty()) {
-                inFlight.remove(tenant);
+                byTenant.remove(tenant);
             }
         }
 
@@ -236,10 +217,11 @@ public final class Deferrals {
             Message entry = new DeferredMessage(
                             publication.publisher, publication.owner.sinkInput(publication), remainder)
                     .encode();
+            DeduplicationId origin = publication.origin();
             // A sink in the same bucket may already have recorded the publication's own id.
-            queues.append(
+            sinks.append(
                     new Command.AppendToSinks.Row(SharedBacklog.deferredQueue(tenant), entry),
-                    publication.origin == null ? null : DeduplicationId.Deferral.QUEUED.of(publication.origin),
+                    origin == null ? null : DeduplicationId.Deferral.QUEUED.of(origin),
                     rejection -> {
                         tenantOf(publication).countDeferral(-1);
                         publication.confirmed(rejection);

@@ -1,9 +1,8 @@
-package io.covey.broker.publish;
+package io.covey.broker.sparkplug;
 
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.runtime.ShardClock;
-import io.covey.broker.runtime.ShardLimits;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * serves only one connection, because an edge node may have been reborn elsewhere before it connected here. Confined to
  * the shard's event loop.
  */
-public final class SparkplugBirths {
+final class SparkplugBirths {
     static final long BYTES_MAX = 8 << 20;
 
     /** How long a connection that has not published the birth itself relies on a certificate, or on its absence. */
@@ -33,7 +32,6 @@ public final class SparkplugBirths {
     private static final int ENTRY_BYTES = 256;
 
     private final ShardClock clock;
-    private final ShardLimits limits;
     private final ShardStatus status;
     private final RetainedMessages retained;
     private final Predicate<String> selectedBySink;
@@ -46,35 +44,29 @@ public final class SparkplugBirths {
     /** A birth for one connection. It never expires if that connection has published it. */
     private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
 
-    public SparkplugBirths(
+    SparkplugBirths(
             ShardClock clock,
-            ShardLimits limits,
             ShardStatus status,
             RetainedMessages retained,
             Predicate<String> selectedBySink) {
         this.clock = clock;
-        this.limits = limits;
         this.status = status;
         this.retained = retained;
         this.selectedBySink = selectedBySink;
     }
 
-    boolean isEnabled() {
-        return limits.sessionSettings().extensions().sparkplugAware()
-                && status.hasFormat(FormatVersion.SPARKPLUG_ALIASES);
-    }
-
     /** Returns whether a rule or a validation may need the birth of a message on this topic. */
     boolean isNeeded(String topic, boolean validated) {
-        return SparkplugTopics.hasProtobufPayload(topic)
+        return status.hasFormat(FormatVersion.SPARKPLUG_ALIASES)
+                && SparkplugTopics.hasProtobufPayload(topic)
                 && (validated || selectedBySink.test(topic))
                 && !SparkplugTopics.isBirth(Namespace.local(topic))
                 && SparkplugTopics.certificateOf(topic) != null;
     }
 
-    /** Caches a message that is being dispatched, if it is a birth. */
+    /** Caches a birth that is being dispatched. */
     void record(SessionHandle connection, Message message) {
-        if (isEnabled() && message.payload().length > 0 && SparkplugTopics.isBirth(Namespace.local(message.topic()))) {
+        if (status.hasFormat(FormatVersion.SPARKPLUG_ALIASES)) {
             put(certificateOf(message), connection, SparkplugMetrics.ofBirth(message.payload()), Message.NEVER);
         }
     }

@@ -1,0 +1,11 @@
+package io.covey.broker.operator;
+
+import io.covey.broker.publish.WaitingPublish;
+import java.util.List;
+
+/**
+ * What the messages of one client wait for on one shard.
+ *
+ * @param unauthorizedWill the topic of a will that waits for its stored user, or the empty string
+ */
+public record ClientWaits(String unauthorizedWill, List<WaitingPublish> publishes) {}

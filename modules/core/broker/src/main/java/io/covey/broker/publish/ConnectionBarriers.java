@@ -1,0 +1,120 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.runtime.TimerWheel;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a client's earlier packets and connections that its later packets wait for [per-client ordering]. Exists
+ * only while there are any. Confined to the shard's event loop.
+ */
+final class ConnectionBarriers {
+    private final SessionHandle session;
+    private final ShardClock clock;
+    private final TimerWheel wheel;
+    private final PendingWills wills;
+    private final Runnable lifted;
+
+    /** The steps that all publishes wait for, or null if there are none. */
+    private @Nullable OrderingBarrier steps;
+
+    /** Null unless retained messages are being sent for a SUBSCRIBE. */
+    private @Nullable RetainedOrder retained;
+
+    /** Whether a step also holds back all SUBSCRIBEs and UNSUBSCRIBEs, even after its timeout. */
+    private boolean holdsRequests;
+
+    /** Whether wills of the client's earlier connections are still being published, even after their timeout. */
+    private boolean followsWills;
+
+    /** @param lifted runs when queued packets may be able to continue */
+    ConnectionBarriers(SessionHandle session, ShardClock clock, TimerWheel wheel, PendingWills wills, Runnable lifted) {
+        this.session = session;
+        this.clock = clock;
+        this.wheel = wheel;
+        this.wills = wills;
+        this.lifted = lifted;
+    }
+
+    /** Adds a step that all publishes wait for, and returns the callback that completes it. */
+    Runnable holdPublishes(PublishWait reason, int millisMax) {
+        if (steps == null) {
+            steps = new OrderingBarrier(clock, wheel, () -> {
+                steps = null;
+                lifted.run();
+            });
+        }
+        return steps.begin(reason, millisMax);
+    }
+
+    /** Like {@link #holdPublishes}, but only for subscribed topics, and also for requests with the same filter. */
+    Runnable holdForRetained(int millisMax, Predicate<String> subscribed) {
+        if (retained == null) {
+            OrderingBarrier barrier = new OrderingBarrier(clock, wheel, () -> {
+                retained = null;
+                lifted.run();
+            });
+            retained = new RetainedOrder(barrier, subscribed);
+        }
+        return retained.barrier.begin(PublishWait.RETAINED_READ, millisMax);
+    }
+
+    /** Like {@link #holdPublishes}, but also for SUBSCRIBEs and UNSUBSCRIBEs. */
+    Runnable holdAll() {
+        Runnable step = holdPublishes(PublishWait.RETAINED_READ, OrderingBarrier.BUCKETS_MILLIS_MAX);
+        holdsRequests = true;
+        return () -> {
+            holdsRequests = false;
+            complete(step);
+        };
+    }
+
+    /**
+     * Holds back publishes until the client's pending wills are published. After the timeout, a publish waits only for
+     * a will of its own topic that is not dispatched yet [message ordering].
+     */
+    void holdForWills() {
+        followsWills = true;
+        Runnable step = holdPublishes(PublishWait.WILL, OrderingBarrier.WILLS_MILLIS_MAX);
+        wills.precede(session.clientId(), () -> {
+            followsWills = false;
+            complete(step);
+        });
+    }
+
+    private void complete(Runnable step) {
+        if (steps == null) {
+            lifted.run(); // the step has timed out
+        } else {
+            step.run();
+        }
+    }
+
+    /** Returns what the first queued publish waits for, or null. */
+    @Nullable
+    PublishWait waitOf(Publication publication) {
+        if (steps != null) {
+            return steps.await();
+        }
+        if (retained != null && retained.blocks(publication)) {
+            return PublishWait.RETAINED_READ;
+        }
+        return followsWills && wills.blocks(session, publication.message.topic()) ? PublishWait.WILL : null;
+    }
+
+    /** Returns what the first queued SUBSCRIBE or UNSUBSCRIBE waits for, or null. */
+    @Nullable
+    PublishWait waitOf(QueuedPacket.Request request) {
+        if (steps != null && request.followsRetained().getAsBoolean()) {
+            return steps.await();
+        }
+        return holdsRequests || (retained != null && retained.blocks(request)) ? PublishWait.RETAINED_READ : null;
+    }
+
+    /** Returns whether no step is left. */
+    boolean isEmpty() {
+        return steps == null && retained == null && !holdsRequests && !followsWills;
+    }
+}

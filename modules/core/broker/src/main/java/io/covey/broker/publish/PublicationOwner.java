@@ -1,0 +1,79 @@
+package io.covey.broker.publish;
+
+import io.covey.broker.runtime.BackPressureSource;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QuotaReason;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The publisher of publications: keeps them in order until they are dispatched, and receives their outcomes. */
+public interface PublicationOwner {
+    /** Runs the stage order for the first queued publication. Returns what it waits for, or null. */
+    @Nullable
+    PublishWait order(Publication publication);
+
+    /** Returns what happens to the topic's old retained value if a limit rejects this one. */
+    OnRejection onRetainedRejection(Publication publication);
+
+    /** Continues after the topic's bucket has stored the retained message, or rejected it for this reason. */
+    void retained(Publication publication, @Nullable QuotaReason rejection);
+
+    /** Returns what the first queued publication waits for although its destinations have capacity, or null. */
+    @Nullable
+    PublishWait beforeDispatch(Publication publication);
+
+    /** Stops publishing until a full channel has capacity. */
+    void pause(BackPressureSource full);
+
+    /** Advances the queue again, because a suspended publication may continue. */
+    void resume();
+
+    /** Removes the first queued publication, which waits no longer. */
+    void dequeue(Publication publication);
+
+    /**
+     * Records that a publication has been sent to its destinations. It may have finished already.
+     *
+     * @param congested a lane or channel that is now overloaded, or null
+     */
+    void dispatched(Publication publication, @Nullable BackPressureSource congested);
+
+    /** Passes on the hints of a bucket that has queued the message. */
+    void appended(Publication publication, Result.Appended appended);
+
+    /** Handles the outcome, after all buckets and their backups have responded. */
+    void finished(Publication publication);
+
+    /** Returns the queued publications in order, starting with the one that is advancing. */
+    Stream<Publication> queued();
+
+    /** Describes the message and its publisher for rules and validations. */
+    SinkInput sinkInput(Publication publication);
+
+    /** Returns whether the publisher waits for delivery receipts, whatever the topic. */
+    default boolean awaitsOutcomes() {
+        return false;
+    }
+
+    /** Returns whether a full sink may reject the message. */
+    default boolean isRejectable() {
+        return true;
+    }
+
+    /** Returns whether a full sink rejects a message that is otherwise not rejectable, because it is retried. */
+    default boolean waitsForFullSink(Publication publication) {
+        return false;
+    }
+
+    /**
+     * Decides about a message that is not rejectable, when both a sink and the storage are full. Returns true, after
+     * reporting the loss, if no sink is to get it.
+     */
+    default boolean dropForSinks(Publication publication) {
+        return false;
+    }
+
+    /** Records that the message is sent to a partition without a route for it: for a sink, or for a part of a group. */
+    default void sentTo(Publication publication, int partition) {}
+}
