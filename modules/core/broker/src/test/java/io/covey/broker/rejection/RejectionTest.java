@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -123,6 +124,13 @@ class RejectionTest {
             }
         }
         return rows.stream().filter(Row::isPossible);
+    }
+
+    @Test
+    void theTableHasEveryPossibleRow() throws IOException {
+        Set<Row> listed = table().stream().map(Case::row).collect(Collectors.toSet());
+
+        assertThat(possibleRows().filter(row -> !listed.contains(row))).isEmpty();
     }
 
     @ParameterizedTest(name = "{0}")

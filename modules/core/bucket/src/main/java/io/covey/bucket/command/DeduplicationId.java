@@ -113,6 +113,11 @@ public record DeduplicationId(String source, long incarnation, long number, long
                 SOURCE_PREFIX, source.startsWith(REPUBLISH_PREFIX, at) ? at + REPUBLISH_PREFIX.length() : at);
     }
 
+    /** Returns whether the publish is the output of a republish sink, or comes from a deferred queue. */
+    public boolean isRepublished() {
+        return source.startsWith(REPUBLISH_PREFIX, source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0);
+    }
+
     /** Returns whether the publish comes from a tenant's deferred queue. */
     public boolean isDeferred() {
         return source.startsWith(DEFERRED_PREFIX, source.startsWith(SINK_PREFIX) ? SINK_PREFIX.length() : 0);

@@ -149,15 +149,20 @@ public final class DeduplicationTable {
         put(origin.source(), seen, nowMillis);
     }
 
-    /** Returns whether a publish is from a Kafka source or a deferred queue, which retry whole batches. Its duplicates count as matched. */
+    /**
+     * Returns whether a publish is from a Kafka source, a deferred queue or a republish sink, which retry whole batches.
+     * Its duplicates count as matched.
+     */
     public boolean isRetriedInOrder(DeduplicationId origin) {
-        return (origin.isOfSource() || origin.isDeferred())
-                && memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
+        if (origin.isOfSource() || origin.isDeferred()) {
+            return memoryAccount.hasFormat(FormatVersion.ORDERED_REJECTIONS);
+        }
+        return origin.isRepublished() && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
     }
 
     /**
-     * Returns why to reject a publish, or null. That of a Kafka source is also rejected if it would overtake an unfinished
-     * one that was rejected here [message ordering].
+     * Returns why to reject a publish, or null. One that {@link #isRetriedInOrder} is also rejected if it would overtake an
+     * unfinished one that was rejected here [message ordering].
      *
      * @param own the quota that the publish itself exceeds, or null
      */
@@ -189,7 +194,7 @@ public final class DeduplicationTable {
         boolean follows =
                 fence == DeferralFence.CLOSED || isDuplicate(closed) || (rejected != null && isDuplicate(rejected));
         if (!follows && own != QuotaReason.TENANT && own != QuotaReason.QUEUE) {
-            return own;
+            return rejectInOrder(origin, own, nowMillis);
         }
         record(closed, nowMillis);
         if (rejected != null && !isDuplicate(rejected)) {

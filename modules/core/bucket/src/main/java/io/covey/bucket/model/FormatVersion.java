@@ -147,6 +147,9 @@ public final class FormatVersion {
     /** Small updates of retained messages may use a reserve, and a rejected update can delete the old value. */
     public static final int RETAINED_UPDATES = 14;
 
+    /** A bucket that has rejected a republish sink's message also rejects the later ones of its batch. */
+    public static final int ORDERED_REPUBLISHING = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 
