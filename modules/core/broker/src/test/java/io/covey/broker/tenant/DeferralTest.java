@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages arrive once and in order when deferral begins or ends [exactly once, message ordering]. */
@@ -110,6 +111,47 @@ class DeferralTest {
         pass(10);
 
         assertThat(slow.payloads()).map(String::strip).containsExactly("0", "1", "2");
+    }
+
+    /** Kills the publisher's node at each point of its publishes, and begins to defer before it resends them. */
+    @ParameterizedTest
+    @MethodSource("killTimes") // [message ordering]
+    void aResentQos2MessageDoesNotOvertakeAResentQos1Message(int killAfterMicros) {
+        subscriber("slow", 3_600, TOPIC).writable(false);
+        TestClient live = subscriber("transient", 0, TOPIC);
+        second.client().connect("other", true, 0).publish(TOPIC, "0", QoS.AT_LEAST_ONCE);
+        limit(TenantQuotas.UNLIMITED);
+        TestClient bridge = bridge(first);
+        bridge.acknowledges = false;
+        // The second and the fourth are numbered in one batch, so that the last three could get their paths together.
+        List<Publish> sent = List.of(
+                publish("1", QoS.EXACTLY_ONCE, 1), publish("2", QoS.EXACTLY_ONCE, 2), publish("3", QoS.AT_LEAST_ONCE, 3), publish("4", QoS.EXACTLY_ONCE, 4));
+        bridge.packets(sent.toArray(Publish[]::new));
+        cluster.time.after(killAfterMicros, () -> cluster.kill(first));
+        pass(1);
+        List<Integer> acknowledged = bridge.pubAcks();
+        limit(FULL);
+        pass(5);
+
+        bridge(second)
+                .packets(sent.stream()
+                        .filter(each -> !acknowledged.contains(each.packetId()))
+                        .toArray(Publish[]::new));
+        pass(3);
+        limit(TenantQuotas.UNLIMITED);
+        pass(10);
+
+        assertThat(live.payloads().stream().distinct()).containsExactly("0", "1", "2", "3", "4");
+        assertThat(live.payloads()).containsOnlyOnce("1", "2", "4");
+    }
+
+    static IntStream killTimes() {
+        return IntStream.range(0, 50).map(step -> 500 * step);
+    }
+
+    private static Publish publish(String payload, QoS qos, int packetId) {
+        return new Publish(
+                false, qos, false, TOPIC, packetId, Properties.EMPTY, payload.getBytes(StandardCharsets.UTF_8));
     }
 
     private TestClient subscriber(String clientId, int expirySeconds, String filter) {
