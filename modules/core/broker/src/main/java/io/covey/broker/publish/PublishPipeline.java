@@ -401,7 +401,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         }
         DeduplicationId origin = publication.origin;
         if (origin != null) {
-            watermarks().sent(origin.number(), shard.lanes.partitionOfClient(session.clientId()));
+            watermarks().sent(origin.number(), session.partition());
         }
         ClientName client = session.name();
         SessionSettings settings = shard.limits.sessionSettings();

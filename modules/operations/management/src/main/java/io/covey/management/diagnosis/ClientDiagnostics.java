@@ -11,6 +11,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.rpc.QueryDeadline;
 import io.covey.validation.Validations;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,9 @@ final class ClientDiagnostics {
     /** The topic of the client's will that waits for its stored user. */
     @Nullable
     String waitingWill;
+
+    /** The client's oldest incomplete publish, will and delayed message. */
+    final List<Clues.Wait> publishWaits = new ArrayList<>();
 
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable

@@ -1,9 +1,13 @@
 package io.covey.management.diagnosis;
 
+import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.TopicDiagnostics;
+import io.covey.broker.publish.PublishWait;
+import io.covey.broker.publish.WaitingPublish;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.Identity;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What one node knows about a client and a topic.
  *
  * @param sent the PUBLISH packets sent to the client's connection; release 0.4 omits it, which is read as 0
+ * @param waits null from release 0.4
  */
 record Clues(
         int takeovers,
@@ -27,9 +32,18 @@ record Clues(
         List<String> alike,
         Map<String, List<String>> rejectedKinds,
         ClientHistory.@Nullable Discard discard,
-        @Nullable String waitingWill) {
+        @Nullable String waitingWill,
+        @Nullable List<Wait> waits) {
+    /** A message that waits. Its reason is text, because another release may know other reasons. */
+    record Wait(String topic, String reason, String description, long ageMillis) {
+        static Wait of(WaitingPublish publish) {
+            PublishWait reason = publish.reason();
+            return new Wait(publish.topic(), reason.name().toLowerCase(Locale.ROOT), reason.description(), publish.ageMillis());
+        }
+    }
+
     static Clues of(
-            @Nullable String waitingWill,
+            List<ClientWaits> waits,
             int takeovers,
             ClientHistory.@Nullable Discard discard,
             Map<String, Long> recentDrops,
@@ -51,6 +65,7 @@ record Clues(
                 shards.stream().flatMap(each -> each.publishedAlike().stream()).toList(),
                 rejectedKinds,
                 discard,
-                waitingWill);
+                waits.stream().map(ClientWaits::unauthorizedWill).filter(topic -> !topic.isEmpty()).findFirst().orElse(null),
+                waits.stream().flatMap(each -> each.publishes().stream()).map(Wait::of).toList());
     }
 }

@@ -47,6 +47,9 @@ final class Diagnosis {
         if (facts.waitingWill != null) {
             findings.add(Finding.WILL_AWAITS_USER, "willTopic", facts.waitingWill);
         }
+        for (Clues.Wait wait : facts.publishWaits) {
+            findings.add(Finding.PUBLISH_WAITS, "waitTopic", wait.topic(), "millis", Long.toString(wait.ageMillis()), "waitId", wait.reason(), "wait", wait.description());
+        }
         if (facts.payload != null) {
             return explainPublisher();
         }

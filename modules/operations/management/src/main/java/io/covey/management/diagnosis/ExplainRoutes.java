@@ -6,6 +6,7 @@ import io.covey.api.SubscriptionsApi.ReceiverQuery;
 import io.covey.api.ValidationsApi.ValidationView;
 import io.covey.broker.Node;
 import io.covey.broker.memory.MemoryKind;
+import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.SessionCallback;
 import io.covey.broker.operator.SessionReport;
 import io.covey.broker.operator.TopicDiagnostics;
@@ -362,6 +363,7 @@ public final class ExplainRoutes implements Routes {
             facts.rejectedKinds.putAll(clue.rejectedKinds());
             facts.published |= clue.published();
             facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
+            facts.publishWaits.addAll(Objects.requireNonNullElse(clue.waits(), List.of()));
             facts.publishedAlike.addAll(clue.alike());
         }
 
@@ -418,34 +420,28 @@ public final class ExplainRoutes implements Routes {
     private void respondWithDiagnostics(ClueRequest asked, Consumer<Clues> answer) {
         Node node = broker.serving();
         if (node == null) {
-            diagnoseTopic(asked, null, answer);
+            diagnoseTopic(asked, List.of(), answer);
             return;
         }
         Context own = vertx.getOrCreateContext();
-        List<String> wills = new ArrayList<>();
-        node.findWaitingWill(
+        List<ClientWaits> shards = new ArrayList<>();
+        node.findWaits(
                 asked.client(),
-                topic -> own.runOnContext(back -> {
-                    wills.add(topic);
-                    if (wills.size() == broker.shards()) {
-                        diagnoseTopic(
-                                asked,
-                                wills.stream()
-                                        .filter(each -> !each.isEmpty())
-                                        .findFirst()
-                                        .orElse(null),
-                                answer);
+                waits -> own.runOnContext(back -> {
+                    shards.add(waits);
+                    if (shards.size() == broker.shards()) {
+                        diagnoseTopic(asked, shards, answer);
                     }
                 }));
     }
 
-    private void diagnoseTopic(ClueRequest asked, @Nullable String waitingWill, Consumer<Clues> answer) {
+    private void diagnoseTopic(ClueRequest asked, List<ClientWaits> waits, Consumer<Clues> answer) {
         int takeovers = metrics.recentTakeovers(asked.client());
         ClientHistory.Discard discard = metrics.discardedByCleanStart(asked.client());
         List<TopicDiagnostics> shards = new ArrayList<>();
         Node node = broker.serving();
         if (asked.topic() == null || node == null) {
-            answer.accept(Clues.of(waitingWill, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+            answer.accept(Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
             return;
         }
         Context own = vertx.getOrCreateContext();
@@ -456,7 +452,7 @@ public final class ExplainRoutes implements Routes {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
                         answer.accept(
-                                Clues.of(waitingWill, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+                                Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
                     }
                 }));
     }

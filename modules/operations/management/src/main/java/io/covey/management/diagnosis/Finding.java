@@ -342,9 +342,8 @@ public enum Finding {
     WILL_AWAITS_USER(
             Result.INFO,
             "The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),
-    PUBLISHES_PENDING(
-            Result.INFO,
-            "{pending} publishes of {client} wait for their replicas, or for the receivers of its earlier broadcasts."),
+    PUBLISHES_PENDING(Result.INFO, "{pending} publishes of {client} are not complete yet."),
+    PUBLISH_WAITS(Result.INFO, "A message of {client} on {waitTopic} is {millis} ms old, and waits for {wait}."),
     DECLARED_GROUPS(Result.INFO, "Declared groups keep QoS 1 and 2 messages on {topic} for members of: {groups}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),
     MISSING(

@@ -3,6 +3,7 @@ package io.covey.management.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.api.RestApi;
+import io.covey.broker.publish.PublishWait;
 import io.covey.bucket.model.DropReason;
 import io.covey.management.cluster.MemoryRemedy;
 import io.covey.management.diagnosis.DropFindings;
@@ -33,7 +34,7 @@ class DashboardTextsTest {
 
     /** The ids that scripts build from values in API responses. */
     private static final Pattern FROM_SERVER = Pattern.compile(
-            "(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|memoryRemedy|audit)\\.\\w+");
+            "(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|memoryRemedy|publishWait|audit)\\.\\w+");
 
     /** Words between tags that no call translates. */
     private static final Pattern BARE = Pattern.compile(">\\s*([A-Za-z][a-z]+(?: [a-z]+)*)[^<>`$(){}=;]*<");
@@ -105,6 +106,12 @@ class DashboardTextsTest {
         assertThat(DropReason.values())
                 .filteredOn(other -> DropFindings.causeOf(other).why().equals(cause.why()))
                 .containsExactly(reason);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyPublishWaitIsInTheCatalogue(PublishWait wait) throws IOException {
+        assertThat(catalogue("english.js")).containsEntry("publishWait." + id(wait), wait.description());
     }
 
     @ParameterizedTest

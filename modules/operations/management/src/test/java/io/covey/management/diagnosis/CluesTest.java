@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Test;
 class CluesTest {
     @Test
     void readsTheResponsesOfOtherReleases() {
-        Clues clues = Clues.of(null, 2, null, Map.of(), Map.of(), List.of());
+        Clues clues = Clues.of(List.of(), 2, null, Map.of(), Map.of(), List.of());
         JsonObject json = ApiJson.toJson(clues).put("addedLater", 1);
 
         assertThat(json.remove("sent")).isNotNull();
         assertThat(ApiJson.read(json, Clues.class)).isEqualTo(clues);
+        assertThat(json.remove("waits")).isNotNull();
+        assertThat(ApiJson.read(json, Clues.class).waits()).isNullOrEmpty();
     }
 }

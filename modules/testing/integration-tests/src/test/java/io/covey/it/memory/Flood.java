@@ -14,7 +14,7 @@ enum Flood {
     SINK_BACKLOG("RepublishBatch"),
     RETAINED(""),
     RETAINED_READS("RetainedSearch RetainedDeduplicator HeldLiveMessages"),
-    PENDING_PUBLISHES("PublishPipeline PipelinedRetainedWrites"),
+    PENDING_PUBLISHES("PacketQueue PipelinedRetainedWrites"),
     DELAYED(""),
     TRANSIENT_SUBSCRIPTIONS(""),
     PERSISTENT_SUBSCRIPTIONS(""),

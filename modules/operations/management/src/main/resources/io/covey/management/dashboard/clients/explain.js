@@ -23,6 +23,7 @@ function Step({step}) {
   }
   values.dropCause = localized('dropCause', values.dropReason, values.dropCause);
   values.dropRemedy = localized('dropRemedy', values.dropReason, values.dropRemedy);
+  values.wait = localized('publishWait', values.waitId, values.wait);
   if (values.at) {
     values.at = clock(values.at);
   }

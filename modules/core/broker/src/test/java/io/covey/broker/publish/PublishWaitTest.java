@@ -1,0 +1,80 @@
+package io.covey.broker.publish;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.TestBuckets.Fault;
+import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
+import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.QueueOverflow;
+import io.covey.protocol.QoS;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A publish that does not advance has one reason, which the node reports for its client. */
+class PublishWaitTest {
+    private final TestCluster cluster = new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
+    private final TestCluster.TestNode node = cluster.start(1, 2);
+
+    @ParameterizedTest
+    @CsvSource({"ReceiveQos2,QOS_2_NUMBER", "StoreRetained,RETAINED_STORE", "Append,CONFIRMATION"})
+    void aPublishNamesTheResponseThatItLacks(String command, PublishWait expected) {
+        node.client(1).connect("subscriber", true, 600).subscribe("a", QoS.AT_LEAST_ONCE);
+        TestClient client = node.client().connect("c", true, 600);
+        holdResponsesTo(command);
+
+        client.publish("a", "v", QoS.EXACTLY_ONCE, true);
+        cluster.time.pass(200);
+
+        assertThat(waits()).singleElement().satisfies(wait -> {
+            assertThat(wait.reason()).isEqualTo(expected);
+            assertThat(wait.topic()).isEqualTo("a");
+            assertThat(wait.ageMillis()).isBetween(200L, 300L);
+        });
+        cluster.buckets.script = submission -> Fault.NONE;
+        cluster.buckets.release();
+        cluster.time.pass(100);
+        assertThat(waits()).isEmpty();
+    }
+
+    @Test
+    void aPublishNamesTheSubscribeBeforeIt() {
+        TestClient client = node.client().connect("c", true, 600);
+        holdResponsesTo("Subscribe");
+
+        client.subscribe("b", QoS.AT_LEAST_ONCE);
+        client.publish("a", "v", QoS.AT_MOST_ONCE);
+
+        assertThat(waits()).extracting(WaitingPublish::reason).containsExactly(PublishWait.SUBSCRIPTION_STORE);
+    }
+
+    @Test
+    void aRejectedDelayedMessageWaitsForItsRetry() {
+        TestClient subscriber = node.client(1).connect("subscriber", true, 600);
+        subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
+        subscriber.disconnect();
+        TestClient client = node.client().connect("c", true, 0);
+        client.publish("a", "fills the queue", QoS.AT_LEAST_ONCE);
+
+        client.publish("$delayed/1/a", "v", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(1_500);
+        cluster.deliverOutboxes();
+
+        assertThat(waits()).extracting(WaitingPublish::reason).containsExactly(PublishWait.RETRY);
+    }
+
+    private void holdResponsesTo(String command) {
+        cluster.buckets.script = submission -> submission.batch().commands().stream()
+                .anyMatch(each -> each.getClass().getSimpleName().equals(command)) ? Fault.ANSWER_HELD : Fault.NONE;
+    }
+
+    private List<WaitingPublish> waits() {
+        List<WaitingPublish> found = new ArrayList<>();
+        node.node.findWaits("c", waits -> found.addAll(waits.publishes()));
+        cluster.time.pass(1);
+        return found;
+    }
+}
