@@ -243,7 +243,18 @@ final class Shard implements ShardLifecycle {
         this.sinkAppends = new SinkAppends(state, tracing, lanes, hints);
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
-        FanOut fanOut = new FanOut(routes, lanes, channels, local, shared, legacy, spread, hints, sinkAppends, dispatchedWills, broadcasts);
+        FanOut fanOut = new FanOut(
+                routes,
+                lanes,
+                channels,
+                local,
+                shared,
+                legacy,
+                spread,
+                hints,
+                sinkAppends,
+                dispatchedWills,
+                broadcasts);
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         PublishFeatures features = new PublishFeatures(

@@ -94,8 +94,9 @@ public final class DelayedPublisher {
             boolean full = rejection == QuotaReason.NODE
                     || rejection == QuotaReason.BUCKET
                     || rejection == QuotaReason.STORAGE;
-            long untilMillis =
-                    full ? message.expiresAtMillis() : messageOf(publication).effect.dueMillis() + 1_000L * retrySeconds;
+            long untilMillis = full
+                    ? message.expiresAtMillis()
+                    : messageOf(publication).effect.dueMillis() + 1_000L * retrySeconds;
             return message.qos() != QoS.AT_MOST_ONCE && context.nowMillis() < untilMillis;
         }
 

@@ -55,7 +55,8 @@ public final class EventPublisher extends InternalPublisher {
          * @param done runs when all receivers have all events
          * @param abandoned runs when this node stops while a receiver is full. Another node then publishes the page
          */
-        void publish(int partition, long entryNumber, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned);
+        void publish(
+                int partition, long entryNumber, OutboxEffect.PublishEvents page, Runnable done, Runnable abandoned);
     }
 
     /** Returns the publisher of a shard's pages. */

@@ -123,9 +123,8 @@ public final class Admission {
         SessionSettings.Extensions settings = limits.sessionSettings().extensions();
         Publication publication = features.receipts().stamp(received, settings);
         // Retaining and numbering begin before the birth is known. Sparkplug allows neither for data and commands.
-        boolean validatesLate = attach(publication, connection, settings)
-                && !publication.message.retain()
-                && publication.packetId == 0;
+        boolean validatesLate =
+                attach(publication, connection, settings) && !publication.message.retain() && publication.packetId == 0;
         if (publication.violation == null) {
             publication.violation = validate(publication, validatesLate);
         }
@@ -213,8 +212,7 @@ public final class Admission {
     }
 
     /** Admits the will of an outbox entry, if the current ACL allows it. The caller must not start it if it has a violation. */
-    public Publication admitWill(
-            PublicationOwner owner, OutboxEffect.PublishWill will, DeduplicationId origin) {
+    public Publication admitWill(PublicationOwner owner, OutboxEffect.PublishWill will, DeduplicationId origin) {
         Publication publication =
                 create(MessageSource.WILL, owner, capExpiry(will.message()), will.clientId(), origin.number(), origin);
         Will.Sender sender = will.sender();

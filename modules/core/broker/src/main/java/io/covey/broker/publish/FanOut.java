@@ -218,7 +218,8 @@ public final class FanOut {
      * Returns the full channel that blocks this message, or null. QoS 0 is never blocked, since a full channel drops
      * it.
      */
-    @Nullable BackPressureSource fullChannel(Message message, RouteCache.Destinations to) {
+    @Nullable
+    BackPressureSource fullChannel(Message message, RouteCache.Destinations to) {
         if (message.qos() == QoS.AT_MOST_ONCE) {
             return null;
         }

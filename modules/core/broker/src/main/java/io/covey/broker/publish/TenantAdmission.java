@@ -53,7 +53,12 @@ public final class TenantAdmission {
         }
     }
 
-    public TenantAdmission(ShardTenants tenants, ShardStatus status, ShardLimits limits, DropReporter drops, PublishFeatures.Deferral deferral) {
+    public TenantAdmission(
+            ShardTenants tenants,
+            ShardStatus status,
+            ShardLimits limits,
+            DropReporter drops,
+            PublishFeatures.Deferral deferral) {
         this.deferral = deferral;
         this.tenants = tenants;
         this.status = status;
@@ -90,7 +95,8 @@ public final class TenantAdmission {
         // These publishers resend a rejected message ahead of all their others.
         boolean resends = !isMember
                 && publication.message.qos() != QoS.AT_MOST_ONCE
-                && (publication.source == MessageSource.BRIDGE || connection.name().version() != ProtocolVersion.V5);
+                && (publication.source == MessageSource.BRIDGE
+                        || connection.name().version() != ProtocolVersion.V5);
         if (tenant.isDeleted()) {
             publication.violation = DELETED;
         } else if (!resends || publication.isDelayed() || !hasDeferredQueues()) {
@@ -160,7 +166,8 @@ public final class TenantAdmission {
     private void deferIfFull(Terms terms, Publication publication) {
         terms.deferrable = true;
         deferral.attach(
-                publication, terms.tenant.isDeferring() || (mayBeQueued(publication) && terms.tenant.rejectsAccepted()));
+                publication,
+                terms.tenant.isDeferring() || (mayBeQueued(publication) && terms.tenant.rejectsAccepted()));
         keepFromSinksIfFull(terms, publication);
     }
 

@@ -181,7 +181,11 @@ public final class SinkPort {
     }
 
     private void publish(MessageSource source, String publisher, List<Numbered> messages, RepublishCallback callback) {
-        publish(messages, callback, (batch, item, index) -> admission.admit(source, batch, item.input().message(), publisher, index, item.id()));
+        publish(
+                messages,
+                callback,
+                (batch, item, index) ->
+                        admission.admit(source, batch, item.input().message(), publisher, index, item.id()));
     }
 
     private void publish(List<Numbered> messages, RepublishCallback callback, RepublishBatch.Admit admit) {
@@ -195,6 +199,10 @@ public final class SinkPort {
     /** Publishes messages of one publisher from a tenant's deferred queue, in order. */
     public void publishDeferred(
             String publisher, @Nullable Remainder only, List<Numbered> messages, RepublishCallback callback) {
-        publish(messages, callback, (batch, item, index) -> admission.admitDeferred(batch, item.input().message(), publisher, index, item.id(), only, publishing.nowMillis()));
+        publish(
+                messages,
+                callback,
+                (batch, item, index) -> admission.admitDeferred(
+                        batch, item.input().message(), publisher, index, item.id(), only, publishing.nowMillis()));
     }
 }

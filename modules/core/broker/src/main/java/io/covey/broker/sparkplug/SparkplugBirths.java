@@ -44,11 +44,7 @@ final class SparkplugBirths {
     /** A birth for one connection. It never expires if that connection has published it. */
     private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
 
-    SparkplugBirths(
-            ShardClock clock,
-            ShardStatus status,
-            RetainedMessages retained,
-            Predicate<String> selectedBySink) {
+    SparkplugBirths(ShardClock clock, ShardStatus status, RetainedMessages retained, Predicate<String> selectedBySink) {
         this.clock = clock;
         this.status = status;
         this.retained = retained;

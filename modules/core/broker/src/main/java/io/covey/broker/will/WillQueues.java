@@ -104,7 +104,8 @@ public final class WillQueues implements PendingWills {
     @Override
     public boolean blocks(SessionHandle connection, String topic) {
         ClientQueue queue = queues.get(connection.clientId());
-        if (queue == null || queue.queued().noneMatch(will -> will.message.topic().equals(topic))) {
+        if (queue == null
+                || queue.queued().noneMatch(will -> will.message.topic().equals(topic))) {
             return unauthorized.blocks(connection, topic);
         }
         if (!queue.blocked.contains(connection)) {
@@ -251,7 +252,11 @@ public final class WillQueues implements PendingWills {
             return sender == null
                     ? new SinkInput(will.message, clientId, Identity.NONE, "", List.of())
                     : new SinkInput(
-                            will.message, clientId, Identity.decode(sender.identity()), sender.peerAddress(), List.of());
+                            will.message,
+                            clientId,
+                            Identity.decode(sender.identity()),
+                            sender.peerAddress(),
+                            List.of());
         }
     }
 }

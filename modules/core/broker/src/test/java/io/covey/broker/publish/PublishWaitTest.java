@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A publish that does not advance has one reason, which the node reports for its client. */
 class PublishWaitTest {
-    private final TestCluster cluster = new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
+    private final TestCluster cluster =
+            new TestCluster(BucketLimits.DEFAULT.withQueues(1, 1 << 20, QueueOverflow.REFUSE));
     private final TestCluster.TestNode node = cluster.start(1, 2);
 
     @ParameterizedTest
@@ -68,7 +69,9 @@ class PublishWaitTest {
 
     private void holdResponsesTo(String command) {
         cluster.buckets.script = submission -> submission.batch().commands().stream()
-                .anyMatch(each -> each.getClass().getSimpleName().equals(command)) ? Fault.ANSWER_HELD : Fault.NONE;
+                        .anyMatch(each -> each.getClass().getSimpleName().equals(command))
+                ? Fault.ANSWER_HELD
+                : Fault.NONE;
     }
 
     private List<WaitingPublish> waits() {

@@ -125,7 +125,10 @@ class DeferralTest {
         bridge.acknowledges = false;
         // The second and the fourth are numbered in one batch, so that the last three could get their paths together.
         List<Publish> sent = List.of(
-                publish("1", QoS.EXACTLY_ONCE, 1), publish("2", QoS.EXACTLY_ONCE, 2), publish("3", QoS.AT_LEAST_ONCE, 3), publish("4", QoS.EXACTLY_ONCE, 4));
+                publish("1", QoS.EXACTLY_ONCE, 1),
+                publish("2", QoS.EXACTLY_ONCE, 2),
+                publish("3", QoS.AT_LEAST_ONCE, 3),
+                publish("4", QoS.EXACTLY_ONCE, 4));
         bridge.packets(sent.toArray(Publish[]::new));
         cluster.time.after(killAfterMicros, () -> cluster.kill(first));
         pass(1);

@@ -38,7 +38,8 @@ record Clues(
     record Wait(String topic, String reason, String description, long ageMillis) {
         static Wait of(WaitingPublish publish) {
             PublishWait reason = publish.reason();
-            return new Wait(publish.topic(), reason.name().toLowerCase(Locale.ROOT), reason.description(), publish.ageMillis());
+            return new Wait(
+                    publish.topic(), reason.name().toLowerCase(Locale.ROOT), reason.description(), publish.ageMillis());
         }
     }
 
@@ -65,7 +66,14 @@ record Clues(
                 shards.stream().flatMap(each -> each.publishedAlike().stream()).toList(),
                 rejectedKinds,
                 discard,
-                waits.stream().map(ClientWaits::unauthorizedWill).filter(topic -> !topic.isEmpty()).findFirst().orElse(null),
-                waits.stream().flatMap(each -> each.publishes().stream()).map(Wait::of).toList());
+                waits.stream()
+                        .map(ClientWaits::unauthorizedWill)
+                        .filter(topic -> !topic.isEmpty())
+                        .findFirst()
+                        .orElse(null),
+                waits.stream()
+                        .flatMap(each -> each.publishes().stream())
+                        .map(Wait::of)
+                        .toList());
     }
 }

@@ -48,7 +48,16 @@ final class Diagnosis {
             findings.add(Finding.WILL_AWAITS_USER, "willTopic", facts.waitingWill);
         }
         for (Clues.Wait wait : facts.publishWaits) {
-            findings.add(Finding.PUBLISH_WAITS, "waitTopic", wait.topic(), "millis", Long.toString(wait.ageMillis()), "waitId", wait.reason(), "wait", wait.description());
+            findings.add(
+                    Finding.PUBLISH_WAITS,
+                    "waitTopic",
+                    wait.topic(),
+                    "millis",
+                    Long.toString(wait.ageMillis()),
+                    "waitId",
+                    wait.reason(),
+                    "wait",
+                    wait.description());
         }
         if (facts.payload != null) {
             return explainPublisher();

@@ -451,8 +451,7 @@ public final class ExplainRoutes implements Routes {
                 clue -> own.runOnContext(back -> {
                     shards.add(clue);
                     if (shards.size() == broker.shards()) {
-                        answer.accept(
-                                Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
+                        answer.accept(Clues.of(waits, takeovers, discard, load.recentDrops(), rejectedKinds(), shards));
                     }
                 }));
     }
