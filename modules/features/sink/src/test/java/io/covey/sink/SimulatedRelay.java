@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Republishes rows unchanged and retained below {@link #PREFIX}. {@link Republisher} rejects a topic with {@code $}, but only that
- * hides the messages from the simulation's own subscribers of {@code #}.
+ * Republishes rows unchanged and retained below {@link #PREFIX}. {@link Republisher} rejects a topic with {@code $},
+ * but only that hides the messages from the simulation's own subscribers of {@code #}.
  *
  * @param newest receives the message with the highest position on each topic. Each queue has its own topics
  */

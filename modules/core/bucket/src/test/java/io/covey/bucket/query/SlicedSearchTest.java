@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -119,6 +120,24 @@ class SlicedSearchTest {
                 .isEqualTo(slices);
         assertThat(compare(new DelayedQuery("status/+", ""))).isEqualTo(slices);
         assertThat(compare(new RankedQuery.Subscriptions("to/", ""))).isEqualTo(3 * FLEET / SlicedSearch.STEPS_MAX + 1);
+    }
+
+    @Test
+    void scansFindWhatTheFleetHas() {
+        register();
+        long with77 =
+                IntStream.range(0, FLEET).filter(i -> ("d" + i).contains("77")).count();
+
+        assertThat(total(byId("*", ConnectionState.ANY))).isEqualTo(FLEET);
+        assertThat(total(byId("*", ConnectionState.AWAY))).isEqualTo(FLEET - FLEET / 10);
+        assertThat(total(byId("*77*", ConnectionState.ANY))).isEqualTo(with77);
+        assertThat(total(new DelayedQuery("status/+", ""))).isEqualTo(FLEET);
+        assertThat(total(new RankedQuery.Subscriptions("to/", ""))).isEqualTo(FLEET);
+    }
+
+    private long total(RankedQuery<?> query) {
+        Result.Ranked whole = bucket.runQuietly(new Rank(query, 20));
+        return whole.total();
     }
 
     @Test
