@@ -40,7 +40,8 @@ final class DeferralAttempts {
     /** Each publisher's latest attempt on a topic that has no deduplication id. */
     private final Map<TopicKey, Attempt> unnumbered = new HashMap<>();
 
-    private boolean channelledUnnumbered;
+    /** Counts the attempts without an id that were sent to other shards. */
+    private long channelledUnnumbered;
 
     /** Counts the messages that were deferred after a rejection. Each outdates the direct paths chosen before it. */
     private int rejections;
@@ -84,8 +85,8 @@ final class DeferralAttempts {
         return later.packetId == 0 || unnumbered.isEmpty() ? null : unnumbered.get(TopicKey.of(later));
     }
 
-    /** Returns whether an attempt without an id has ever been sent to another shard, which may not have it yet. */
-    boolean hasChannelledUnnumbered() {
+    /** Returns how many attempts without an id have been sent to other shards. */
+    long channelledUnnumbered() {
         return channelledUnnumbered;
     }
 
@@ -184,7 +185,7 @@ final class DeferralAttempts {
             }
             if (publication.origin() == null) {
                 unnumbered.remove(TopicKey.of(publication), this);
-                channelledUnnumbered |= publication.isChannelled();
+                channelledUnnumbered += publication.isChannelled() ? 1 : 0;
                 successors.forEach(Runnable::run);
             }
             enqueues = publication.rejection() == null && (remainder != null || path == DeferralPath.DEFERRED);

@@ -42,6 +42,9 @@ public final class Deferrals implements PublishFeatures.Deferral {
     private final SinkAppends sinks;
     private final DeferralAttempts attempts;
 
+    /** How many of the {@link DeferralAttempts#channelledUnnumbered} messages the other shards are known to have. */
+    private long receivedUnnumbered;
+
     public Deferrals(
             ShardTenants tenants,
             Lanes lanes,
@@ -94,9 +97,13 @@ public final class Deferrals implements PublishFeatures.Deferral {
                 resume.run();
             }
         }));
-        if (attempts.hasChannelledUnnumbered()
+        long channelled = attempts.channelledUnnumbered();
+        if (channelled > receivedUnnumbered
                 && byTenant.values().stream().flatMap(List::stream).anyMatch(each -> each.publication.packetId != 0)) {
-            fanOut.afterChannels(choose);
+            fanOut.afterChannels(() -> {
+                receivedUnnumbered = Math.max(receivedUnnumbered, channelled);
+                choose.run();
+            });
         } else {
             choose.run();
         }

@@ -4,12 +4,15 @@ import io.covey.broker.sink.SinkPort;
 import io.covey.broker.sink.SinkQueueReader;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Publishes one tenant's deferred messages in order, as its quotas allow. Usage is measured only once per tick, so the
@@ -83,16 +86,20 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
         closed = true;
     }
 
+    /** Publishes a batch. Before format version 14 it retains each topic once, or a retry could replace a later value. */
     private void publish() {
         if (closed || paused || inFlight > 0 || entries.isEmpty() || tickBytes >= tickBytesMax || !port.mayServe()) {
             return;
         }
         Entry first = entries.element();
         List<SinkPort.Numbered> batch = new ArrayList<>();
+        boolean rejectsInOrder = port.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
+        Set<String> retainedTopics = new HashSet<>();
         for (Entry entry : entries) {
             Message message = entry.deferred.input().message();
             if (tickBytes >= tickBytesMax
                     || (retrying && !batch.isEmpty())
+                    || (message.retain() && !rejectsInOrder && !retainedTopics.add(message.topic()))
                     || !Objects.equals(entry.deferred.remainder(), first.deferred.remainder())
                     || !entry.deferred.publisher().equals(first.deferred.publisher())) {
                 break;

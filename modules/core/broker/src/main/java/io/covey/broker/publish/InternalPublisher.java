@@ -90,6 +90,10 @@ public abstract class InternalPublisher implements PublicationOwner {
 
     /** Queues an admitted message. Call {@link #resume} afterwards. */
     protected final void add(Publication publication) {
+        if (policy == RejectionPolicy.STOP) {
+            // The updates of one topic need not wait for each other, because the bucket rejects a batch in order.
+            context.path.retain(publication);
+        }
         queue.add(publication);
     }
 

@@ -268,7 +268,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         }
     }
 
-    /** Returns a bucket's response as the hooks have changed it. */
+    /** Passes a bucket's response through the {@link StageHook}s, and returns the one that counts. */
     Result fromBucket(int partition, List<String> groups, Result result) {
         Result seen = result;
         for (StageHook hook : hooks) {
@@ -277,7 +277,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
         return seen;
     }
 
-    /** Returns the response of a spread group's part as the hooks have changed it. */
+    /** Passes the response of a spread group's part through the {@link StageHook}s, and returns the one that counts. */
     Result fromPart(QueueName part, long generation, Result result) {
         Result seen = result;
         for (StageHook hook : hooks) {

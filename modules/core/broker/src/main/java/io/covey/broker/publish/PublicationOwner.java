@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import java.util.stream.Stream;
@@ -15,6 +16,11 @@ public interface PublicationOwner {
 
     /** Returns what happens to the topic's old retained value if a limit rejects this one. */
     OnRejection onRetainedRejection(Publication publication);
+
+    /** Returns the id by which the topic's bucket recognizes a retained message that it has stored before, or null. */
+    default @Nullable DeduplicationId retainedId(Publication publication) {
+        return publication.origin;
+    }
 
     /** Continues after the topic's bucket has stored the retained message, or rejected it for this reason. */
     void retained(Publication publication, @Nullable QuotaReason rejection);

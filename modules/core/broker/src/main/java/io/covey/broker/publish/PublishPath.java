@@ -4,6 +4,7 @@ import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,8 @@ public final class PublishPath {
         if (publication.stage == Publication.Stage.UNRETAINED && publication.isAccepted()) {
             publication.stage = Publication.Stage.RETAINING;
             OnRejection onRejection = publication.owner.onRetainedRejection(publication);
-            retained.store(publication.message, publication.origin, onRejection, publication); // [MQTT-3.3.1-5]
+            DeduplicationId id = publication.owner.retainedId(publication);
+            retained.store(publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
         }
     }
 

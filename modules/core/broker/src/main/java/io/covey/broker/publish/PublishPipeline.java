@@ -82,6 +82,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     private boolean usedChannels;
 
+    /** A bit for the hash of each topic on which this connection has retained a QoS 1 message. */
+    private long retainedAtQos1;
+
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
     private boolean closedOverRate;
 
@@ -348,6 +351,20 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 : OnRejection.KEEP_OLD;
     }
 
+    /**
+     * Omits the id of a resent QoS 2 message if a QoS 1 message on its topic has preceded it. That one has no id, so its
+     * resend has replaced the newer value [message ordering].
+     */
+    @Override
+    public @Nullable DeduplicationId retainedId(Publication publication) {
+        if (publication.message.qos() == QoS.AT_LEAST_ONCE) {
+            retainedAtQos1 |= 1L << publication.message.topic().hashCode();
+        }
+        boolean replaced = publication.resent
+                && (retainedAtQos1 & (1L << publication.message.topic().hashCode())) != 0;
+        return replaced ? null : publication.origin;
+    }
+
     @Override
     public void retained(Publication publication, @Nullable QuotaReason rejection) {
         Tracer tracer = session.tracer();
@@ -473,8 +490,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     /**
-     * Rejects what a publisher will resend after this rejected message. Buckets would drop those resends as duplicates,
-     * so this message would follow them, and replace their retained values [MQTT-4.6.0-6].
+     * Rejects the queued messages that the publisher will resend after this rejected one. Buckets would drop those resends
+     * as duplicates, so this message would follow them, and replace their retained values [MQTT-4.6.0-6].
      */
     private void rejectSuccessors(Publication rejected, QuotaReason reason) {
         if (rejected.message.qos() == QoS.AT_MOST_ONCE

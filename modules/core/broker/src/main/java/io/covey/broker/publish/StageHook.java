@@ -40,7 +40,7 @@ public interface StageHook {
         return result;
     }
 
-    /** Like {@link #fromBucket}, for a part of a spread group. */
+    /** Receives the response of a spread group's part in the stage confirm, and returns the one that counts. */
     default Result fromPart(QueueName part, long generation, Result result) {
         return result;
     }

@@ -137,7 +137,9 @@ public final class TenantAdmission {
         if (tenant.isDeleted()) {
             discard(publication);
         } else if (publication.message.isExpired(nowMillis)) {
-            publication.skipRetaining();
+            if (!status.hasFormat(FormatVersion.RETAINED_UPDATES)) {
+                publication.skipRetaining(); // an older bucket would store it, or reject it
+            }
         } else if (tenant.rejectsAccepted()) {
             publication.refused = QuotaReason.TENANT;
         }

@@ -1,4 +1,4 @@
-/** Owns the path of a message from its publisher to all destinations. Start with {@link io.covey.broker.publish.PublishPath}. */
+/** Owns the path of a message from its publisher to all destinations. Start with {@code PublishPath}. */
 @NullMarked
 package io.covey.broker.publish;
 

@@ -10,6 +10,7 @@ import io.covey.broker.publish.StageHook;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.spi.MessageSource;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.SparkplugMetrics;
@@ -35,6 +36,9 @@ public final class SparkplugPublishes implements PublishFeatures.Sparkplug {
     @Override
     public boolean attach(Publication publication, @Nullable SessionHandle connection, Admission admission) {
         Message message = publication.message;
+        if (publication.source == MessageSource.WILL) {
+            return false; // a will is no birth, whatever its topic
+        }
         // An empty payload is no birth, and would delete the certificate.
         if (message.payload().length > 0 && SparkplugTopics.isBirth(Namespace.local(message.topic()))) {
             publication.attach(new Birth(publication, connection, admission));

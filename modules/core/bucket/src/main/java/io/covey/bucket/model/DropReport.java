@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public record DropReport(String receiver, Cause cause, long limit, String topic, long count) {
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** Why messages were dropped. The metric label, the reason in the log and the remedy follow from it. Broadcast logs store the names, so do not rename the constants. */
+    /**
+     * Why messages were dropped. The metric label, the reason in the log and the remedy follow from it. Broadcast logs
+     * store the names, so do not rename the constants.
+     */
     public enum Cause {
         /** A persistent queue was at its limit of messages. */
         QUEUE_MESSAGES(DropReason.QUEUE_FULL),

@@ -147,7 +147,7 @@ public final class FormatVersion {
     /** Small updates of retained messages may use a reserve, and a rejected update can delete the old value. */
     public static final int RETAINED_UPDATES = 14;
 
-    /** A bucket that has rejected a republish sink's message also rejects the later ones of its batch. */
+    /** A bucket rejects the rest of a batch after a republished message that it has rejected, or a retained one. */
     public static final int ORDERED_REPUBLISHING = 14;
 
     /** The newest version that this release reads and writes. */

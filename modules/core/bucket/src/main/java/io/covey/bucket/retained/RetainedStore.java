@@ -86,11 +86,18 @@ public final class RetainedStore {
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
         }
-        boolean stores = message.payload().length > 0;
+        // An update that has expired on its way still ends the old value [MQTT-3.3.2-5].
+        boolean stores = message.payload().length > 0
+                && !(message.isExpired(nowMillis) && memoryAccount.hasFormat(FormatVersion.RETAINED_UPDATES));
         long added = stores ? value.bytes() - (present == null ? 0 : present.bytes()) : 0;
         QuotaReason quotaReason = added > 0 ? quotaReason(retain, present == null, added) : null;
         if (retain.atQuota() && added > 0 && (present == null || message.sizeBytes() > UPDATE_GROWTH_BYTES_MAX)) {
             quotaReason = QuotaReason.TENANT; // a small status message can still be replaced
+        }
+        if (origin != null && memoryAccount.hasFormat(FormatVersion.ORDERED_REPUBLISHING)) {
+            // The retry of a rejected message would replace the later values of its batch [message ordering].
+            QuotaReason inOrder = origins.rejectInOrder(origin, quotaReason, nowMillis);
+            quotaReason = quotaReason == null && inOrder != null ? QuotaReason.RETAINED_MESSAGES : quotaReason;
         }
         if (quotaReason != null) {
             return reject(retain, present, quotaReason, nowMillis);
