@@ -42,13 +42,16 @@ public final class Message {
     private final int sizeBytes;
 
     /**
-     * A lazy cache of encoded PUBLISH headers, by protocol version and presence of a Packet Identifier. Null until
-     * first use, since most retained and queued messages sit idle. The data race is benign: two threads compute equal
-     * values.
+     * A lazy cache of the first encoded PUBLISH header, which most messages need for all their receivers. Null until
+     * first use, since most retained and queued messages sit idle. The data race is benign: a head is immutable, and
+     * states its variant.
      */
+    private @Nullable PublishHead firstHead;
+
+    /** A lazy cache of the other headers, by protocol version and presence of a Packet Identifier. */
     private @Nullable PublishHead @Nullable [] heads;
 
-    /** A lazy cache like {@link #heads}. */
+    /** A lazy cache like {@link #firstHead}. */
     private @Nullable Message local;
 
     /**
@@ -197,6 +200,17 @@ public final class Message {
      * Identifier presence.
      */
     public PublishHead head(ProtocolVersion version, boolean withPacketId) {
+        PublishHead first = firstHead;
+        if (first == null) {
+            first = PublishHead.encode(this, version, withPacketId, 0, NO_SUBSCRIPTION_IDS);
+            firstHead = first;
+            return first;
+        }
+        boolean fits = first.v5() == version.isV5() && (first.packetIdOffset() >= 0) == withPacketId;
+        return fits ? first : otherHead(version, withPacketId);
+    }
+
+    private PublishHead otherHead(ProtocolVersion version, boolean withPacketId) {
         int variant = (version.isV5() ? 2 : 0) + (withPacketId ? 1 : 0);
         @Nullable PublishHead[] known = heads;
         if (known == null) {

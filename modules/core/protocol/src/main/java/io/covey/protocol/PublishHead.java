@@ -12,8 +12,9 @@ import java.nio.charset.StandardCharsets;
  * @param bytes must not be modified
  * @param packetIdOffset the offset of the two-byte Packet Identifier, or -1 at QoS 0
  * @param expiryOffset the offset of the four-byte Message Expiry Interval, or -1 if there is none
+ * @param v5 whether the head is for MQTT 5.0
  */
-public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
+public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset, boolean v5) {
     private static final int TOPIC_ALIAS_SIZE = 3;
     private static final int EXPIRY_SIZE = 5;
 
@@ -56,7 +57,7 @@ public record PublishHead(byte[] bytes, int packetIdOffset, int expiryOffset) {
             PropertyCodec.writeEntries(message.properties(), out); // [MQTT-3.3.2-17] [MQTT-3.3.2-18]
         }
         assert out.size() == out.array().length : "computed PUBLISH header size differs from the encoded size";
-        return new PublishHead(out.array(), packetIdOffset, expiryOffset);
+        return new PublishHead(out.array(), packetIdOffset, expiryOffset, v5);
     }
 
     private static int propertyBytes(Message message, boolean expires, int topicAlias, int[] subscriptionIds) {

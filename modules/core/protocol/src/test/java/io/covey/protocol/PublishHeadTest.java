@@ -79,4 +79,14 @@ class PublishHeadTest {
         assertThat(message.head(ProtocolVersion.V5, true)).isSameAs(message.head(ProtocolVersion.V5, true));
         assertThat(message.head(ProtocolVersion.V3_1, false)).isSameAs(message.head(ProtocolVersion.V3_1_1, false));
     }
+
+    @Test
+    void eachVariantHasItsOwnHead() {
+        Message message = message("t", "", Properties.EMPTY, Message.NEVER);
+
+        assertThat(message.head(ProtocolVersion.V5, true).bytes()).hasSize(8);
+        assertThat(message.head(ProtocolVersion.V5, false).bytes()).hasSize(6);
+        assertThat(message.head(ProtocolVersion.V3_1_1, true).bytes()).hasSize(7);
+        assertThat(message.head(ProtocolVersion.V3_1_1, false).bytes()).hasSize(5);
+    }
 }
