@@ -457,7 +457,7 @@ public final class OutboundDeliveries {
             sendWaiting(nowMillis);
             return;
         }
-        long sequence = window.sequenceOf(packetId);
+        long sequence = window.candidate(packetId);
         switch (window.state(sequence)) {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}
             case OutboundWindow.AWAITING_PUBACK -> {
@@ -475,7 +475,7 @@ public final class OutboundDeliveries {
             throw unexpectedAck("MQTT-4.3.2-3", "PUBREC for a QoS 1 PUBLISH; expected PUBACK");
         }
         boolean refused = packet.reason().isError();
-        long sequence = window.sequenceOf(packetId);
+        long sequence = window.candidate(packetId);
         switch (window.state(sequence)) {
             case OutboundWindow.FREE -> {
                 // The reply lets the client release the Packet Identifier. It would then take a resent message for new.
@@ -528,7 +528,7 @@ public final class OutboundDeliveries {
 
     /** Handles a PUBCOMP with any reason code. */
     public void pubComp(PubComp packet, long nowMillis) {
-        long sequence = window.sequenceOf(packet.packetId());
+        long sequence = window.candidate(packet.packetId());
         switch (window.state(sequence)) {
             case OutboundWindow.FREE, OutboundWindow.UNSENT -> {}
             case OutboundWindow.AWAITING_PUBCOMP -> {

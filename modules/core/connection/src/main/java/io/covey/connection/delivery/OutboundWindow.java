@@ -5,6 +5,7 @@ import io.covey.protocol.QoS;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The delivery state of a connection's outgoing messages, in an allocation-free ring buffer indexed by sequence. Packet
@@ -154,22 +155,28 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
 
     /** Frees a sequence and its Packet Identifier. */
     void release(long sequence) {
-        if (state(sequence) != UNSENT) {
+        byte state = sequence < base ? removeStraggler(sequence) : clear(sequence);
+        if (state != UNSENT) {
             inFlight--;
         }
         size--;
-        if (sequence < base) {
-            stragglers.remove(QueueEntry.packetId(sequence));
-        } else {
-            clear(sequence);
-        }
     }
 
-    private void clear(long sequence) {
-        states[index(sequence)] = FREE;
-        while (base < end && states[index(base)] == FREE) {
-            base++;
+    private byte removeStraggler(long sequence) {
+        return Objects.requireNonNull(stragglers.remove(QueueEntry.packetId(sequence))).state;
+    }
+
+    /** Frees a sequence in the ring, and returns its former state. The state of {@link #base} is never FREE. */
+    private byte clear(long sequence) {
+        int index = index(sequence);
+        byte state = states[index];
+        states[index] = FREE;
+        if (sequence == base) {
+            do {
+                base++;
+            } while (base < end && states[index(base)] == FREE);
         }
+        return state;
     }
 
     /** Returns the state of a sequence. */
@@ -183,13 +190,18 @@ final class OutboundWindow { // [MQTT311-4.3.2-1] [MQTT311-4.3.3-1]
 
     /** Returns the sequence that uses this Packet Identifier, or {@link #NONE}. */
     long sequenceOf(int packetId) {
+        long sequence = candidate(packetId);
+        return state(sequence) == FREE ? NONE : sequence;
+    }
+
+    /** Returns the only sequence that can be using this Packet Identifier. Its state is FREE if none does. */
+    long candidate(int packetId) {
         Straggler straggler = stragglers.isEmpty() ? null : stragglers.get(packetId);
         if (straggler != null) {
             return straggler.sequence;
         }
         int ahead = packetId - QueueEntry.packetId(base);
-        long sequence = base + (ahead < 0 ? ahead + PACKET_IDS : ahead);
-        return state(sequence) == FREE ? NONE : sequence;
+        return base + (ahead < 0 ? ahead + PACKET_IDS : ahead);
     }
 
     private int index(long sequence) {
