@@ -167,6 +167,9 @@ public final class PublishChecks {
                 || TextLength.exceeds(topic, settings.packets().topicBytesMax())) {
             return ReasonCode.TOPIC_NAME_INVALID;
         }
+        if (!topic.startsWith("$")) {
+            return null;
+        }
         // Only these topics are reserved; clients of other brokers use other topics that start with $
         // [MQTT 5.0, 4.7.2].
         boolean reserved = topic.startsWith("$SYS/")
