@@ -52,12 +52,58 @@ abstract class Histogram {
 
     /** Records a value several times. */
     final void record(long value, int times) {
+        count(bucketOf(value), times, value * times);
+    }
+
+    private int bucketOf(long value) {
         int bucket = 0;
         while (bucket < bounds.length && value > bounds[bucket]) {
             bucket++;
         }
-        add(cells, bucket, times);
-        add(cells, bounds.length + 1, value * times);
+        return bucket;
+    }
+
+    private void count(int bucket, int values, long sum) {
+        add(cells, bucket, values);
+        add(cells, bounds.length + 1, sum);
+    }
+
+    /** Sums consecutive values of one bucket in plain fields, until {@link #flush}. Not thread-safe. */
+    static final class Run {
+        private final Histogram histogram;
+
+        // The bucket of the latest value, and its range.
+        private int bucket;
+        private long min = Long.MAX_VALUE;
+        private long max = Long.MIN_VALUE;
+
+        private int values;
+        private long sum;
+
+        Run(Histogram histogram) {
+            this.histogram = histogram;
+        }
+
+        void record(long value) {
+            if (value < min || value > max) {
+                flush();
+                long[] bounds = histogram.bounds;
+                bucket = histogram.bucketOf(value);
+                min = bucket == 0 ? Long.MIN_VALUE : bounds[bucket - 1] + 1;
+                max = bucket == bounds.length ? Long.MAX_VALUE : bounds[bucket];
+            }
+            values++;
+            sum += value;
+        }
+
+        /** Adds the recorded values to the histogram. */
+        void flush() {
+            if (values > 0) {
+                histogram.count(bucket, values, sum);
+                values = 0;
+                sum = 0;
+            }
+        }
     }
 
     /** Adds to a cell, with the synchronization that the recording threads need. */

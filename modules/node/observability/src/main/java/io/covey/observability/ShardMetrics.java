@@ -96,6 +96,7 @@ final class ShardMetrics implements BrokerEvents {
     private long sentBytes;
     private long latencyMillis = -1;
     private int delivered;
+    private final Histogram.Run acknowledged = new Histogram.Run(acknowledgements);
 
     ShardMetrics(BrokerMetrics node, Meters meters) {
         this.node = node;
@@ -168,6 +169,7 @@ final class ShardMetrics implements BrokerEvents {
         flushAdmitted();
         flushSent();
         flushDelivered();
+        acknowledged.flush();
     }
 
     /** Adds the arrivals first, so that no outcome is visible before its packet. */
@@ -293,7 +295,8 @@ final class ShardMetrics implements BrokerEvents {
 
     @Override
     public void publishAcknowledged(long latencyMicros) {
-        acknowledgements.record(latencyMicros);
+        acknowledged.record(latencyMicros);
+        flushLater();
     }
 
     @Override
