@@ -1,6 +1,5 @@
 package io.covey.broker.registry;
 
-import io.covey.bucket.model.Partitions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** A shard's connections by client id, iterated in connection order. Confined to the shard's event loop. */
 public final class ConnectionRegistry<C extends SessionHandle> {
     private final Set<C> sockets = new LinkedHashSet<>();
-    /** Per partition: the connection with the highest known epoch for each client id. */
-    private final List<Map<String, C>> current = new ArrayList<>();
+    /** The connection with the highest known epoch for each client id. */
+    private final Map<String, C> current = new HashMap<>();
+
+    /** The same connections by partition. Each hint looks up a client id, and computing its partition costs more. */
+    private final List<Map<String, C>> byPartition = new ArrayList<>();
     /** Connections that are still opening, and closed ones whose teardown is not complete. */
     private final Map<String, List<C>> unsettled = new HashMap<>();
 
@@ -24,7 +26,7 @@ public final class ConnectionRegistry<C extends SessionHandle> {
 
     public ConnectionRegistry(int partitions) {
         for (int partition = 0; partition < partitions; partition++) {
-            current.add(new LinkedHashMap<>());
+            byPartition.add(new LinkedHashMap<>());
         }
     }
 
@@ -50,31 +52,33 @@ public final class ConnectionRegistry<C extends SessionHandle> {
 
     /** Returns the number of partitions. */
     public int partitions() {
-        return current.size();
+        return byPartition.size();
     }
 
     /** Returns the latest connection of a client id whose session is open, or null. */
     public @Nullable C current(String clientId) {
-        return current.get(Partitions.ofClient(clientId, current.size())).get(clientId);
+        return current.get(clientId);
     }
 
     /** Returns the connections whose client ids belong to a partition. */
     public Collection<C> ofPartition(int partition) {
-        return current.get(partition).values();
+        return byPartition.get(partition).values();
     }
 
     public boolean isEmpty() {
-        return current.stream().allMatch(Map::isEmpty);
+        return current.isEmpty();
     }
 
     /** Makes a connection the current one for its client id. */
     public void register(C connection) {
-        current.get(connection.partition()).put(connection.clientId(), connection);
+        current.put(connection.clientId(), connection);
+        byPartition.get(connection.partition()).put(connection.clientId(), connection);
     }
 
     /** Removes a connection, unless a newer one has replaced it. */
     public void unregister(C connection) {
-        current.get(connection.partition()).remove(connection.clientId(), connection);
+        current.remove(connection.clientId(), connection);
+        byPartition.get(connection.partition()).remove(connection.clientId(), connection);
     }
 
     /** Adds a connection that is opening or being torn down. */
