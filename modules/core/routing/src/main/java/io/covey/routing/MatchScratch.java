@@ -12,6 +12,10 @@ public final class MatchScratch {
 
     private @Nullable Destinations[] found = new Destinations[8];
     private int foundCount;
+
+    /** Whether {@link #addPartition} was called since the last report. */
+    private boolean hasPartitions;
+
     private long[] partitionBits = new long[1];
     private long[] shardBits = new long[1];
 
@@ -27,11 +31,16 @@ public final class MatchScratch {
     }
 
     void addPartition(int partition) {
+        hasPartitions = true;
         partitionBits = set(partitionBits, partition);
     }
 
     /** Passes all destinations to the sink, each once. Returns false if there are none. */
     boolean report(boolean qosAbove0, @Nullable ShardAddress[] shards, RouteSink sink) {
+        if (foundCount == 0 && !hasPartitions) {
+            return false;
+        }
+        hasPartitions = false;
         int flag = qosAbove0 ? ShardRoute.WANTS_QOS_ABOVE_0 : ShardRoute.WANTS_QOS_0;
         for (int i = 0; i < foundCount; i++) {
             mark(found[i], qosAbove0, flag);

@@ -28,6 +28,8 @@ public final class RouteCache {
 
     private static final int ALIKE_MAX = 10;
     private static final int[] NO_PARTITIONS = {};
+    private static final SharedAppends NO_APPENDS = SharedAppends.of(NO_PARTITIONS);
+    private static final Destinations NOWHERE = new Destinations(NO_APPENDS, NO_APPENDS, List.of(), false, List.of());
 
     private final ShardAddress self;
     private final NodeState state;
@@ -87,15 +89,23 @@ public final class RouteCache {
         }
 
         private Destinations take(boolean above0) {
+            Destinations found = shared.isEmpty() ? withoutGroups() : withGroups(above0);
+            clear();
+            return found;
+        }
+
+        private Destinations withoutGroups() {
+            SharedAppends appends = count == 0 ? NO_APPENDS : SharedAppends.of(Arrays.copyOf(partitions, count));
+            return new Destinations(appends, appends, List.copyOf(others), own, List.of());
+        }
+
+        private Destinations withGroups(boolean above0) {
             int[] of = Arrays.copyOf(partitions, count);
             SharedAppends appends = SharedAppends.of(
                     of, shared, above0 ? RouteCache.this::bucketOf : route -> SharedRoute.NO_PARTITION);
-            SharedAppends numbered = shared.isEmpty() || !above0
-                    ? appends
-                    : SharedAppends.of(of, shared, route -> lanes.partitionOfShared(route.filter()));
-            Destinations found = new Destinations(appends, numbered, List.copyOf(others), own, List.copyOf(shared));
-            clear();
-            return found;
+            SharedAppends numbered =
+                    above0 ? SharedAppends.of(of, shared, route -> lanes.partitionOfShared(route.filter())) : appends;
+            return new Destinations(appends, numbered, List.copyOf(others), own, List.copyOf(shared));
         }
 
         private void clear() {
@@ -128,13 +138,13 @@ public final class RouteCache {
         Destinations found = remembered.get(topic);
         if (found == null) {
             int[] queueing = above0 || qos0Partitions.length == 0 ? NO_PARTITIONS : partitionsOf(topic);
-            table.match(topic, above0, scratch, collector);
+            boolean matches = table.match(topic, above0, scratch, collector);
             for (int partition : queueing) {
                 if (Arrays.binarySearch(qos0Partitions, partition) >= 0) {
                     collector.partition(partition);
                 }
             }
-            found = collector.take(above0);
+            found = matches || collector.count > 0 ? collector.take(above0) : NOWHERE;
             remembered.put(topic, found);
         }
         return found;

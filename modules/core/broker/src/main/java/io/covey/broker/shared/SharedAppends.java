@@ -15,6 +15,8 @@ public final class SharedAppends {
     /** Stands for the partition of a group whose messages go directly to its parts. */
     public static final int SPREAD = -2;
 
+    private static final int[] NO_GROUPS = {};
+
     private final int[] partitions;
     /** The groups per partition index. Empty if no group is served by a bucket. */
     private final List<List<String>> shared;
@@ -54,6 +56,11 @@ public final class SharedAppends {
         }
         int[] all = filters.keySet().stream().mapToInt(Integer::intValue).toArray();
         return new SharedAppends(all, List.copyOf(filters.values()), buckets);
+    }
+
+    /** Creates the appends for a topic that matches no group. */
+    public static SharedAppends of(int[] sessions) {
+        return new SharedAppends(sessions, List.of(), NO_GROUPS);
     }
 
     /** Returns all partitions in ascending order. The array must not be modified. */
