@@ -107,7 +107,7 @@ public final class AckBatcher implements MergedCommand {
     private Command command(long[] arrived) {
         long[] done = Arrays.copyOf(released, releasedCount);
         Arrays.sort(done);
-        long[] ascending = arrived.clone();
+        long[] ascending = arrived.length == 0 ? NONE : arrived.clone();
         Arrays.sort(ascending);
         releasedCount = 0;
         receivedCount = 0;

@@ -248,13 +248,15 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
             acknowledgements.remove().take(taken, awaiting);
         }
         long bytes = 0;
-        while (taken.size() < max && !commands.isEmpty()) {
-            long next = commands.element().sizeBytes();
-            if (bytes > 0 && bytes + next > settings.batching().bytesMax()) {
+        long bytesMax = settings.batching().bytesMax();
+        for (int left = Math.min(max - taken.size(), commands.size()); left > 0; left--) {
+            Command command = commands.element();
+            long next = command.sizeBytes();
+            if (bytes > 0 && bytes + next > bytesMax) {
                 break;
             }
             bytes += next;
-            budget.removeWaiting(commands.element(), next);
+            budget.removeWaiting(command, next);
             taken.add(commands.remove());
             awaiting.add(handlers.remove());
         }
@@ -283,13 +285,14 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     @Override
     public void confirmed(BatchResult result) {
         Batch batch = inFlight;
-        if (closed || batch == null || !status.mayAct()) {
+        long nowMicros = loop.monotonicMicros();
+        if (closed || batch == null || !status.mayActAt(nowMicros / 1_000)) {
             return; // [lease required to serve]: the confirmation came too late
         }
         assert result.results().size() == batch.commands().size() : "expected one result per command";
         silentSinceMicros = NEVER;
         inFlight = null;
-        long micros = loop.monotonicMicros() - sentAtMicros;
+        long micros = nowMicros - sentAtMicros;
         events.batchConfirmed(batch.commands().size(), micros);
         int fullBatches = commands.size() / limit.commands();
         if (fullBatches > 0 && attempts == 1) { // a failover is no overload

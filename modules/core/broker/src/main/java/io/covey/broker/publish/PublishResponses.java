@@ -129,7 +129,7 @@ final class PublishResponses {
             }
         } else {
             long nowMicros = clock.monotonicMicros();
-            if (!status.mayAct()) {
+            if (!status.mayActAt(nowMicros / 1_000)) {
                 // [lease required to serve] The node that confirmed may not belong to the cluster any more.
                 return;
             }

@@ -34,7 +34,12 @@ public final class ShardStatus {
      * incarnation if the lease was lost [lease required to serve].
      */
     public boolean mayAct() {
-        if (holdsLease()) {
+        return mayActAt(loop.monotonicMillis());
+    }
+
+    /** Like {@link #mayAct}, for a caller that has read the monotonic clock immediately before. */
+    public boolean mayActAt(long monotonicMillis) {
+        if (state.holdsLease(monotonicMillis)) {
             leaseSeen = true;
             return true;
         }
