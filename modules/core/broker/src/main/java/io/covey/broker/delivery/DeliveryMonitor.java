@@ -5,7 +5,6 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
-import io.covey.protocol.Message;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -32,16 +31,17 @@ public final class DeliveryMonitor {
         this.stuckMillis = settings.stuckMillis();
     }
 
-    /** Reports the latency of a PUBLISH to a connection that opened at the given time. Returns the current time. */
-    long sent(Delivery delivery, boolean dup, long openedAtMillis) {
-        Message message = delivery.message();
-        long nowMillis = clock.lastMillis();
-        long publishedAtMillis = message.publishedAtMillis();
+    /** Reports the latency of a PUBLISH to a connection that opened at the given time. */
+    void sent(Delivery delivery, long openedAtMillis) {
+        long publishedAtMillis = delivery.message().publishedAtMillis();
         // The age of a retained message, or of one from before the connection, is not delivery latency.
-        if (!dup && !delivery.retain() && publishedAtMillis >= openedAtMillis && !SystemTopics.isOne(message.topic())) {
-            events.publishDelivered(Math.max(0, nowMillis - publishedAtMillis));
+        if (!delivery.retain() && publishedAtMillis >= openedAtMillis) {
+            events.publishDelivered(Math.max(0, clock.lastMillis() - publishedAtMillis));
         }
-        return nowMillis;
+    }
+
+    long nowMillis() {
+        return clock.lastMillis();
     }
 
     /** Creates a connection's detector, which counts towards this shard's stuck sessions. */

@@ -23,11 +23,17 @@ public final class DeliveryProgress {
         sentAtMillis = nowMillis;
     }
 
-    /** Records that a PUBLISH was sent. */
-    public void sent(Delivery delivery, boolean dup) {
-        long nowMillis = monitor.sent(delivery, dup, openedAtMillis);
+    /**
+     * Records that a PUBLISH was sent.
+     *
+     * @param timed false for a resent message and for one under {@code $SYS}, which have no delivery latency
+     */
+    public void sent(Delivery delivery, boolean timed) {
+        if (timed) {
+            monitor.sent(delivery, openedAtMillis);
+        }
         if (delivery.qos() != QoS.AT_MOST_ONCE) {
-            sentAtMillis = nowMillis;
+            sentAtMillis = monitor.nowMillis();
             moved();
         }
     }

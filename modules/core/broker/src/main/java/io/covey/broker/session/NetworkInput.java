@@ -74,8 +74,10 @@ public final class NetworkInput implements ClientInput {
                 session.memory().acknowledged(now);
             }
             session.protocol().packet(packet, now);
-            receiver.subscriptions.canSendNow(); // the packet may have been an acknowledgement
-            receiver.memberships.pump();
+            if (!(packet instanceof Publish)) { // an acknowledgement may have freed capacity in the window
+                receiver.subscriptions.canSendNow();
+                receiver.memberships.pump();
+            }
             session.settle();
         } else if (packet instanceof Publish) {
             session.pipeline().notPublished(PublishOutcome.DROPPED_NODE_UNAVAILABLE);

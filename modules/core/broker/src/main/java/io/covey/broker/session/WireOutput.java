@@ -64,9 +64,10 @@ public final class WireOutput implements PacketOutput {
 
     @Override
     public void sendPublish(Delivery delivery, int packetId, boolean dup, int topicAlias) {
+        Message message = delivery.message();
+        boolean isTraffic = !SystemTopics.isOne(message.topic());
         if (!closed) {
-            Message message = delivery.message();
-            if (!SystemTopics.isOne(message.topic())) { // $SYS messages do not count as traffic
+            if (isTraffic) {
                 events.publishSent(delivery.qos(), message.payload().length);
             }
             Tracer tracer = client.tracer();
@@ -80,7 +81,7 @@ public final class WireOutput implements PacketOutput {
             }
             wire.sendPublish(hasTenant ? local(delivery) : delivery, packetId, dup, topicAlias);
         }
-        progress.sent(delivery, dup);
+        progress.sent(delivery, isTraffic && !dup);
     }
 
     /** Makes this output remove the tenant's prefix from all topics. */
