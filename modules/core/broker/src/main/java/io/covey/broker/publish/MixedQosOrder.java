@@ -84,12 +84,18 @@ final class MixedQosOrder {
         return oldest;
     }
 
-    /** Records a publication that was sent to its destinations. */
+    /** Returns whether a dispatched publication is in flight on a path that a message of another QoS bypasses. */
+    static boolean canBeOvertaken(Publication publication) {
+        return publication.message.qos() == QoS.AT_MOST_ONCE
+                ? publication.channelled
+                : publication.stage == Publication.Stage.DISPATCHED;
+    }
+
+    /** Records a dispatched publication that {@link #canBeOvertaken}. */
     void dispatched(Publication publication) {
         if (publication.message.qos() == QoS.AT_MOST_ONCE) {
-            channelledTopics |=
-                    publication.channelled ? 1L << publication.message.topic().hashCode() : 0;
-        } else if (publication.stage == Publication.Stage.DISPATCHED) {
+            channelledTopics |= 1L << publication.message.topic().hashCode();
+        } else {
             publication.olderUnconfirmed = newest;
             if (newest != null) {
                 newest.newerUnconfirmed = publication;

@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
@@ -20,6 +21,11 @@ public interface PublicationOwner {
     /** Returns the id by which the topic's bucket recognizes a retained message that it has stored before, or null. */
     default @Nullable DeduplicationId retainedId(Publication publication) {
         return publication.origin;
+    }
+
+    /** Returns the partition that stores a topic's retained message. An owner may cache it. */
+    default int retainedPartition(String topic, RetainedWrites writes) {
+        return writes.partitionOf(topic);
     }
 
     /** Continues after the topic's bucket has stored the retained message, or rejected it for this reason. */

@@ -82,7 +82,8 @@ public final class PublishPath {
             publication.stage = Publication.Stage.RETAINING;
             OnRejection onRejection = publication.owner.onRetainedRejection(publication);
             DeduplicationId id = publication.owner.retainedId(publication);
-            retained.store(publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
+            int partition = publication.owner.retainedPartition(publication.message.topic(), retained);
+            retained.store(partition, publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
         }
     }
 

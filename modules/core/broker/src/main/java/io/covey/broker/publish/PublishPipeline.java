@@ -3,6 +3,7 @@ package io.covey.broker.publish;
 import io.covey.broker.lane.Lane;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.registry.SessionHandle;
+import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.ShardLimits;
@@ -28,7 +29,6 @@ import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class PublishPipeline implements PublishHandler, PublicationOwner { // [MQTT-4.6.0-5..6]
     private static final Violation TENANT_QUOTA = Violation.retryable("the tenant has reached its quota");
     private static final Violation FOLLOWS_REJECTED = Violation.retryable("a quota has rejected an earlier message");
+
+    /** Longer Topic Names are not cached, to keep idle connections small. The decoder has the same limit. */
+    private static final int KEPT_TOPIC_CHARACTERS_MAX = 512;
 
     /** What all pipelines of a shard share. */
     public record Context(
@@ -65,7 +68,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     /** Null while the client's packets wait for no earlier step. */
     private @Nullable ConnectionBarriers barriers;
 
-    /** Null until the first publish is dispatched. */
+    /** Null until a dispatched publish could be overtaken. */
     private @Nullable MixedQosOrder qosOrder;
 
     /** Null until the first numbered publish is dispatched. */
@@ -79,6 +82,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     /** Guards {@link #run} against reentrant calls from a publish that it starts. */
     private boolean running;
+
+    // The topic of the previous retained message and its partition, since a device mostly updates the same topic.
+    private @Nullable String retainedTopic;
+    private int retainedPartition;
 
     private boolean usedChannels;
 
@@ -268,8 +275,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
      * connection, since a message may be delivered immediately to its own publisher.
      */
     public void run() {
-        QueuedPacket next = queue.first();
-        if (next == null || running) {
+        QueuedPacket next = running ? null : queue.first();
+        if (next == null) {
             return;
         }
         running = true;
@@ -366,6 +373,15 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     @Override
+    public int retainedPartition(String topic, RetainedWrites writes) {
+        if (!topic.equals(retainedTopic)) {
+            retainedPartition = writes.partitionOf(topic);
+            retainedTopic = topic.length() <= KEPT_TOPIC_CHARACTERS_MAX ? topic : null;
+        }
+        return retainedPartition;
+    }
+
+    @Override
     public void retained(Publication publication, @Nullable QuotaReason rejection) {
         Tracer tracer = session.tracer();
         if (tracer != null) {
@@ -384,10 +400,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     @Override
     public @Nullable PublishWait beforeDispatch(Publication publication) {
-        if (qosOrder == null) {
-            qosOrder = new MixedQosOrder(shard.path.fanOut, session);
-        }
-        return qosOrder.blocks(publication.message) ? PublishWait.QOS_ORDER : null;
+        return qosOrder != null && qosOrder.blocks(publication.message) ? PublishWait.QOS_ORDER : null;
     }
 
     @Override
@@ -454,7 +467,10 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     @Override
     public void dispatched(Publication publication, @Nullable BackPressureSource congested) {
-        Objects.requireNonNull(qosOrder).dispatched(publication);
+        if (MixedQosOrder.canBeOvertaken(publication)) {
+            qosOrder = qosOrder == null ? new MixedQosOrder(shard.path.fanOut, session) : qosOrder;
+            qosOrder.dispatched(publication);
+        }
         if (congested != null) {
             connection.pause(congested);
         }

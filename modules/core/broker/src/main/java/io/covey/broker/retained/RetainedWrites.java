@@ -99,13 +99,23 @@ public final class RetainedWrites {
         Arrays.setAll(partitions, partition -> new Partition(lanes.lane(partition)));
     }
 
-    /** Stores or deletes a retained message. The results of one partition arrive in order. */
+    /** Returns the partition that stores a topic's retained message. */
+    public int partitionOf(String topic) {
+        return lanes.partitionOfTopic(topic);
+    }
+
+    /**
+     * Stores or deletes a retained message. The results of one partition arrive in order.
+     *
+     * @param topicPartition the result of {@link #partitionOf} for the message's topic
+     */
     public void store(
+            int topicPartition,
             Message message,
             @Nullable DeduplicationId origin,
             OnRejection onRejection,
             Consumer<? super Result.RetainedStored> handler) {
-        Partition partition = partitions[lanes.partitionOfTopic(message.topic())];
+        Partition partition = partitions[topicPartition];
         LocalTenant tenant = tenants.of(message.topic());
         boolean atQuota = tenant != null && tenant.isRetainedFull();
         OnRejection supported = status.hasFormat(FormatVersion.RETAINED_UPDATES) ? onRejection : OnRejection.KEEP_OLD;

@@ -41,6 +41,7 @@ public final class StoredRetained implements RetainedMessages {
 
     @Override
     public void store(Message message, Consumer<Boolean> done) {
-        writes.store(message, null, OnRejection.KEEP_OLD, stored -> done.accept(stored.refused() == null));
+        int partition = writes.partitionOf(message.topic());
+        writes.store(partition, message, null, OnRejection.KEEP_OLD, stored -> done.accept(stored.refused() == null));
     }
 }
