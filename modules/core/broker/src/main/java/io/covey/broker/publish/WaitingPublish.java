@@ -1,15 +1,22 @@
 package io.covey.broker.publish;
 
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A publisher's oldest message that is not complete.
  *
+ * @param quota the quota that has rejected the message if it waits for a retry, otherwise null
  * @param ageMillis the time since the message has arrived, or has become due
  */
-public record WaitingPublish(String topic, PublishWait reason, long ageMillis) {
+public record WaitingPublish(String topic, PublishWait reason, @Nullable QuotaReason quota, long ageMillis) {
     static WaitingPublish of(Publication publication, PublishWait reason, long nowMillis) {
+        return of(publication, reason, null, nowMillis);
+    }
+
+    static WaitingPublish of(Publication publication, PublishWait reason, @Nullable QuotaReason quota, long nowMillis) {
         Message message = publication.message;
-        return new WaitingPublish(message.topic(), reason, Math.max(0, nowMillis - message.publishedAtMillis()));
+        return new WaitingPublish(message.topic(), reason, quota, Math.max(0, nowMillis - message.publishedAtMillis()));
     }
 }

@@ -4,6 +4,7 @@ import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.TopicDiagnostics;
 import io.covey.broker.publish.PublishWait;
 import io.covey.broker.publish.WaitingPublish;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.Identity;
 import java.util.List;
@@ -35,11 +36,18 @@ record Clues(
         @Nullable String waitingWill,
         @Nullable List<Wait> waits) {
     /** A message that waits. Its reason is text, because another release may know other reasons. */
-    record Wait(String topic, String reason, String description, long ageMillis) {
+    record Wait(String topic, String reason, String description, String remedy, String quota, long ageMillis) {
         static Wait of(WaitingPublish publish) {
             PublishWait reason = publish.reason();
+            QuotaReason rejection = publish.quota();
+            String quota = rejection == null ? "" : rejection.name().toLowerCase(Locale.ROOT);
             return new Wait(
-                    publish.topic(), reason.name().toLowerCase(Locale.ROOT), reason.description(), publish.ageMillis());
+                    publish.topic(),
+                    reason.name().toLowerCase(Locale.ROOT),
+                    reason.description().replace("{quota}", quota),
+                    reason.remedy(),
+                    quota,
+                    publish.ageMillis());
         }
     }
 

@@ -6,6 +6,7 @@ import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionReport;
+import io.covey.broker.publish.PublishWait;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReason;
@@ -27,6 +28,9 @@ final class Diagnosis {
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(5);
 
+    /** A publish that has waited for longer is a problem. */
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(2);
+
     private final ClientDiagnostics facts;
     private final LongFunction<String> time;
     private final String topic;
@@ -47,18 +51,7 @@ final class Diagnosis {
         if (facts.waitingWill != null) {
             findings.add(Finding.WILL_AWAITS_USER, "willTopic", facts.waitingWill);
         }
-        for (Clues.Wait wait : facts.publishWaits) {
-            findings.add(
-                    Finding.PUBLISH_WAITS,
-                    "waitTopic",
-                    wait.topic(),
-                    "millis",
-                    Long.toString(wait.ageMillis()),
-                    "waitId",
-                    wait.reason(),
-                    "wait",
-                    wait.description());
-        }
+        facts.publishWaits.forEach(this::addPublishWait);
         if (facts.payload != null) {
             return explainPublisher();
         }
@@ -92,6 +85,28 @@ final class Diagnosis {
         }
         DropFindings.addRecentDrops(facts, findings);
         return findings.conclude();
+    }
+
+    private void addPublishWait(Clues.Wait wait) {
+        // At a rate limit the backlog is in the socket, so the oldest message that the node has read is always young.
+        boolean throttled =
+                facts.topic == null && PublishWait.TENANT_RATE.name().equalsIgnoreCase(wait.reason());
+        add(
+                throttled || wait.ageMillis() > STALLED_AFTER.toMillis()
+                        ? Finding.PUBLISH_STALLED
+                        : Finding.PUBLISH_WAITS,
+                "waitTopic",
+                wait.topic(),
+                "millis",
+                Long.toString(wait.ageMillis()),
+                "waitId",
+                wait.reason(),
+                "wait",
+                wait.description(),
+                "waitRemedy",
+                wait.remedy(),
+                "waitQuota",
+                wait.quota());
     }
 
     private Explanation explainPublisher() {

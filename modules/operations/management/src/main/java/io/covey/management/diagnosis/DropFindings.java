@@ -109,11 +109,11 @@ public final class DropFindings {
             case RETAINED_FULL ->
                 new Cause(
                         "the limits of retained messages were reached",
-                        "Delete stale retained messages, or raise the limit that the log names");
+                        "Delete stale retained messages, or raise mqtt.memory-limit, or mqtt.retained.* if set");
             case RETAINED_DELETED ->
                 new Cause(
                         "outdated retained messages were deleted, because their updates did not fit",
-                        "Delete unused retained messages, or raise a limit that the log names");
+                        "Delete unused retained messages, or raise mqtt.memory-limit, mqtt.retained.bytes or the quota of their tenant");
             case DELETED ->
                 new Cause("an operator deleted their session or purged its queue", "The audit log names the operator");
             case STORAGE_FULL -> new Cause("the disk of a node was full", "Free disk space, or enlarge the volume");
@@ -135,11 +135,11 @@ public final class DropFindings {
                         "Change the topics of the bridges, so that they form no loop");
             case DELAYED_REJECTED ->
                 new Cause(
-                        "a quota rejected delayed messages",
-                        "Cancel delayed messages, or raise the limit that the log names");
+                        "a quota kept delayed messages from being stored, queued or retained",
+                        "Cancel delayed messages, empty full queues, or delete retained messages. The log says whether a due QoS 1 or 2 message was delivered");
             case TENANT_QUOTA ->
                 new Cause(
-                        "their tenant had reached a quota",
+                        "their tenant had reached a quota. At retained-bytes, a will is delivered, but not retained",
                         "Raise the quota that covey tenants shows, or reduce the tenant's load");
             case INVALID ->
                 new Cause(

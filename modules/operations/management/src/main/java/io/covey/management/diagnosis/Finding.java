@@ -29,6 +29,11 @@ public enum Finding {
             Result.UNKNOWN,
             "The session of {client} cannot be looked up right now: {why}.",
             "Retry in a few seconds, and check the state of the nodes."),
+    // A will or a delayed message can wait although its client has no session.
+    PUBLISH_STALLED(
+            Result.PROBLEM,
+            "A message of {client} on {waitTopic} is {millis} ms old, and still waits for {wait}.",
+            "{waitRemedy}."),
     NEVER_SEEN_ALIKE(
             Result.PROBLEM,
             "No node has a record of {client}, but there is a similar client id: {near}.",
@@ -342,7 +347,7 @@ public enum Finding {
     WILL_AWAITS_USER(
             Result.INFO,
             "The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),
-    PUBLISHES_PENDING(Result.INFO, "{pending} publishes of {client} are not complete yet."),
+    PUBLISHES_PENDING(Result.INFO, "Publishes of {client} that are not complete yet: {pending}."),
     PUBLISH_WAITS(Result.INFO, "A message of {client} on {waitTopic} is {millis} ms old, and waits for {wait}."),
     DECLARED_GROUPS(Result.INFO, "Declared groups keep QoS 1 and 2 messages on {topic} for members of: {groups}."),
     SINKS(Result.INFO, "These sinks select messages on {topic}: {sinks}."),

@@ -34,7 +34,7 @@ class DashboardTextsTest {
 
     /** The ids that scripts build from values in API responses. */
     private static final Pattern FROM_SERVER = Pattern.compile(
-            "(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|memoryRemedy|publishWait|audit)\\.\\w+");
+            "(sending|drop|step|explain|value|cause|remedy|dropCause|dropRemedy|memoryRemedy|publishWait|waitRemedy|audit)\\.\\w+");
 
     /** Words between tags that no call translates. */
     private static final Pattern BARE = Pattern.compile(">\\s*([A-Za-z][a-z]+(?: [a-z]+)*)[^<>`$(){}=;]*<");
@@ -111,7 +111,9 @@ class DashboardTextsTest {
     @ParameterizedTest
     @EnumSource
     void everyPublishWaitIsInTheCatalogue(PublishWait wait) throws IOException {
-        assertThat(catalogue("english.js")).containsEntry("publishWait." + id(wait), wait.description());
+        assertThat(catalogue("english.js"))
+                .containsEntry("publishWait." + id(wait), wait.description())
+                .containsEntry("waitRemedy." + id(wait), wait.remedy());
     }
 
     @ParameterizedTest

@@ -23,7 +23,8 @@ function Step({step}) {
   }
   values.dropCause = localized('dropCause', values.dropReason, values.dropCause);
   values.dropRemedy = localized('dropRemedy', values.dropReason, values.dropRemedy);
-  values.wait = localized('publishWait', values.waitId, values.wait);
+  values.wait = localized('publishWait', values.waitId, values.wait, {quota: values.waitQuota});
+  values.waitRemedy = localized('waitRemedy', values.waitId, values.waitRemedy);
   if (values.at) {
     values.at = clock(values.at);
   }
