@@ -236,8 +236,10 @@ public final class Admission {
             return publication;
         }
         if (publication.violation == null) {
-            events.admitted(
-                    source, source == MessageSource.EVENT ? EVENTS : publication.publisher, publication.message);
+            if (source != MessageSource.REPUBLISH && source != MessageSource.KAFKA) { // see countAccepted
+                events.admitted(
+                        source, source == MessageSource.EVENT ? EVENTS : publication.publisher, publication.message);
+            }
             Tracer tracer = tracing.get();
             if (tracer != null) {
                 tracer.published(
@@ -251,6 +253,13 @@ public final class Admission {
             drops.report(tooLong ? Cause.TOPIC_TOO_LONG : other, source, publication.publisher, publication.message);
         }
         return publication;
+    }
+
+    /** Counts a message of a republish sink or a source once it needs no retry, which would pass admission again. */
+    public void countAccepted(Publication publication) {
+        if (!publication.dropped) {
+            events.admitted(publication.source, publication.publisher, publication.message);
+        }
     }
 
     private Message capExpiry(Message message) {

@@ -9,6 +9,7 @@ import io.covey.broker.publish.Violation;
 import io.covey.bucket.model.QuotaReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RepublishBatch extends InternalPublisher {
     private final List<SinkPort.Numbered> items;
     private final SinkPort.RepublishCallback callback;
+    private final Consumer<Publication> accepted;
     private final List<Publication> publications = new ArrayList<>();
 
     /** Why the message after the last publication was not admitted, or null. */
@@ -30,10 +32,16 @@ final class RepublishBatch extends InternalPublisher {
         Publication admit(PublicationOwner batch, SinkPort.Numbered item, int index);
     }
 
-    RepublishBatch(Context context, List<SinkPort.Numbered> items, SinkPort.RepublishCallback callback) {
+    /** @param accepted receives each message that the caller will not retry */
+    RepublishBatch(
+            Context context,
+            List<SinkPort.Numbered> items,
+            SinkPort.RepublishCallback callback,
+            Consumer<Publication> accepted) {
         super(context, RejectionPolicy.STOP);
         this.items = items;
         this.callback = callback;
+        this.accepted = accepted;
     }
 
     void start(Admit admission) {
@@ -69,6 +77,7 @@ final class RepublishBatch extends InternalPublisher {
                 return;
             }
             each.bill();
+            accepted.accept(each);
             if (each.isUnmatched()) {
                 callback.unmatched((int) each.token);
             }

@@ -5,6 +5,7 @@ import io.covey.broker.event.EventReports;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.InternalPublisher;
+import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
@@ -185,14 +186,19 @@ public final class SinkPort {
                 messages,
                 callback,
                 (batch, item, index) ->
-                        admission.admit(source, batch, item.input().message(), publisher, index, item.id()));
+                        admission.admit(source, batch, item.input().message(), publisher, index, item.id()),
+                admission::countAccepted);
     }
 
-    private void publish(List<Numbered> messages, RepublishCallback callback, RepublishBatch.Admit admit) {
+    private void publish(
+            List<Numbered> messages,
+            RepublishCallback callback,
+            RepublishBatch.Admit admit,
+            Consumer<Publication> accepted) {
         if (state.storageFull()) {
             callback.rejected(0, QuotaReason.STORAGE);
         } else {
-            new RepublishBatch(publishing, messages, callback).start(admit);
+            new RepublishBatch(publishing, messages, callback, accepted).start(admit);
         }
     }
 
@@ -203,6 +209,7 @@ public final class SinkPort {
                 messages,
                 callback,
                 (batch, item, index) -> admission.admitDeferred(
-                        batch, item.input().message(), publisher, index, item.id(), only, publishing.nowMillis()));
+                        batch, item.input().message(), publisher, index, item.id(), only, publishing.nowMillis()),
+                counted -> {}); // before it was deferred
     }
 }
