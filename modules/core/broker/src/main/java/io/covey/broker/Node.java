@@ -473,6 +473,11 @@ public final class Node {
         eachShard(shard -> shard.localClients.disconnectClient(clientId));
     }
 
+    /** Like {@link #disconnectClient}, but reports the messages of a transient session as deleted. Thread-safe. */
+    public void disconnectForDeletion(String clientId) {
+        eachShard(shard -> shard.localClients.disconnectForDeletion(clientId));
+    }
+
     /** Closes connections so that their clients move to other nodes; see {@link ConnectionShedding}. Thread-safe. */
     public void shedConnections(int count, long startedAtMillis, IntConsumer done) {
         new ConnectionShedding(shards.stream().map(shard -> shard.localClients).toList(), count, startedAtMillis, done)

@@ -90,6 +90,16 @@ record DropExplanation(String reason, String limit, long value, String remedy) {
                 withoutLimit(
                         reason,
                         "A subscriber's queue or a partition stayed full; raise its limit or mqtt.delayed.retry-timeout");
+            case DELAYED_NOT_RETAINED ->
+                withoutLimit(
+                        reason,
+                        "They were delivered, but not retained; delete retained messages, or raise mqtt.memory-limit,"
+                                + " mqtt.retained.* if set, or the tenant's retained-bytes");
+            case TENANT_NOT_RETAINED ->
+                withoutLimit(
+                        reason,
+                        "They were delivered, but not retained; delete retained messages, or raise the tenant's"
+                                + " retained-bytes");
             case EVENTS_FULL ->
                 withoutLimit(
                         reason,

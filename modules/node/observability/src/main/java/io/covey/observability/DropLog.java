@@ -42,7 +42,8 @@ final class DropLog {
 
     private record CleanStart(long messages, long atNanos) {}
 
-    private record Kind(String reason, String limit) {}
+    /** @param remedy distinguishes the causes of one reason that name no limit; otherwise the empty string */
+    private record Kind(String reason, String limit, String remedy) {}
 
     /** Accumulates the drops that have not been logged yet. */
     private static final class PendingDrops {
@@ -82,7 +83,8 @@ final class DropLog {
             addCleanStart(drop, nowNanos);
         }
         DropExplanation explanation = DropExplanation.of(drop, limits);
-        Kind kind = new Kind(explanation.reason(), explanation.limit());
+        String limit = explanation.limit();
+        Kind kind = new Kind(explanation.reason(), limit, limit.isEmpty() ? explanation.remedy() : "");
         boolean overflows = kind.limit.startsWith("bridges.")
                 && sessions.size() >= BRIDGE_LIMITS_MAX
                 && !sessions.containsKey(kind);
@@ -90,7 +92,7 @@ final class DropLog {
         if (pending == null) {
             // The first summary is due at the next tick.
             pending = summaries.computeIfAbsent(
-                    overflows ? new Kind(kind.reason, "bridges") : kind,
+                    overflows ? new Kind(kind.reason, "bridges", "") : kind,
                     first -> new PendingDrops(drop, explanation, new BitSet(BITMAP_BITS)));
         }
         pending.example = drop;

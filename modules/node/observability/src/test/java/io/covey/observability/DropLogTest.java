@@ -57,6 +57,18 @@ class DropLogTest {
     }
 
     @Test
+    void causesOfOneReasonDoNotShareALine() {
+        log.add(new DropReport("c", Cause.DELAYED_REJECTED, 0, "a", 1), 0);
+        log.add(new DropReport("c", Cause.DELAYED_NOT_RETAINED, 0, "b", 1), 1);
+        log.add(new DropReport("c", Cause.TENANT_NOT_RETAINED, 0, "c", 1), 2);
+
+        assertThat(lines).hasSize(3);
+        assertThat(lines.get(0)).contains("reason=delayed_rejected topic='a'. A subscriber's queue");
+        assertThat(lines.get(1)).contains("reason=delayed_rejected topic='b'. They were delivered, but not retained");
+        assertThat(lines.get(2)).contains("reason=tenant_quota topic='c'. They were delivered, but not retained");
+    }
+
+    @Test
     void pendingDropsAreLoggedWhenTheNodeStops() {
         log.add(full("c", 1), 0);
         log.add(full("c", 2), 1);

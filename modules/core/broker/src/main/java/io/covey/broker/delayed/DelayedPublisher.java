@@ -106,6 +106,11 @@ public final class DelayedPublisher {
         }
 
         @Override
+        protected Cause notRetainedCause(QuotaReason rejection) {
+            return Cause.DELAYED_NOT_RETAINED;
+        }
+
+        @Override
         protected void completed(Publication publication) {
             Runnable done = messageOf(publication).done;
             messages.remove(publication.token);

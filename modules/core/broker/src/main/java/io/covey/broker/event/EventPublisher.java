@@ -142,7 +142,9 @@ public final class EventPublisher extends InternalPublisher {
     @Override
     protected void reportDrop(Publication publication, QuotaReason rejection) {
         EventKind kind = eventAt(publication.token).detail().kind();
-        context.drops().report(DropReport.ofEvent(Cause.EVENT_REJECTED, kind), DropReason.of(rejection));
+        DropReport drop = DropReport.ofEvent(Cause.EVENT_REJECTED, kind);
+        context.drops()
+                .report(drop, DropReason.of(rejection), sinkInput(publication).clientId(), publication.message);
     }
 
     @Override

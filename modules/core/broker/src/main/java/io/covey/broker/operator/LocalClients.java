@@ -131,6 +131,14 @@ public final class LocalClients {
         }
     }
 
+    /** Disconnects a client whose session an operator is deleting. */
+    public void disconnectForDeletion(String clientId) {
+        ManagedClient.Session connection = registry.current(clientId);
+        if (connection != null && status.mayServe()) {
+            connection.closeForDeletion();
+        }
+    }
+
     /** Closes the connections whose credential or certificate has been revoked. */
     public void disconnectRevoked() {
         new RevocationScan(loop, status, registry.all().iterator()).run();

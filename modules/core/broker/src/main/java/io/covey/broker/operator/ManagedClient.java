@@ -17,6 +17,9 @@ public interface ManagedClient {
 
         /** Returns the key of the connection's subscriptions. */
         Receiver receiver();
+
+        /** Closes the connection before an operator deletes its session. A transient session ends with it. */
+        void closeForDeletion();
     }
 
     /** The numbers of PUBLISH packets that the broker has received and sent on one connection. */

@@ -56,6 +56,9 @@ public abstract class InternalPublisher implements PublicationOwner {
     /** The publication whose retries have ended, so that its next write stores it or deletes the old value. */
     private @Nullable Publication lastWrite;
 
+    /** The quota for which the retry timer was last started. */
+    private @Nullable QuotaReason retriedFor;
+
     private int inFlight;
     private boolean running;
     private boolean awaitsRetry;
@@ -77,9 +80,18 @@ public abstract class InternalPublisher implements PublicationOwner {
         return true;
     }
 
-    /** Reports a message that some receivers or the retained store will never get. */
+    /** Reports a message that some receivers will never get. */
     protected void reportDrop(Publication publication, QuotaReason rejection) {
         context.drops.report(Cause.of(rejection), publication.source, publication.publisher, publication.message);
+    }
+
+    /** Returns the cause for a message that has reached its receivers, but that a quota has kept from being retained. */
+    protected Cause notRetainedCause(QuotaReason rejection) {
+        return switch (rejection) {
+            case TENANT -> Cause.TENANT_NOT_RETAINED;
+            case RETAINED_MESSAGES, RETAINED_BYTES -> Cause.RETAINED_FULL;
+            default -> Cause.of(rejection);
+        };
     }
 
     /** Handles a message that needs no further attempt. */
@@ -141,7 +153,11 @@ public abstract class InternalPublisher implements PublicationOwner {
     /** Returns the oldest message that is not dispatched and why it waits, or null. */
     public final @Nullable WaitingPublish waiting() {
         Publication first = rejected.isEmpty() ? queued().findFirst().orElse(null) : rejected.get(0);
-        PublishWait wait = first == null || awaitsRetry ? PublishWait.RETRY : first.wait;
+        if (first != null && awaitsRetry) {
+            QuotaReason quota = first.refused == null ? retriedFor : first.refused;
+            return WaitingPublish.of(first, PublishWait.RETRY, quota, context.nowMillis());
+        }
+        PublishWait wait = first == null ? null : first.wait;
         return first == null || wait == null ? null : WaitingPublish.of(first, wait, context.nowMillis());
     }
 
@@ -188,7 +204,7 @@ public abstract class InternalPublisher implements PublicationOwner {
                 return; // it is stored again when it is first
             }
             if (retries(publication, rejection)) {
-                scheduleRetry();
+                scheduleRetry(rejection);
             } else {
                 lastWrite = publication;
             }
@@ -243,20 +259,23 @@ public abstract class InternalPublisher implements PublicationOwner {
             stopped = true;
         } else if (rejection != null && policy != RejectionPolicy.DROP && retries(publication, rejection)) {
             rejected.add(publication);
-            scheduleRetry();
+            scheduleRetry(rejection);
         } else {
-            QuotaReason loss = notRetained.isEmpty() ? rejection : notRetained.getOrDefault(publication, rejection);
-            notRetained.remove(publication);
-            if (loss != null) {
-                reportDrop(publication, loss);
+            QuotaReason ofStore = notRetained.isEmpty() ? null : notRetained.remove(publication);
+            if (rejection != null) {
+                reportDrop(publication, rejection);
+            } else if (ofStore != null) {
+                Cause cause = notRetainedCause(ofStore);
+                context.drops.report(cause, publication.source, publication.publisher, publication.message);
             }
             completed(publication);
         }
         resume();
     }
 
-    private void scheduleRetry() {
+    private void scheduleRetry(QuotaReason rejection) {
         if (!awaitsRetry) {
+            retriedFor = rejection;
             awaitsRetry = true;
             context.loop.schedule(RETRY_MICROS, this::retry);
         }

@@ -45,8 +45,17 @@ public final class DropReporter {
         if (logged) {
             events.lost(DropReport.of(receiver, cause, 0, message));
         }
+        trace(cause, label, publisher, message);
+    }
+
+    private void trace(Cause cause, @Nullable DropReason label, String publisher, Message message) {
         Tracer tracer = tracing.get();
-        if (tracer != null && label != null) {
+        if (tracer == null || label == null) {
+            return;
+        }
+        if (cause.isDelivered()) {
+            tracer.notRetained(publisher, message, label);
+        } else {
             tracer.dropped(publisher, message, label);
         }
     }
@@ -64,7 +73,7 @@ public final class DropReporter {
         }
     }
 
-    /** Reports messages that are not at hand, so that no trace can show them. */
+    /** Reports messages that are not at hand. A trace shows them only if an operator has deleted them. */
     public void report(DropReport drop) {
         report(drop, drop.cause().label());
     }
@@ -73,6 +82,16 @@ public final class DropReporter {
     public void report(DropReport drop, @Nullable DropReason label) {
         count(label, (int) drop.count());
         events.lost(drop);
+        Tracer tracer = tracing.get();
+        if (tracer != null && drop.cause() == Cause.DELETED) {
+            tracer.deleted(drop.receiver(), drop.count());
+        }
+    }
+
+    /** Like {@link #report(DropReport, DropReason)}, for one message that a trace can show. */
+    public void report(DropReport drop, DropReason label, String publisher, Message message) {
+        report(drop, label);
+        trace(drop.cause(), label, publisher, message);
     }
 
     private void count(@Nullable DropReason label, int count) {

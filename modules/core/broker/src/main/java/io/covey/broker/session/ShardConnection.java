@@ -71,6 +71,7 @@ public final class ShardConnection
     private boolean persistent;
     private boolean hasWill;
     private boolean closedForMemory;
+    private boolean closedForDeletion;
     private int receiveMaximum;
     private int partition;
     private long epoch = -1;
@@ -268,10 +269,20 @@ public final class ShardConnection
         shutDown(ReasonCode.QUOTA_EXCEEDED);
     }
 
-    /** Logs dropped messages, and counts those that {@link #closeForMemory} has cost. */
+    @Override
+    public void closeForDeletion() {
+        closedForDeletion = true;
+        shutDown(ReasonCode.ADMINISTRATIVE_ACTION);
+    }
+
+    /** Logs dropped messages, and counts those that {@link #closeForMemory} or {@link #closeForDeletion} has cost. */
     void reportLoss(DropReport drop) {
-        boolean counts = closedForMemory && drop.cause() == DropReport.Cause.SESSION_CLOSED;
-        drops.report(drop, counts ? DropReason.SESSION_CLOSED : null);
+        boolean closed = drop.cause() == DropReport.Cause.SESSION_CLOSED;
+        if (closed && closedForDeletion) {
+            drops.report(new DropReport(drop.receiver(), DropReport.Cause.DELETED, 0, drop.topic(), drop.count()));
+        } else {
+            drops.report(drop, closed && closedForMemory ? DropReason.SESSION_CLOSED : null);
+        }
     }
 
     // Opening.

@@ -52,6 +52,9 @@ public interface Tracer extends QueueObserver, SinkTracer {
     /** Reports a message that was dropped before it reached a queue or a connection. */
     void dropped(String publisher, Message message, DropReason reason);
 
+    /** Reports a message that goes to its subscribers, but will never be retained. */
+    void notRetained(String publisher, Message message, DropReason reason);
+
     /** Reports a message that is sent to a client. */
     void sent(ClientName client, Delivery delivery, int packetId, boolean dup);
 

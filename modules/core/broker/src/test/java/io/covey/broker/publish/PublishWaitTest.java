@@ -7,6 +7,7 @@ import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.QoS;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,7 @@ class PublishWaitTest {
         cluster.deliverOutboxes();
 
         assertThat(waits()).extracting(WaitingPublish::reason).containsExactly(PublishWait.RETRY);
+        assertThat(waits()).extracting(WaitingPublish::quota).containsExactly(QuotaReason.QUEUE);
     }
 
     private void holdResponsesTo(String command) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
 import io.covey.bucket.model.DropReason;
+import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.connection.spi.ConnectionEvent;
 import io.covey.protocol.Delivery;
@@ -17,6 +18,7 @@ import io.covey.protocol.packet.ControlPacket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +110,16 @@ public class TracerTest {
 
         @Override
         public void droppedFromQueue(String receiver, Message message, DropReason reason) {}
+
+        @Override
+        public void deleted(String clientId, long count) {
+            all.add(count + " deleted for " + clientId);
+        }
+
+        @Override
+        public void notRetained(String publisher, Message message, DropReason reason) {
+            all.add(message.topic() + " not retained " + reason);
+        }
     }
 
     private void trace(@Nullable Tracer tracer) {
@@ -168,6 +180,31 @@ public class TracerTest {
         cluster.time.pass(20);
 
         assertThat(steps.all).contains("a dropped for s SLOW_READER");
+    }
+
+    @Test
+    void messagesOfADeletedTransientSessionAreCountedLoggedAndTracedAsDeleted() {
+        for (String clientId : List.of("deleted", "kicked")) {
+            TestClient subscriber = node.client().connect(clientId, true, 0);
+            subscriber.subscribe("a", QoS.AT_LEAST_ONCE);
+            subscriber.writable(false);
+        }
+        TestClient publisher = node.client().connect("p", true, 0);
+        publisher.publish("a", "1", QoS.AT_LEAST_ONCE);
+        publisher.publish("a", "2", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(20);
+        trace(steps);
+
+        node.node.disconnectForDeletion("deleted");
+        node.node.disconnectClient("kicked");
+        cluster.time.pass(20);
+
+        assertThat(node.events.dropped).isEqualTo(Map.of(DropReason.DELETED, 2));
+        assertThat(node.events.lost)
+                .containsExactlyInAnyOrder(
+                        new DropReport("deleted", DropReport.Cause.DELETED, 0, "", 2),
+                        new DropReport("kicked", DropReport.Cause.SESSION_CLOSED, 0, "", 2));
+        assertThat(steps.all).filteredOn(step -> step.contains("deleted for")).containsExactly("2 deleted for deleted");
     }
 
     @Test

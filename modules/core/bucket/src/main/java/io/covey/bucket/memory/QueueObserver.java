@@ -19,9 +19,12 @@ public interface QueueObserver {
     void shared(String filter, Message message);
 
     /**
-     * Reports that a queue dropped a message.
+     * Reports that a queue dropped a message, or that a rejected update has deleted its topic's retained message.
      *
-     * @param receiver the client id of the session, or the filter of the Shared Subscription
+     * @param receiver the client id of the session, the filter of the Shared Subscription, or {@code $retained}
      */
     void droppedFromQueue(String receiver, Message message, DropReason reason);
+
+    /** Reports that an operator has deleted this many of a session's messages, which may be on disk. */
+    void deleted(String clientId, long count);
 }

@@ -85,7 +85,7 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         TENANT_QUOTA(DropReason.ABSENT_SESSION),
         /** The dead letters of a declared group were at their limit of bytes, and MQTT forbids another delivery. */
         DEAD_LETTERS_FULL(null),
-        /** The message of an MQTT 3 client was delivered, but not retained. The receiver is its publisher. */
+        /** A will or an MQTT 3 message was delivered, but not retained. The receiver is its publisher. */
         RETAINED_FULL(DropReason.RETAINED_FULL),
         /** A retained message was deleted, because its update was rejected without notice. The receiver is $retained. */
         RETAINED_DELETED(DropReason.RETAINED_DELETED),
@@ -106,6 +106,10 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
         REJECTED_BY_RETAINED(DropReason.RETAINED_FULL),
         /** The message's tenant has reached a quota, or is deleted. */
         REJECTED_BY_TENANT(DropReason.TENANT_QUOTA),
+        /** The message was delivered, but not retained, because its tenant has reached its quota of retained bytes. */
+        TENANT_NOT_RETAINED(DropReason.TENANT_QUOTA),
+        /** A due delayed message was delivered, but a quota kept it from being retained until its retries ended. */
+        DELAYED_NOT_RETAINED(DropReason.DELAYED_REJECTED),
         /** The ACL denies a will that is due. */
         WILL_DENIED(DropReason.NOT_AUTHORIZED),
         /** A topic that the broker has derived from another name is too long. */
@@ -137,6 +141,11 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
             return label;
         }
 
+        /** Returns whether only the retained store has lost the message, and its subscribers get it. */
+        public boolean isDelivered() {
+            return this == RETAINED_FULL || this == TENANT_NOT_RETAINED || this == DELAYED_NOT_RETAINED;
+        }
+
         /** Returns whether the drop of this message is logged. QoS 0 promises no delivery, and may be dropped in floods. */
         public boolean isLogged(Message message) {
             return message.qos() != QoS.AT_MOST_ONCE
@@ -160,6 +169,8 @@ public record DropReport(String receiver, Cause cause, long limit, String topic,
                         REJECTED_BY_STORAGE,
                         REJECTED_BY_RETAINED,
                         REJECTED_BY_TENANT,
+                        TENANT_NOT_RETAINED,
+                        DELAYED_NOT_RETAINED,
                         WILL_DENIED,
                         TOPIC_TOO_LONG -> Objects.requireNonNull(label).name().toLowerCase(Locale.ROOT);
                 default -> name().toLowerCase(Locale.ROOT);

@@ -1,6 +1,7 @@
 package io.covey.bucket.queue;
 
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.DropReport;
@@ -185,15 +186,21 @@ public final class QueueDrops {
         if (oldest != null) {
             topics.add(oldest.held().message().topic());
         }
-        memoryAccount
-                .drops()
-                .record(new DropReport(queue.clientId(), cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
+        reportAll(new DropReport(queue.clientId(), cause, limit, topics.isEmpty() ? "" : topics.get(0), count));
         queue.clearSpilled(cause);
     }
 
     /** Reports that an operator has purged this many messages. */
     public void reportPurged(int count) {
-        memoryAccount.drops().record(new DropReport(queue.clientId(), DropReport.Cause.DELETED, 0, "", count));
+        reportAll(new DropReport(queue.clientId(), DropReport.Cause.DELETED, 0, "", count));
+    }
+
+    private void reportAll(DropReport drop) {
+        memoryAccount.drops().record(drop);
+        QueueObserver observer = memoryAccount.observer();
+        if (observer != null && drop.cause() == DropReport.Cause.DELETED && drop.count() > 0) {
+            observer.deleted(drop.receiver(), drop.count());
+        }
     }
 
     private void report(DropReport drop, Message message, @Nullable DropReason label) {

@@ -8,9 +8,11 @@ import io.covey.bucket.command.RankedQuery;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.deduplication.DeduplicationTable;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.AdminRecords;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DropReason;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
@@ -134,6 +136,10 @@ public final class RetainedStore {
         }
         version++;
         remove(present); // [MQTT-3.3.1-5]
+        QueueObserver observer = memoryAccount.observer();
+        if (observer != null) { // the publisher's shard counts and logs the deletion
+            observer.droppedFromQueue("$retained", retain.message(), DropReason.RETAINED_DELETED);
+        }
         return new Result.RetainedStored(version, reason, shapes.version(), true);
     }
 

@@ -3,6 +3,10 @@ package io.covey.bucket.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.Command.StoreRetained.OnRejection;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.SessionSelection;
 import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReason;
@@ -38,6 +42,11 @@ class QueueWatchTest {
             public void droppedFromQueue(String receiver, Message message, DropReason reason) {
                 told.add(text(message) + " lost by " + receiver + " " + reason);
             }
+
+            @Override
+            public void deleted(String clientId, long count) {
+                told.add(count + " deleted for " + clientId);
+            }
         };
     }
 
@@ -70,6 +79,37 @@ class QueueWatchTest {
         bucket.publish("a", "3");
 
         assertThat(told).containsExactly("1 lost by away QUEUE_FULL", "3 waits for away");
+    }
+
+    @Test
+    void anOperatorsDeletionIsOneEventWithItsCount() {
+        for (String clientId : List.of("purged", "deleted")) {
+            long epoch = bucket.connect(clientId).epoch();
+            bucket.subscribe(clientId, epoch, "a", QoS.AT_LEAST_ONCE);
+            bucket.close(clientId, epoch);
+        }
+        bucket.publish("a", "1");
+        bucket.publish("a", "2");
+        watch();
+
+        bucket.answer(new MaintenanceCommand.PurgeQueue("purged", List.of()));
+        bucket.run(new MaintenanceCommand.DeleteSessions(SessionSelection.OFFLINE));
+
+        assertThat(told).containsExactly("2 deleted for purged", "2 deleted for deleted");
+    }
+
+    @Test
+    void aRejectedUpdateReportsThatItHasDeletedTheRetainedMessage() {
+        Message old = bucket.message("a", "old", QoS.AT_LEAST_ONCE, true, Message.NEVER);
+        Message update = bucket.message("a", "x".repeat(5_000), QoS.AT_LEAST_ONCE, true, Message.NEVER);
+        bucket.run(new Command.StoreRetained(old, null));
+        watch();
+
+        bucket.run(new Command.StoreRetained(update, null, true, OnRejection.KEEP_OLD));
+        assertThat(told).isEmpty();
+        bucket.run(new Command.StoreRetained(update, null, true, OnRejection.DELETE_OLD));
+
+        assertThat(told).containsExactly(text(update) + " lost by $retained RETAINED_DELETED");
     }
 
     @Test

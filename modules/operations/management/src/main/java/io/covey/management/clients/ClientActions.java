@@ -51,7 +51,8 @@ final class ClientActions {
     private final ClusterRpc clusterRpc;
     private final SubscriptionActions subscriptions;
 
-    private record Disconnect(List<String> clients) {}
+    /** @param deletes whether the sessions are deleted next; release 0.4 omits it, which is read as false */
+    private record Disconnect(List<String> clients, boolean deletes) {}
 
     ClientActions(Vertx vertx, RunningBroker broker, ClusterRpc clusterRpc) {
         this.vertx = vertx;
@@ -61,7 +62,7 @@ final class ClientActions {
         clusterRpc.on(DISCONNECT, (asked, answer) -> {
             Node node = broker.serving();
             if (node != null) {
-                asked.clients().forEach(node::disconnectClient);
+                asked.clients().forEach(asked.deletes() ? node::disconnectForDeletion : node::disconnectClient);
                 answer.accept(RpcMethod.EMPTY);
             }
         });
@@ -101,10 +102,11 @@ final class ClientActions {
     }
 
     private void close(ClientAction action, List<String> clientIds, Consumer<Outcome> onComplete) {
-        clusterRpc.ask(DISCONNECT, new Disconnect(clientIds), answers -> {
+        boolean deletes = action.kind() == ClientAction.Kind.END;
+        clusterRpc.ask(DISCONNECT, new Disconnect(clientIds, deletes), answers -> {
             Consumer<Outcome> withSilent =
                     outcome -> onComplete.accept(new Outcome(outcome.done(), outcome.failed(), answers.silent()));
-            if (action.kind() == ClientAction.Kind.END) {
+            if (deletes) {
                 new BatchRunner(clientIds, CONCURRENCY, this::end, withSilent).next();
             } else if (answers.silent().isEmpty() && !answers.all().isEmpty()) {
                 onComplete.accept(new Outcome(clientIds.size(), List.of(), List.of()));

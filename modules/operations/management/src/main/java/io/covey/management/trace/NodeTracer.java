@@ -295,14 +295,14 @@ final class NodeTracer implements Tracer {
                     : "stored as the topic's retained message";
             publishing(Kind.STORED, publisher, "", message, "retained", words, "");
         } else {
-            noRoom(publisher, message, refused);
+            rejected(publisher, message, refused);
         }
     }
 
     @Override
     public void stored(String publisher, Message message, int receivers, @Nullable QuotaReason refused) {
         if (refused != null) {
-            noRoom(publisher, message, refused);
+            rejected(publisher, message, refused);
         } else if (receivers > 0) {
             publishing(
                     Kind.STORED,
@@ -315,9 +315,14 @@ final class NodeTracer implements Tracer {
         }
     }
 
-    private void noRoom(String publisher, Message message, QuotaReason refused) {
-        publishing(
-                Kind.DROPPED, publisher, "", message, word(refused), "dropped: the {} limit is reached", word(refused));
+    /** Emits a rejection, which may be retried. If the message is lost, a later step says so. */
+    private void rejected(String publisher, Message message, QuotaReason quota) {
+        publishing(Kind.REFUSED, publisher, "", message, word(quota), "rejected: the {} limit is reached", word(quota));
+    }
+
+    @Override
+    public void notRetained(String publisher, Message message, DropReason reason) {
+        publishing(Kind.DROPPED, publisher, "", message, word(reason), "published, but not retained", "");
     }
 
     @Override
@@ -332,7 +337,7 @@ final class NodeTracer implements Tracer {
                     case MATCHED, FULL, NO_OUTPUT, LOOP -> Kind.MATCHED;
                     case RULE_FAILED -> Kind.FAILED;
                     case QUEUED -> Kind.QUEUED;
-                    case REJECTED -> Kind.DROPPED;
+                    case REJECTED -> message.qos() == QoS.AT_MOST_ONCE ? Kind.DROPPED : Kind.REFUSED;
                 };
         String words =
                 switch (outcome) {
@@ -416,6 +421,24 @@ final class NodeTracer implements Tracer {
         String word = reason == DropReason.ABSENT_SESSION ? "room_needed" : word(reason);
         boolean group = TopicFilters.isShared(receiver);
         receiving(Kind.DROPPED, group ? "" : receiver, "", message, message.qos(), word, TraceReasons.ofQueue(reason));
+    }
+
+    @Override
+    public void deleted(String clientId, long count) {
+        if (!SelfTestClient.matches(clientId)) {
+            steps.accept(new TraceStep(
+                    nowMicros(),
+                    Kind.DROPPED,
+                    clientId,
+                    "",
+                    "",
+                    TraceStep.NO_QOS,
+                    0,
+                    false,
+                    word(DropReason.DELETED),
+                    count == 1 ? "dropped: an operator deleted {} message" : "dropped: an operator deleted {} messages",
+                    Long.toString(count)));
+        }
     }
 
     @Override

@@ -54,6 +54,7 @@ final class TraceReasons {
         return switch (reason) {
             case QUEUE_FULL -> "dropped: the queue is full (mqtt.queue)";
             case EXPIRED -> "dropped: expired in the queue";
+            case RETAINED_DELETED -> "dropped: the topic's old retained message, because this update was not retained";
             case ABSENT_SESSION -> "dropped: evicted from an offline session to free memory";
             default -> "dropped: " + plain(reason);
         };
