@@ -61,7 +61,7 @@ class BatchCodecTest {
     private static final int BATCHES = 3_000;
 
     /** A message caches its encoded PUBLISH header when a queue checks its size. */
-    private static final String CACHES = ".*heads";
+    private static final String CACHES = ".*(firstHead|heads)";
 
     private static byte[] bytes(Batch batch) {
         ByteWriter out = new ByteWriter(16);
