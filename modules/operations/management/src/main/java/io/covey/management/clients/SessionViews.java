@@ -121,10 +121,7 @@ final class SessionViews {
         drops.put("expired", report.session().queue().droppedByExpiry());
         LiveConnection live = report.live();
         if (live != null) {
-            live.drops().forEach((event, count) -> {
-                String reason = lower(event).substring("dropped_".length());
-                drops.merge(reason, count, Long::sum);
-            });
+            live.drops().forEach((reason, count) -> drops.merge(lower(reason), count, Long::sum));
         }
         return drops;
     }
