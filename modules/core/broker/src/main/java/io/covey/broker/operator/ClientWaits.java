@@ -1,6 +1,6 @@
 package io.covey.broker.operator;
 
-import io.covey.broker.publish.WaitingPublish;
+import io.covey.broker.waiting.WaitingPublish;
 import java.util.List;
 
 /**

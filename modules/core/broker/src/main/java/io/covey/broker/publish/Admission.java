@@ -10,6 +10,7 @@ import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.Tracer;
 import io.covey.broker.spi.WillAuthorizer;
 import io.covey.broker.tenant.Remainder;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.model.DropReport.Cause;

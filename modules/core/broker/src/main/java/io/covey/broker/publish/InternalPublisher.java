@@ -5,6 +5,8 @@ import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.DropReporter;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.Tracer;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.DropReport.Cause;
@@ -155,10 +157,10 @@ public abstract class InternalPublisher implements PublicationOwner {
         Publication first = rejected.isEmpty() ? queued().findFirst().orElse(null) : rejected.get(0);
         if (first != null && awaitsRetry) {
             QuotaReason quota = first.refused == null ? retriedFor : first.refused;
-            return WaitingPublish.of(first, PublishWait.RETRY, quota, context.nowMillis());
+            return WaitingPublish.of(first.message, PublishWait.RETRY, quota, context.nowMillis());
         }
         PublishWait wait = first == null ? null : first.wait;
-        return first == null || wait == null ? null : WaitingPublish.of(first, wait, context.nowMillis());
+        return first == null || wait == null ? null : WaitingPublish.of(first.message, wait, null, context.nowMillis());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.covey.broker.publish;
 
 import io.covey.broker.spi.MessageSource;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message on its way through the stages of {@link PublishPath}. Receives the results of its bucket commands, and
+ * One message in flight through the stages of {@link PublishPath}. Receives the results of its bucket commands, and
  * notifies its owner. Confined to the shard's event loop.
  */
 public final class Publication implements Consumer<Result>, QueuedPacket {

@@ -2,6 +2,7 @@ package io.covey.broker.publish;
 
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;

@@ -3,6 +3,7 @@ package io.covey.broker.publish;
 import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.runtime.ShardClock;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.protocol.Message;
@@ -10,7 +11,7 @@ import io.covey.protocol.QoS;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stages that every message passes, whoever publishes it. Read this class from top to bottom to follow a publish.
+ * The stages that the messages of all publishers pass. Read this class from top to bottom to follow a publish.
  * Confined to the shard's event loop.
  *
  * <table><caption>Stages</caption>

@@ -12,6 +12,10 @@ import io.covey.broker.runtime.TimerWheel;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientName;
 import io.covey.broker.spi.Tracer;
+import io.covey.broker.waiting.ConnectionBarriers;
+import io.covey.broker.waiting.PendingWills;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
 import io.covey.bucket.command.DeduplicationId;
@@ -296,7 +300,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     }
 
     private @Nullable PublishWait waitOf(QueuedPacket.Request request) {
-        PublishWait wait = barriers == null ? null : barriers.waitOf(request);
+        PublishWait wait = barriers == null ? null : barriers.waitOfRequest(request, request.followsRetained());
         // [MQTT-3.8.4-4] A live copy that arrived during the SUBSCRIBE would replace the retained one.
         return wait == null && qosOrder != null && qosOrder.hasUnconfirmedRetained() ? PublishWait.CONFIRMATION : wait;
     }
@@ -321,14 +325,16 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                     ? waitOf(request)
                     : first == null ? null : first.wait;
         }
-        return first == null || wait == null ? null : WaitingPublish.of(first, wait, shard.clock.nowMillis());
+        return first == null || wait == null
+                ? null
+                : WaitingPublish.of(first.message, wait, null, shard.clock.nowMillis());
     }
 
     // The owner's part in the stages of PublishPath.
 
     @Override
     public @Nullable PublishWait order(Publication publication) {
-        PublishWait wait = barriers == null ? null : barriers.waitOf(publication);
+        PublishWait wait = barriers == null ? null : barriers.waitOfPublish(publication, publication.message.topic());
         TenantAdmission.Terms tenancy = publication.tenancy;
         return wait == null && tenancy != null && tenancy.uncharged ? charge(publication, tenancy) : wait;
     }

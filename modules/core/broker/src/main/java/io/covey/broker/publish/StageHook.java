@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QuotaReason;

@@ -1,9 +1,9 @@
 package io.covey.broker.subscribe;
 
-import io.covey.broker.publish.OrderingBarrier;
 import io.covey.broker.publish.PublishPipeline;
-import io.covey.broker.publish.PublishWait;
 import io.covey.broker.shared.SharedMemberships;
+import io.covey.broker.waiting.OrderingBarrier;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
 import io.covey.control.EventLoop;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.broker.TestBuckets.Fault;
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;

@@ -88,7 +88,7 @@ public final class RetainedStore {
         if (origin != null && origins.isDuplicate(origin)) { // [MQTT-4.3.3-10]
             return new Result.RetainedStored(present == null ? version : present.version(), null, shapes.version());
         }
-        // An update that has expired on its way still ends the old value [MQTT-3.3.2-5].
+        // An update that has expired in flight still ends the old value [MQTT-3.3.2-5].
         boolean stores = message.payload().length > 0
                 && !(message.isExpired(nowMillis) && memoryAccount.hasFormat(FormatVersion.RETAINED_UPDATES));
         long added = stores ? value.bytes() - (present == null ? 0 : present.bytes()) : 0;

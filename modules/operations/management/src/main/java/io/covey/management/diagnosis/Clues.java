@@ -2,8 +2,8 @@ package io.covey.management.diagnosis;
 
 import io.covey.broker.operator.ClientWaits;
 import io.covey.broker.operator.TopicDiagnostics;
-import io.covey.broker.publish.PublishWait;
-import io.covey.broker.publish.WaitingPublish;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.broker.waiting.WaitingPublish;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.observability.ClientHistory;
 import io.covey.protocol.Identity;

@@ -6,7 +6,7 @@ import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.GroupReport;
 import io.covey.broker.operator.SendState;
 import io.covey.broker.operator.SessionReport;
-import io.covey.broker.publish.PublishWait;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.GroupQueuesQuery;
 import io.covey.bucket.model.DeliveryWait;
 import io.covey.bucket.model.DropReason;

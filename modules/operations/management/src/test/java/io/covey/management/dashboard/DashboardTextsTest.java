@@ -3,7 +3,7 @@ package io.covey.management.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.api.RestApi;
-import io.covey.broker.publish.PublishWait;
+import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.model.DropReason;
 import io.covey.management.cluster.MemoryRemedy;
 import io.covey.management.diagnosis.DropFindings;

@@ -1,8 +1,9 @@
-package io.covey.broker.publish;
+package io.covey.broker.waiting;
 
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardClock;
 import io.covey.broker.runtime.TimerWheel;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The steps of a client's earlier packets and connections that its later packets wait for [per-client ordering]. Exists
  * only while there are any. Confined to the shard's event loop.
  */
-final class ConnectionBarriers {
+public final class ConnectionBarriers {
     private final SessionHandle session;
     private final ShardClock clock;
     private final TimerWheel wheel;
@@ -30,7 +31,8 @@ final class ConnectionBarriers {
     private boolean followsWills;
 
     /** @param lifted runs when queued packets may be able to continue */
-    ConnectionBarriers(SessionHandle session, ShardClock clock, TimerWheel wheel, PendingWills wills, Runnable lifted) {
+    public ConnectionBarriers(
+            SessionHandle session, ShardClock clock, TimerWheel wheel, PendingWills wills, Runnable lifted) {
         this.session = session;
         this.clock = clock;
         this.wheel = wheel;
@@ -39,7 +41,7 @@ final class ConnectionBarriers {
     }
 
     /** Adds a step that all publishes wait for, and returns the callback that completes it. */
-    Runnable holdPublishes(PublishWait reason, int millisMax) {
+    public Runnable holdPublishes(PublishWait reason, int millisMax) {
         if (steps == null) {
             steps = new OrderingBarrier(clock, wheel, () -> {
                 steps = null;
@@ -50,7 +52,7 @@ final class ConnectionBarriers {
     }
 
     /** Like {@link #holdPublishes}, but only for subscribed topics, and also for requests with the same filter. */
-    Runnable holdForRetained(int millisMax, Predicate<String> subscribed) {
+    public Runnable holdForRetained(int millisMax, Predicate<String> subscribed) {
         if (retained == null) {
             OrderingBarrier barrier = new OrderingBarrier(clock, wheel, () -> {
                 retained = null;
@@ -62,7 +64,7 @@ final class ConnectionBarriers {
     }
 
     /** Like {@link #holdPublishes}, but also for SUBSCRIBEs and UNSUBSCRIBEs. */
-    Runnable holdAll() {
+    public Runnable holdAll() {
         Runnable step = holdPublishes(PublishWait.RETAINED_READ, OrderingBarrier.BUCKETS_MILLIS_MAX);
         holdsRequests = true;
         return () -> {
@@ -75,7 +77,7 @@ final class ConnectionBarriers {
      * Holds back publishes until the client's pending wills are published. After the timeout, a publish waits only for
      * a will of its own topic that is not dispatched yet [message ordering].
      */
-    void holdForWills() {
+    public void holdForWills() {
         followsWills = true;
         Runnable step = holdPublishes(PublishWait.WILL, OrderingBarrier.WILLS_MILLIS_MAX);
         wills.precede(session.clientId(), () -> {
@@ -93,28 +95,32 @@ final class ConnectionBarriers {
     }
 
     /** Returns what the first queued publish waits for, or null. */
-    @Nullable
-    PublishWait waitOf(Publication publication) {
+    public @Nullable PublishWait waitOfPublish(Object packet, String topic) {
         if (steps != null) {
             return steps.await();
         }
-        if (retained != null && retained.blocks(publication)) {
+        if (retained != null && retained.blocksPublish(packet, topic)) {
             return PublishWait.RETAINED_READ;
         }
-        return followsWills && wills.blocks(session, publication.message.topic()) ? PublishWait.WILL : null;
+        return followsWills && wills.blocks(session, topic) ? PublishWait.WILL : null;
     }
 
-    /** Returns what the first queued SUBSCRIBE or UNSUBSCRIBE waits for, or null. */
-    @Nullable
-    PublishWait waitOf(QueuedPacket.Request request) {
-        if (steps != null && request.followsRetained().getAsBoolean()) {
+    /**
+     * Returns what the first queued SUBSCRIBE or UNSUBSCRIBE waits for, or null.
+     *
+     * @param followsRetained whether an incomplete SUBSCRIBE has one of its filters
+     */
+    public @Nullable PublishWait waitOfRequest(Object packet, BooleanSupplier followsRetained) {
+        if (steps != null && followsRetained.getAsBoolean()) {
             return steps.await();
         }
-        return holdsRequests || (retained != null && retained.blocks(request)) ? PublishWait.RETAINED_READ : null;
+        return holdsRequests || (retained != null && retained.blocks(packet, followsRetained))
+                ? PublishWait.RETAINED_READ
+                : null;
     }
 
     /** Returns whether no step is left. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return steps == null && retained == null && !holdsRequests && !followsWills;
     }
 }

@@ -1,6 +1,6 @@
-package io.covey.broker.publish;
+package io.covey.broker.waiting;
 
-/** Why a publish has not advanced, in the order of the stages of {@link PublishPath}. {@code explain} prints it. */
+/** Why a publish has not advanced, in the order of the stages of {@code PublishPath}. {@code explain} prints it. */
 public enum PublishWait {
     QOS_2_NUMBER("its session's partition to record the QoS 2 Packet Identifier", Remedies.PARTITIONS),
     SUBSCRIPTION_STORE("its session's partition to store an earlier SUBSCRIBE or UNSUBSCRIBE", Remedies.PARTITIONS),

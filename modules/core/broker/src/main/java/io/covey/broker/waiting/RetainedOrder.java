@@ -1,5 +1,6 @@
-package io.covey.broker.publish;
+package io.covey.broker.waiting;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ final class RetainedOrder {
     private final Predicate<String> subscribed;
 
     /** The packet that waits, so that it is not matched again after each acknowledgement. */
-    private @Nullable QueuedPacket blocked;
+    private @Nullable Object blocked;
 
     /** @param subscribed tests whether the client itself may receive a topic */
     RetainedOrder(OrderingBarrier barrier, Predicate<String> subscribed) {
@@ -20,19 +21,17 @@ final class RetainedOrder {
         this.subscribed = subscribed;
     }
 
+    /** Returns whether the first queued packet, a publish on this topic, has to wait. */
+    boolean blocksPublish(Object first, String topic) {
+        return blocks(first, () -> subscribed.test(topic));
+    }
+
     /** Returns whether the first queued packet has to wait. */
-    boolean blocks(QueuedPacket first) {
+    boolean blocks(Object first, BooleanSupplier dependsOnRetained) {
         barrier.await();
-        if (first != blocked && dependsOnRetained(first)) {
+        if (first != blocked && dependsOnRetained.getAsBoolean()) {
             blocked = first;
         }
         return first == blocked;
-    }
-
-    private boolean dependsOnRetained(QueuedPacket packet) {
-        if (packet instanceof Publication publication) {
-            return subscribed.test(publication.message.topic());
-        }
-        return ((QueuedPacket.Request) packet).followsRetained().getAsBoolean();
     }
 }

@@ -1,4 +1,4 @@
-package io.covey.broker.publish;
+package io.covey.broker.waiting;
 
 import io.covey.broker.registry.SessionHandle;
 

@@ -1,4 +1,4 @@
-package io.covey.broker.publish;
+package io.covey.broker.waiting;
 
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
@@ -11,12 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param ageMillis the time since the message has arrived, or has become due
  */
 public record WaitingPublish(String topic, PublishWait reason, @Nullable QuotaReason quota, long ageMillis) {
-    static WaitingPublish of(Publication publication, PublishWait reason, long nowMillis) {
-        return of(publication, reason, null, nowMillis);
-    }
-
-    static WaitingPublish of(Publication publication, PublishWait reason, @Nullable QuotaReason quota, long nowMillis) {
-        Message message = publication.message;
+    /** Describes a message at the given time. */
+    public static WaitingPublish of(Message message, PublishWait reason, @Nullable QuotaReason quota, long nowMillis) {
         return new WaitingPublish(message.topic(), reason, quota, Math.max(0, nowMillis - message.publishedAtMillis()));
     }
 }
