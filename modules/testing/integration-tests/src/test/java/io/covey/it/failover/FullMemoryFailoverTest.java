@@ -33,12 +33,19 @@ class FullMemoryFailoverTest {
 
     private int nextDevice;
 
+    /** The share of its limit that a node uses with a replica of every partition. It depends on the placement. */
+    private double useWithAllReplicas;
+
     @Test
     void aFullClusterSurvivesAKillAndARollingRestart() throws Exception {
         try (ClusterProcesses cluster =
                 ClusterProcesses.startFirst(3, 3, List.of(), List.of("-Xmx192m", "-XX:+ExitOnOutOfMemoryError"))) {
             awaitSafeToStop(cluster);
             fill(cluster);
+            for (int node = 0; node < 3; node++) {
+                useWithAllReplicas += use(cluster.node(node)) / 2; // each partition has two replicas
+            }
+            assertThat(useWithAllReplicas).isGreaterThan(1.2);
             queueBacklog(cluster);
             assertThat(status(cluster.node(0), 0)).contains("would exceed mqtt.memory-limit", "covers that");
             assertThat(cluster.node(0).log()).contains("could not absorb the loss of a node");
@@ -100,7 +107,7 @@ class FullMemoryFailoverTest {
         try (Wire publisher = connect(cluster, first, "publisher")) {
             Waiting.atMost(Duration.ofMinutes(2)).until(() -> {
                 publish(publisher, FLEET.topic(nextDevice++), "meanwhile");
-                return use(cluster.node(first)) > 1.3 && use(cluster.node(second)) > 1.3;
+                return Math.min(use(cluster.node(first)), use(cluster.node(second))) > 0.95 * useWithAllReplicas;
             });
         }
         serve(cluster, second);
