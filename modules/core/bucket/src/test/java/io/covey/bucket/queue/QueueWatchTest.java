@@ -24,28 +24,28 @@ class QueueWatchTest {
             new BucketLimits(2, 1 << 20, 1 << 20, 2).withQueueOverflow(QueueOverflow.DROP_OLDEST);
 
     private final TestBucket bucket = new TestBucket(TWO_EACH);
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
 
     private void watch() {
         bucket.watch = new QueueObserver() {
             @Override
             public void queued(String clientId, Message message, boolean handed) {
-                told.add(text(message) + (handed ? " to " : " waits for ") + clientId);
+                reported.add(text(message) + (handed ? " to " : " waits for ") + clientId);
             }
 
             @Override
             public void shared(String filter, Message message) {
-                told.add(text(message) + " for " + filter);
+                reported.add(text(message) + " for " + filter);
             }
 
             @Override
             public void droppedFromQueue(String receiver, Message message, DropReason reason) {
-                told.add(text(message) + " lost by " + receiver + " " + reason);
+                reported.add(text(message) + " lost by " + receiver + " " + reason);
             }
 
             @Override
             public void deleted(String clientId, long count) {
-                told.add(count + " deleted for " + clientId);
+                reported.add(count + " deleted for " + clientId);
             }
         };
     }
@@ -64,7 +64,7 @@ class QueueWatchTest {
 
         bucket.publish("a", "1");
 
-        assertThat(told).containsExactlyInAnyOrder("1 waits for away", "1 to here");
+        assertThat(reported).containsExactlyInAnyOrder("1 waits for away", "1 to here");
     }
 
     @Test
@@ -78,7 +78,7 @@ class QueueWatchTest {
 
         bucket.publish("a", "3");
 
-        assertThat(told).containsExactly("1 lost by away QUEUE_FULL", "3 waits for away");
+        assertThat(reported).containsExactly("1 lost by away QUEUE_FULL", "3 waits for away");
     }
 
     @Test
@@ -95,7 +95,7 @@ class QueueWatchTest {
         bucket.answer(new MaintenanceCommand.PurgeQueue("purged", List.of()));
         bucket.run(new MaintenanceCommand.DeleteSessions(SessionSelection.OFFLINE));
 
-        assertThat(told).containsExactly("2 deleted for purged", "2 deleted for deleted");
+        assertThat(reported).containsExactly("2 deleted for purged", "2 deleted for deleted");
     }
 
     @Test
@@ -106,10 +106,10 @@ class QueueWatchTest {
         watch();
 
         bucket.run(new Command.StoreRetained(update, null, true, OnRejection.KEEP_OLD));
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         bucket.run(new Command.StoreRetained(update, null, true, OnRejection.DELETE_OLD));
 
-        assertThat(told).containsExactly(text(update) + " lost by $retained RETAINED_DELETED");
+        assertThat(reported).containsExactly(text(update) + " lost by $retained RETAINED_DELETED");
     }
 
     @Test
@@ -118,6 +118,6 @@ class QueueWatchTest {
         bucket.publish("a", "1");
         watch();
 
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 }
