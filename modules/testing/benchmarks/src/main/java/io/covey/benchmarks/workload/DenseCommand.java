@@ -44,6 +44,13 @@ public class DenseCommand extends LoadCommand {
     @Option(names = "--one-subscriber", description = "a single client subscribes to the topics of all publishers")
     boolean oneSubscriber;
 
+    @Option(
+            names = "--fan-out",
+            paramLabel = "N",
+            description = "subscribers per publisher; the results count deliveries (default: ${DEFAULT-VALUE})",
+            defaultValue = "1")
+    int fanOut = 1;
+
     @Override
     void check() {
         run.check();
@@ -51,6 +58,8 @@ public class DenseCommand extends LoadCommand {
                 !oneSubscriber || pair.qos < 2 && target.threads == 1,
                 "--one-subscriber requires --qos 0 or 1, and --threads 1");
         Options.requireRange("--pairs", pairs, 1, 1_000_000);
+        Options.requireRange("--fan-out", fanOut, 1, 1_000_000 / pairs);
+        Options.require(!oneSubscriber || fanOut == 1, "--one-subscriber cannot be combined with --fan-out");
         Options.requireRange("--window", window, 1, 10_000);
         Options.requireRange("--lag", lag, window, 1_000_000);
     }
@@ -70,7 +79,7 @@ public class DenseCommand extends LoadCommand {
                         run,
                         pair,
                         new PairRun.Parameters(
-                                name, pairs, window, lag, persistent, false, oneSubscriber, isOneWay(), 0))
+                                name, pairs, fanOut, window, lag, persistent, false, oneSubscriber, isOneWay(), 0))
                 .run();
     }
 }

@@ -35,6 +35,7 @@ final class PairRun {
     /**
      * The parameters of a run.
      *
+     * @param fanOut subscribers per publisher, of which the last controls the publisher's rate
      * @param lagMax the subscriber lag, in messages, at which its publisher pauses
      * @param persistent whether the subscribers' sessions outlive their connections
      * @param duplex whether each client is the publisher of one pair and the subscriber of another
@@ -45,6 +46,7 @@ final class PairRun {
     record Parameters(
             String scenario,
             int pairs,
+            int fanOut,
             int window,
             int lagMax,
             boolean persistent,
@@ -70,7 +72,7 @@ final class PairRun {
     }
 
     Report run() throws InterruptedException {
-        int clients = parameters.pairs * (parameters.duplex ? 1 : 2);
+        int clients = parameters.pairs * (parameters.fanOut + (parameters.duplex ? 0 : 1));
         HostLimits.requireDescriptors(clients);
         List<@Nullable InetSocketAddress> sources =
                 HostLimits.sources(target.node(0), clients / target.nodes.size() + 1);
@@ -106,17 +108,21 @@ final class PairRun {
                 publisher.followDelivery();
             }
             publishers.add(publisher);
-            subscribers.add(new Subscriber(stats, i, options.qos, followed ? publisher : null));
+            for (int n = 1; n <= parameters.fanOut; n++) {
+                boolean controlsRate = followed && n == parameters.fanOut;
+                subscribers.add(new Subscriber(stats, i, options.qos, controlsRate ? publisher : null));
+            }
         }
         // Connect subscribers first, or QoS 0 messages would be lost.
         List<Connection> connections = new ArrayList<>();
-        int receivers = parameters.gathered ? 1 : parameters.pairs;
+        int receivers = parameters.gathered ? 1 : subscribers.size();
         for (int i = 0; i < receivers; i++) {
+            int pair = i / parameters.fanOut;
             ClientBehavior role = parameters.gathered ? new FanInSubscriber(subscribers) : subscribers.get(i);
             if (parameters.duplex) {
                 role = new DuplexClient(publishers.get((i + 1) % parameters.pairs), subscribers.get(i));
             }
-            String filter = parameters.gathered ? "bench/" + runId + "/+" : topic(i);
+            String filter = parameters.gathered ? "bench/" + runId + "/+" : topic(pair);
             ClientSpec spec = new ClientSpec(
                     clientId("s", i),
                     !parameters.persistent,
@@ -127,8 +133,8 @@ final class PairRun {
             if (parameters.persistent) {
                 persistentSpecs.add(spec);
             }
-            connections.add(
-                    new Connection(loopGroup.loop(i), subscribersNode(i), sources.get(i % sources.size()), spec, role));
+            connections.add(new Connection(
+                    loopGroup.loop(pair), subscribersNode(pair), sources.get(i % sources.size()), spec, role));
         }
         for (int i = 0; i < parameters.pairs && !parameters.duplex; i++) {
             ClientSpec spec = ClientSpec.publisher(clientId("p", i), target.version);
@@ -181,11 +187,12 @@ final class PairRun {
             }
         });
         long published = loopGroup.sum(stats -> stats.published);
+        long deliveries = published * parameters.fanOut;
         loopGroup.awaitQuiet(
                 run.quietSeconds,
-                () -> loopGroup.sum(stats -> stats.delivered) >= published
+                () -> loopGroup.sum(stats -> stats.delivered) >= deliveries
                         && (options.qos == 0 || loopGroup.sum(stats -> stats.acknowledged) >= published)
-                        && (options.qos < 2 || loopGroup.sum(stats -> stats.completed) >= published));
+                        && (options.qos < 2 || loopGroup.sum(stats -> stats.completed) >= deliveries));
         loopGroup.settle();
     }
 
@@ -194,6 +201,7 @@ final class PairRun {
                 .put("roundMicros", target.roundMicros)
                 .put("qos", options.qos)
                 .put("pairs", parameters.pairs)
+                .put("fanOut", parameters.fanOut)
                 .put("payloadBytes", options.payloadBytes)
                 .put("persistent", parameters.persistent)
                 .put("oneSubscriber", parameters.gathered);
@@ -219,9 +227,9 @@ final class PairRun {
         long lost = 0;
         long duplicates = 0;
         long reordered = 0;
-        for (int i = 0; i < parameters.pairs; i++) {
+        for (int i = 0; i < subscribers.size(); i++) {
             SequenceCheck check = subscribers.get(i).check();
-            lost += publishers.get(i).sent() - check.distinct();
+            lost += publishers.get(i / parameters.fanOut).sent() - check.distinct();
             duplicates += check.duplicates();
             reordered += check.reordered();
         }

@@ -67,7 +67,7 @@ public final class SparseCommand extends LoadCommand {
                         run,
                         pair,
                         new PairRun.Parameters(
-                                "sparse", pairs, window, Integer.MAX_VALUE, !clean, duplex, false, false, rate))
+                                "sparse", pairs, 1, window, Integer.MAX_VALUE, !clean, duplex, false, false, rate))
                 .run();
     }
 }
