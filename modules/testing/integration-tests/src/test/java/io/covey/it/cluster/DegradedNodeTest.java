@@ -19,7 +19,9 @@ import io.covey.testkit.Timed;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class DegradedNodeTest {
     private static final long PROGRESS_MILLIS_MAX = 15_000;
+    private static final int SERVER_BUSY = 0x89;
 
     private final NumberedTraffic traffic = new NumberedTraffic();
     private ClusterProcesses cluster;
@@ -158,7 +161,8 @@ class DegradedNodeTest {
 
     @Test
     void aColdFleetOnASaturatedMachineExcludesNobody() throws Exception {
-        start(3);
+        // By default, a busy node only closes the connection, which the test could not distinguish from a fault.
+        start(3, "mqtt.temporary-errors=reason-code");
         List<Process> spinning = new ArrayList<>();
         List<Wire> fleet = new ArrayList<>();
         try {
@@ -167,16 +171,9 @@ class DegradedNodeTest {
             }
             // All devices choose one node, which is therefore slower than the others.
             for (int i = 0; i < 5_000; i++) {
-                fleet.add(cluster.wire(2, Mqtt.V5, "device" + i));
-                fleet.get(i)
-                        .send(new ConnectBytes(Mqtt.V5, "device" + i)
-                                .persistent()
-                                .keepAlive(0)
-                                .bytes());
+                fleet.add(sendConnect(i));
             }
-            for (Wire device : fleet) {
-                device.next(Packet.CONNACK);
-            }
+            awaitAdmission(fleet);
             traffic.awaitProgress(2_000);
         } finally {
             spinning.forEach(Process::destroy);
@@ -186,6 +183,30 @@ class DegradedNodeTest {
         }
         assertNoExclusion();
         traffic.finishAndVerify(1_000);
+    }
+
+    private Wire sendConnect(int device) throws IOException {
+        String clientId = "device" + device;
+        return cluster.wire(2, Mqtt.V5, clientId)
+                .send(new ConnectBytes(Mqtt.V5, clientId)
+                        .persistent()
+                        .keepAlive(0)
+                        .bytes());
+    }
+
+    /** Waits until every device is connected. A device that is refused at mqtt.admission-timeout connects again. */
+    private void awaitAdmission(List<Wire> fleet) throws IOException {
+        Deque<Integer> connecting =
+                new ArrayDeque<>(IntStream.range(0, fleet.size()).boxed().toList());
+        while (!connecting.isEmpty()) {
+            int device = connecting.remove();
+            int code = fleet.get(device).next(Packet.CONNACK).code();
+            if (code != 0) {
+                assertThat(code).as("CONNACK of device" + device).isEqualTo(SERVER_BUSY);
+                fleet.set(device, sendConnect(device)).close();
+                connecting.add(device);
+            }
+        }
     }
 
     @Test
