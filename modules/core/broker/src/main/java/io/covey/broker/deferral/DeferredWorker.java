@@ -4,7 +4,6 @@ import io.covey.broker.sink.SinkPort;
 import io.covey.broker.sink.SinkQueueReader;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
-import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.protocol.Message;
 import java.util.ArrayDeque;
@@ -86,20 +85,19 @@ final class DeferredWorker implements SinkQueueReader.Listener, SinkPort.Republi
         closed = true;
     }
 
-    /** Publishes a batch. Before format version 14 it retains each topic once, or a retry could replace a later value. */
+    /** Publishes a batch. It retains each topic once, or a new subscriber could read a value before its predecessors. */
     private void publish() {
         if (closed || paused || inFlight > 0 || entries.isEmpty() || tickBytes >= tickBytesMax || !port.mayServe()) {
             return;
         }
         Entry first = entries.element();
         List<SinkPort.Numbered> batch = new ArrayList<>();
-        boolean rejectsInOrder = port.hasFormat(FormatVersion.ORDERED_REPUBLISHING);
         Set<String> retainedTopics = new HashSet<>();
         for (Entry entry : entries) {
             Message message = entry.deferred.input().message();
             if (tickBytes >= tickBytesMax
                     || (retrying && !batch.isEmpty())
-                    || (message.retain() && !rejectsInOrder && !retainedTopics.add(message.topic()))
+                    || (message.retain() && !retainedTopics.add(message.topic()))
                     || !Objects.equals(entry.deferred.remainder(), first.deferred.remainder())
                     || !entry.deferred.publisher().equals(first.deferred.publisher())) {
                 break;

@@ -113,6 +113,28 @@ class DeferralTest {
         assertThat(slow.payloads()).map(String::strip).containsExactly("0", "1", "2");
     }
 
+    @Test // [message ordering]
+    void aNewSubscriberDoesNotReadADeferredValueBeforeItsPredecessors() {
+        cluster.atFormat(FormatVersion.NEWEST);
+        TestClient slow = subscriber("slow", 3_600, TOPIC);
+        slow.writable(false);
+        second.client().connect("other", true, 0).publish(TOPIC, " ".repeat(QUEUE_BYTES * 3 / 4), QoS.AT_LEAST_ONCE);
+        limit(FULL);
+        TestClient bridge = bridge(first);
+        for (int value = 1; value <= 3; value++) {
+            bridge.publish(TOPIC, value + " ".repeat(QUEUE_BYTES / 4), QoS.AT_LEAST_ONCE, true);
+        }
+        pass(1);
+        limit(TenantQuotas.UNLIMITED);
+        pass(3);
+
+        TestClient late = subscriber("late", 0, TOPIC);
+        slow.writable(true);
+        pass(10);
+
+        assertThat(late.payloads()).map(String::strip).endsWith("3").isSorted();
+    }
+
     /** Kills the publisher's node at each point of its publishes, and begins to defer before it resends them. */
     @ParameterizedTest
     @MethodSource("killTimes") // [message ordering]
