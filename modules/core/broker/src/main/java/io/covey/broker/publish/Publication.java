@@ -85,6 +85,8 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     long startedMicros;
     /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
     boolean resent;
+    /** Whether this resent QoS 2 update is stored although it is a duplicate; see {@link ResentUpdates}. */
+    boolean retainsAgain;
     /** The owner's next queued publication on this topic, for {@link PipelinedRetainedWrites}. */
     @Nullable
     Publication nextOfTopic;

@@ -4,7 +4,6 @@ import io.covey.broker.retained.RetainedWrites;
 import io.covey.broker.runtime.BackPressureSource;
 import io.covey.broker.waiting.PublishWait;
 import io.covey.bucket.command.Command.StoreRetained.OnRejection;
-import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.QuotaReason;
 import java.util.stream.Stream;
@@ -18,11 +17,6 @@ public interface PublicationOwner {
 
     /** Returns what happens to the topic's old retained value if a limit rejects this one. */
     OnRejection onRetainedRejection(Publication publication);
-
-    /** Returns the id by which the topic's bucket recognizes a retained message that it has stored before, or null. */
-    default @Nullable DeduplicationId retainedId(Publication publication) {
-        return publication.origin;
-    }
 
     /** Returns the partition that stores a topic's retained message. An owner may cache it. */
     default int retainedPartition(String topic, RetainedWrites writes) {

@@ -82,7 +82,7 @@ public final class PublishPath {
         if (publication.stage == Publication.Stage.UNRETAINED && publication.isAccepted()) {
             publication.stage = Publication.Stage.RETAINING;
             OnRejection onRejection = publication.owner.onRetainedRejection(publication);
-            DeduplicationId id = publication.owner.retainedId(publication);
+            DeduplicationId id = publication.retainsAgain ? null : publication.origin;
             int partition = publication.owner.retainedPartition(publication.message.topic(), retained);
             retained.store(partition, publication.message, id, onRejection, publication); // [MQTT-3.3.1-5]
         }

@@ -93,8 +93,8 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
 
     private boolean usedChannels;
 
-    /** A bit for the hash of each topic on which this connection has retained a QoS 1 message. */
-    private long retainedAtQos1;
+    /** Null unless the client is resending messages. */
+    private @Nullable ResentUpdates resends;
 
     /** Whether the connection has closed while its tenant's rate delayed a publish. */
     private boolean closedOverRate;
@@ -125,6 +125,12 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         responses.ended(outcome, 1);
     }
 
+    @Override
+    public void resending(long token, Message message) {
+        resends = resends == null ? new ResentUpdates() : resends;
+        resends.add(token, message);
+    }
+
     /** Queues a publish; the next {@link #run} may start it. */
     @Override
     public void publish(long token, Message message, int packetId) {
@@ -139,6 +145,9 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
                 : shard.admission.admit(wire.source(), session, this, message, token, packetId, delaySeconds);
         if (resendable) {
             publication.startedMicros = shard.clock.monotonicMicros();
+            if (resends != null && resends.endsAt(token)) {
+                resends = null;
+            }
             if (publication.violation != null || publication.refused == QuotaReason.TENANT) {
                 awaitResendOf(publication.violation == null ? TENANT_QUOTA : publication.violation);
             }
@@ -160,12 +169,14 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     private void number(Publication publication) {
         Runnable resume = publication.suspend();
         publication.wait = PublishWait.QOS_2_NUMBER;
+        boolean replaced = resends != null && resends.contains(publication.message.topic());
         Command receive = new Command.ReceiveQos2(session.clientId(), session.epoch(), publication.packetId);
         session.lane().submit(receive, true, result -> {
             if (result instanceof Result.Qos2Received number) {
                 publication.origin = DeduplicationId.ofClient(
                         session.clientId(), session.incarnation(), number.number(), number.floor()); // [MQTT-4.3.3-10]
                 publication.resent = number.repeated();
+                publication.retainsAgain = replaced && number.repeated();
                 resume.run();
             } else {
                 dropQueued();
@@ -362,20 +373,6 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         return !publication.isDeferrable() && connection.continuesWithoutRetaining()
                 ? OnRejection.DELETE_OLD_AT_RETAINED_LIMIT
                 : OnRejection.KEEP_OLD;
-    }
-
-    /**
-     * Omits the id of a resent QoS 2 message if a QoS 1 message on its topic has preceded it. That one has no id, so its
-     * resend has replaced the newer value [message ordering].
-     */
-    @Override
-    public @Nullable DeduplicationId retainedId(Publication publication) {
-        if (publication.message.qos() == QoS.AT_LEAST_ONCE) {
-            retainedAtQos1 |= 1L << publication.message.topic().hashCode();
-        }
-        boolean replaced = publication.resent
-                && (retainedAtQos1 & (1L << publication.message.topic().hashCode())) != 0;
-        return replaced ? null : publication.origin;
     }
 
     @Override

@@ -57,6 +57,27 @@ class ResentUpdateTest {
         assertThat(retained(TOPIC)).containsExactly("OFF");
     }
 
+    @Test // [MQTT-4.3.3-10]
+    void resentUpdatesOfOtherTopicsDoNotRestoreAReplacedQos2Update() {
+        for (boolean resend : List.of(false, true)) {
+            TestClient client = bridge();
+            client.acknowledges = false;
+            for (int id = 1; id <= 200; id++) {
+                client.publish(TOPIC + "/" + id, "ON", QoS.AT_LEAST_ONCE, true, id, resend);
+                pass(id % 20 == 0 ? 1 : 0);
+            }
+            client.publish(TOPIC, "ON", QoS.EXACTLY_ONCE, true, 201, resend);
+            pass(1);
+            client.breakConnection();
+            if (!resend) {
+                assertThat(retained(TOPIC)).containsExactly("ON");
+                node.client().connect("other", true, 0).publish(TOPIC, "OFF", QoS.AT_LEAST_ONCE, true);
+            }
+        }
+
+        assertThat(retained(TOPIC)).containsExactly("OFF");
+    }
+
     @Test // [MQTT-3.3.2-5]
     void anUpdateThatExpiresWhileItIsDeferredEndsTheOldValue() {
         TestClient slow = node.client(1).connect("slow", false, 3_600);

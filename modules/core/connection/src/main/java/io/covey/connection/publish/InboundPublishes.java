@@ -271,6 +271,9 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
         int packetId = recordFirst ? packet.packetId() : 0;
         Message message = checks.scoped(
                 MessageConverter.message(packet, topic, settings.expiry().messageSecondsMax(), nowMillis));
+        if (packet.dup()) {
+            publishes.resending(token, message);
+        }
         if (delaySeconds == NOT_DELAYED) {
             publishes.publish(token, message, packetId);
         } else {

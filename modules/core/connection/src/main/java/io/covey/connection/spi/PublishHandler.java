@@ -17,6 +17,9 @@ public interface PublishHandler {
      */
     void publish(long token, Message message, int packetId);
 
+    /** Announces that the next publish, which has this token, is a resend: its DUP flag is set. */
+    default void resending(long token, Message message) {}
+
     /** Like {@link #publish}, but completes once the message is stored, and publishes it after the delay. */
     void publishDelayed(long token, Message message, int packetId, int delaySeconds);
 
