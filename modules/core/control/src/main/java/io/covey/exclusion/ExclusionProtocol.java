@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -30,6 +31,12 @@ public final class ExclusionProtocol {
 
     /** Nodes do not recover from a shared fault at the same instant, so none is excluded this soon after one. */
     private static final int SHARED_FAULT_GRACE_MILLIS = 10_000;
+
+    /**
+     * How long to wait for more evidence before excluding one end of a link. Packet loss can stall one of a node's
+     * connections before it shows on the others.
+     */
+    private static final int AMBIGUITY_GRACE_MILLIS = 3_000;
 
     /** The connection of the protocol to its member. No method may block. */
     public interface Host {
@@ -66,6 +73,7 @@ public final class ExclusionProtocol {
     private @Nullable UUID lastVote;
     private long lastVoteMillis;
     private long sharedFaultMillis = Long.MIN_VALUE / 2;
+    private long unambiguousMillis;
     private @Nullable Exclusion notice;
     private long noticeMillis;
     private ExclusionStatus status = ExclusionStatus.HEALTHY;
@@ -243,11 +251,14 @@ public final class ExclusionProtocol {
     /** Updates this member's vote, and returns the node that it is for. */
     private @Nullable DegradedNode castVote(long nowMillis) {
         vote = null;
-        DegradedNode candidate = suspects.stream()
+        Optional<Suspect> first = suspects.stream()
                 .filter(each -> each.persistent() && each.obstacle() == null)
-                .map(Suspect::node)
-                .findFirst()
-                .orElse(null);
+                .findFirst();
+        DegradedNode candidate = first.map(Suspect::node).orElse(null);
+        boolean ambiguous = first.filter(Suspect::ambiguous).isPresent();
+        if (!ambiguous) {
+            unambiguousMillis = nowMillis;
+        }
         if (suspects.stream()
                                 .filter(each -> each.persistent() && each.obstacle() == Suspect.Obstacle.TOO_FEW_NODES)
                                 .count()
@@ -257,6 +268,7 @@ public final class ExclusionProtocol {
         }
         if (candidate == null
                 || nowMillis - sharedFaultMillis < SHARED_FAULT_GRACE_MILLIS
+                || (ambiguous && nowMillis - unambiguousMillis < AMBIGUITY_GRACE_MILLIS)
                 || candidate.id().equals(view.self())
                 || !vitals.has(Flag.VOTER)) {
             return null;
@@ -320,6 +332,10 @@ public final class ExclusionProtocol {
         if (probation.isReplaced(others, nowMillis)) {
             return "it was restarted or replaced";
         }
-        return upheld(nowMillis).containsKey(probation.exclusion().node().id()) ? "" : "it is healthy again";
+        UUID id = probation.exclusion().node().id();
+        if (!upheld(nowMillis).containsKey(id)) {
+            return "it is healthy again";
+        }
+        return ExclusionRule.blamedWrongEnd(id, reports(nowMillis)) ? "the other end of its link is degraded" : "";
     }
 }

@@ -55,6 +55,26 @@ final class ExclusionRule {
                 .toList();
     }
 
+    /**
+     * Returns whether a single member upholds a node's exclusion, and has a persistent fault on another link too. That
+     * member is then the likelier cause, and can be excluded only after the node has returned.
+     *
+     * @param reports those of the members that are not excluded
+     */
+    static boolean blamedWrongEnd(UUID excluded, Map<UUID, HealthReport> reports) {
+        List<UUID> upholding = reports.entrySet().stream()
+                .filter(each -> each.getValue().upholds(excluded))
+                .map(Map.Entry::getKey)
+                .toList();
+        boolean saturated =
+                reports.values().stream().anyMatch(each -> each.vitals().has(Flag.SATURATED));
+        return upholding.size() == 1
+                && reports.values().stream()
+                        .flatMap(report -> report.complaints().stream())
+                        .filter(each -> each.persistent() && !each.isOwn() && reports.containsKey(each.about()))
+                        .anyMatch(each -> each.involves(upholding.get(0)) && (isStall(each) || !saturated));
+    }
+
     private static boolean isStall(Complaint complaint) {
         return !complaint.cause().mayBeOverload();
     }
@@ -111,7 +131,9 @@ final class ExclusionRule {
         if (obstacle == null && !haveAllPartitions(others)) {
             obstacle = Obstacle.LAST_REPLICA;
         }
-        return new Suspect(diagnose(node, complaints), persistent, obstacle);
+        Set<UUID> ends = ends(node, complaints, any -> true);
+        boolean ambiguous = ends.size() == 1 && !ends.contains(node);
+        return new Suspect(diagnose(node, complaints), persistent, ambiguous, obstacle);
     }
 
     private DegradedNode diagnose(UUID node, List<Complaint> complaints) {

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param exclusions those that it does not agree to end yet
  */
 public record HealthReport(Vitals vitals, List<Complaint> complaints, @Nullable UUID vote, List<Exclusion> exclusions) {
+    boolean upholds(UUID excluded) {
+        return exclusions.stream().anyMatch(each -> each.node().id().equals(excluded));
+    }
+
     /** A symptom that a node sees in another node, or in itself. */
     public record Complaint(UUID by, UUID about, Degradation cause, boolean persistent) {
         boolean isOwn() {

@@ -68,6 +68,46 @@ class ExclusionProtocolTest {
         assertThat(node(1).status.own()).isNotNull();
     }
 
+    /** Packet loss at n0 stalls its connection to n2 by TCP's back-off, but delays only some probes of n1. */
+    private void loseAndStall(int latePercent) {
+        cluster.network = (from, to, route) -> {
+            if (from + to == 2 && route == Route.EVENT_BUS) {
+                return LOST;
+            }
+            return (from == 0 || to == 0) && cluster.random.nextInt(100) < latePercent ? 200 : 0;
+        };
+    }
+
+    @Test
+    void theLossyEndOfAStalledLinkIsAlmostAlwaysExcludedFirst() {
+        int wrong = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            cluster = new ProbingCluster(3, seed);
+            node(1).flags.add(Flag.BUSY); // the worst case: its event bus gives no evidence
+            loseAndStall(15);
+            cluster.run(12);
+
+            assertThat(cluster.exclusions).as("seed %d", seed).hasSize(1);
+            wrong += cluster.members.contains(node(0)) ? 1 : 0;
+        }
+        assertThat(wrong).isLessThan(15);
+    }
+
+    @Test
+    void theWrongEndOfALinkReturnsWhenTheOtherEndShowsItsFault() {
+        for (int seed = 0; seed < 40; seed++) {
+            cluster = new ProbingCluster(3, seed);
+            loseAndStall(0);
+            cluster.run(12);
+            assertThat(cluster.members).as("seed %d", seed).doesNotContain(node(2));
+
+            loseAndStall(20);
+            cluster.run(30);
+
+            assertThat(cluster.members).as("seed %d", seed).containsExactly(node(1), node(2));
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void shortFaultsExcludeNobody(Degradation cause) {
@@ -216,7 +256,9 @@ class ExclusionProtocolTest {
                             Degradation.values()[random.nextInt(Degradation.values().length)]);
                 }
                 cluster.run(1);
-                assertThat(cluster.readmissions).as("seed %d", seed).isSubsetOf("it is healthy again");
+                assertThat(cluster.readmissions)
+                        .as("seed %d", seed)
+                        .isSubsetOf("it is healthy again", "the other end of its link is degraded");
                 assertThat(cluster.members.stream()
                                 .flatMapToInt(each -> each.complete.stream())
                                 .distinct())

@@ -100,7 +100,8 @@ public final class OwnFindings {
             return exclusion == null ? ExclusionStatus.HEALTHY : exclusion.status();
         }
         DegradedNode self = new DegradedNode(new UUID(0, 0), name, fault, List.of());
-        return new ExclusionStatus(null, List.of(), List.of(new Suspect(self, true, Suspect.Obstacle.STANDALONE)));
+        return new ExclusionStatus(
+                null, List.of(), List.of(new Suspect(self, true, false, Suspect.Obstacle.STANDALONE)));
     }
 
     private void addStalls(ExclusionStatus status, List<HealthFinding> found) {
