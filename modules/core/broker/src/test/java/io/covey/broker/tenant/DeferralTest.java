@@ -118,21 +118,20 @@ class DeferralTest {
         cluster.atFormat(FormatVersion.NEWEST);
         TestClient slow = subscriber("slow", 3_600, TOPIC);
         slow.writable(false);
-        second.client().connect("other", true, 0).publish(TOPIC, " ".repeat(QUEUE_BYTES * 3 / 4), QoS.AT_LEAST_ONCE);
+        second.client().connect("other", true, 0).publish(TOPIC, "0", QoS.AT_LEAST_ONCE);
         limit(FULL);
         TestClient bridge = bridge(first);
-        for (int value = 1; value <= 3; value++) {
-            bridge.publish(TOPIC, value + " ".repeat(QUEUE_BYTES / 4), QoS.AT_LEAST_ONCE, true);
+        for (int value = 1; value <= 120; value++) { // more than the queue of "slow" can hold
+            bridge.publish(TOPIC, Integer.toString(value), QoS.AT_LEAST_ONCE, true);
         }
-        pass(1);
         limit(TenantQuotas.UNLIMITED);
-        pass(3);
-
-        TestClient late = subscriber("late", 0, TOPIC);
-        slow.writable(true);
         pass(10);
 
-        assertThat(late.payloads()).map(String::strip).endsWith("3").isSorted();
+        TestClient late = subscriber("late", 3_600, TOPIC);
+        slow.writable(true);
+        pass(30);
+
+        assertThat(late.payloads()).map(Integer::valueOf).endsWith(120).isSorted();
     }
 
     /** Kills the publisher's node at each point of its publishes, and begins to defer before it resends them. */
