@@ -9,6 +9,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.cluster.node.ClusterNode;
 import io.covey.control.MembershipView;
 import io.covey.control.NodeMessage;
+import io.covey.exclusion.Vitals;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.routing.ShardAddress;
 import io.covey.testkit.GatewayResponse;
@@ -18,8 +19,10 @@ import io.vertx.core.VertxOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -240,6 +243,8 @@ public final class TestMember implements ClusterListener, AutoCloseable {
         VertxOptions options = new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(4);
         node = ClusterNode.start(
                 settings, incarnation, storage, load, options, builder -> builder, (reason, cause) -> halts.add(cause));
+        // Nothing measures the load of these members, so on a busy machine they would exclude each other for delays.
+        node.exclusion().measureWith(() -> new Vitals(null, Set.of(Vitals.Flag.SATURATED), 0, 0, 0, new BitSet()));
         gateway = node.gateway(loop);
         node.attach(this::bucketTerm, this);
     }
