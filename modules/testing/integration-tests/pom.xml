@@ -236,6 +236,31 @@
       </properties>
     </profile>
     <profile>
+      <!-- Orders the parallel build: in this suite the simulation runs at normal priority, and would starve the soak test. -->
+      <id>suite-search</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>search</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.covey</groupId>
+          <artifactId>covey-simulation</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>full</id>
       <activation>
         <property>
