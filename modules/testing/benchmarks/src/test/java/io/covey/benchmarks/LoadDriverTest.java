@@ -19,7 +19,7 @@ class LoadDriverTest {
         assertRefused("--payload must be from 20 to 1000000", "dense", "--payload", "19");
         assertRefused("--mqtt-version must be 4 or 5", "dense", "--mqtt-version", "3");
         assertRefused("--lag must be from 50 to 1000000", "dense", "--lag", "49");
-        assertRefused("--fan-out must be from 1 to 20000", "dense", "--fan-out", "0");
+        assertRefused("--fan-out must be from 1 to 1000", "dense", "--fan-out", "0");
         assertRefused("--seconds must be from 1 to 86400", "sparse", "--seconds", "0");
         assertRefused("--rate must be from 0.001 to 1000000", "sparse", "--rate", "0");
         assertRefused("--interval must be from 1 to 3600", "idle", "--interval", "0");

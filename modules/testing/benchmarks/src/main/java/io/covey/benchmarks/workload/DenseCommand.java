@@ -58,7 +58,7 @@ public class DenseCommand extends LoadCommand {
                 !oneSubscriber || pair.qos < 2 && target.threads == 1,
                 "--one-subscriber requires --qos 0 or 1, and --threads 1");
         Options.requireRange("--pairs", pairs, 1, 1_000_000);
-        Options.requireRange("--fan-out", fanOut, 1, 1_000_000 / pairs);
+        Options.requireRange("--fan-out", fanOut, 1, 1_000);
         Options.require(!oneSubscriber || fanOut == 1, "--one-subscriber cannot be combined with --fan-out");
         Options.requireRange("--window", window, 1, 10_000);
         Options.requireRange("--lag", lag, window, 1_000_000);
