@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** A short run of {@code scripts/soak}. The steps are fixed, so that a slow machine tests no less than a fast one. */
 @NullMarked
 @Tag("search")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SoakTest {
     private static final String STEPS = "pgbouncer,malformed-readings,bad-neighbours,greedy-tenant,prepare,"
             + "kill-bridge,redeploy,revoke,acl,degrade,offline,restart,kill-all,restore,return,resubscribe";
