@@ -408,6 +408,11 @@ public final class BucketState {
         return sessions.store().decodes();
     }
 
+    /** Returns how often a broadcast has checked one queue against its limits. Tests bound its cost by this. */
+    public long queueSizeChecks() {
+        return sessions.audiences().sizeChecks();
+    }
+
     SpillIndex spillIndex() {
         return spillIndex;
     }

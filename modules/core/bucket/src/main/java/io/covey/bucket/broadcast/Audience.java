@@ -2,7 +2,6 @@ package io.covey.bucket.broadcast;
 
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.QueueName;
-import io.covey.bucket.queue.DeliveryQueue;
 import io.covey.bucket.queue.QueueDecoder;
 import io.covey.bucket.queue.QueueEncoder;
 import io.covey.bucket.queue.QueuedMessage;
@@ -15,7 +14,6 @@ import io.covey.routing.FilterEntry;
 import io.covey.routing.Subscription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -37,6 +35,7 @@ public final class Audience {
     private final UnorderedList<Span> members = new UnorderedList<>();
 
     private final SlotSet dormantMembers = new SlotSet();
+    private final MemberSizes sizes;
 
     long id;
 
@@ -45,11 +44,6 @@ public final class Audience {
 
     /** The latest disconnect of a member, for {@link Bookmark#offlineSinceMillis}. */
     private long lastDisconnectMillis;
-
-    // Adding the bucket's appended totals to these gives upper bounds on each member's queue. They only save scans, so
-    // replicas need not agree on them.
-    private long messagesBound = Long.MIN_VALUE;
-    private long bytesBound = Long.MIN_VALUE;
 
     /** @param subscriptions sorted by filter */
     public record Key(String tenant, List<Subscription> subscriptions) {}
@@ -71,6 +65,7 @@ public final class Audience {
         this.audiences = audiences;
         this.id = id;
         this.key = key;
+        this.sizes = new MemberSizes(audiences);
         this.routes =
                 key.subscriptions.stream().map(each -> new Route(this, each)).toList();
         audiences.memoryAccount().add(BYTES);
@@ -128,10 +123,6 @@ public final class Audience {
         return spans;
     }
 
-    SlotSet dormantMembers() {
-        return dormantMembers;
-    }
-
     void add(Span span) {
         members.add(span);
         lastDisconnectMillis = Math.max(lastDisconnectMillis, span.reader().offlineSinceMillis());
@@ -139,51 +130,31 @@ public final class Audience {
 
     void remove(Span span) {
         members.remove(span);
+        sizes.remove(span);
     }
 
-    /** Records the size of a queue that has joined, or has grown other than by a broadcast. */
-    void measure(DeliveryQueue member) {
-        raiseBounds(member.messages(), member.bytes());
+    /** Replaces a member by the slot of its dormant session. */
+    void detach(Span span, int slot) {
+        members.remove(span);
+        dormantMembers.add(slot);
+        sizes.detach(span, slot);
     }
 
-    private void raiseBounds(long messages, long bytes) {
-        messagesBound = Math.max(messagesBound, messages - audiences.lastOrder());
-        bytesBound = Math.max(bytesBound, bytes - audiences.appendedBytes());
+    /** Reverts {@link #detach} for the decoded span. */
+    void attach(Span span, int slot) {
+        dormantMembers.remove(slot);
+        add(span);
+        sizes.attach(span, slot);
     }
 
-    /**
-     * Returns the sorted client ids of the members whose limits do not allow these entries. Decodes only the sessions
-     * that may be among them [broadcast cost].
-     */
+    /** Records the size of a member's queue that has joined, or has grown other than by a broadcast. */
+    void measure(Span member) {
+        sizes.measure(member);
+    }
+
+    /** Returns the sorted client ids of the members whose limits do not allow these entries. */
     public List<String> fullMembers(int entries, long bytes, BucketLimits limits) {
-        if (limits.queueHolds(
-                messagesBound + audiences.lastOrder() + entries, bytesBound + audiences.appendedBytes() + bytes)) {
-            return List.of();
-        }
-        messagesBound = Long.MIN_VALUE;
-        bytesBound = Long.MIN_VALUE;
-        List<String> full = new ArrayList<>();
-        Consumer<DeliveryQueue> check = queue -> {
-            measure(queue);
-            if (!queue.admitsAll(entries, bytes, limits)) {
-                full.add(queue.clientId());
-            }
-        };
-        members.elements().forEach(span -> check.accept(span.reader().queue()));
-        DormantQueueSizes sizes = audiences.dormantSizes();
-        dormantMembers.stream().forEach(slot -> {
-            long messagesMax = sizes.messagesMax(slot);
-            long bytesMax = sizes.bytesMax(slot);
-            if (limits.queueHolds(messagesMax + entries, bytesMax + bytes)) {
-                raiseBounds(messagesMax, bytesMax);
-            } else {
-                DeliveryQueue queue = audiences.dormantQueues().apply(slot);
-                sizes.measure(slot, queue);
-                check.accept(queue);
-            }
-        });
-        full.sort(null);
-        return full;
+        return sizes.findFull(new MemberSizes.Growth(entries, bytes, limits), members.elements(), dormantMembers);
     }
 
     /** Returns an upper bound on the memory that appending an entry takes, without its message. */

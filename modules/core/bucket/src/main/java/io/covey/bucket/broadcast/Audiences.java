@@ -40,6 +40,7 @@ public final class Audiences {
 
     // These are not replicated.
     private long appendedBytes;
+    private long sizeChecks;
     private long tickDueMillis = Message.NEVER;
 
     /** @param dormantQueues returns a copy of the queue of the dormant session in a slot */
@@ -120,6 +121,15 @@ public final class Audiences {
     /** Returns the size of the broadcasts since this replica was created. */
     long appendedBytes() {
         return appendedBytes;
+    }
+
+    void countSizeChecks(int members) {
+        sizeChecks += members;
+    }
+
+    /** Returns how often a broadcast has checked the queue of an individual member [broadcast cost]. */
+    public long sizeChecks() {
+        return sizeChecks;
     }
 
     /** Keeps the messages that were read for one session in memory for all. */

@@ -136,11 +136,12 @@ public final class BroadcastReader implements PendingBroadcasts {
             span = span.next;
         }
         if (span == null) {
-            add(Span.open(this, audience));
+            span = Span.open(this, audience);
+            add(span);
         } else {
             span.reopen();
         }
-        audience.measure(queue);
+        audience.measure(span);
     }
 
     private void add(Span span) {
@@ -185,8 +186,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     public boolean detach(int slot) {
         for (Span span = spans; span != null; span = span.next) {
             if (span.isOpen()) {
-                span.audience().remove(span);
-                span.audience().dormantMembers().add(slot);
+                span.audience().detach(span, slot);
             }
         }
         return audiences.requests().detach(this, slot);
@@ -196,8 +196,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     public void attach(int slot, boolean requested) {
         for (Span span = spans; span != null; span = span.next) {
             if (span.isOpen()) {
-                span.audience().dormantMembers().remove(slot);
-                span.audience().add(span);
+                span.audience().attach(span, slot);
             }
         }
         audiences.requests().attach(this, slot);
@@ -372,7 +371,7 @@ public final class BroadcastReader implements PendingBroadcasts {
     private void measure() {
         for (Span span = spans; span != null; span = span.next) {
             if (span.isOpen()) {
-                span.audience().measure(queue);
+                span.audience().measure(span);
             }
         }
     }
