@@ -11,7 +11,7 @@ public final class ClientMemory {
     /** A client that holds less is neither listed nor paused. */
     static final int NOTABLE_BYTES = 16 << 10;
 
-    /** A Will or Topic Aliases of this size are part of an ordinary connection. */
+    /** A Will or kept topics of this size are part of an ordinary connection. */
     private static final int ORDINARY_BYTES = 1 << 10;
 
     /** The bookkeeping of a pending publish. */
@@ -31,7 +31,7 @@ public final class ClientMemory {
     private long bufferBytes;
     private long incomingBytes;
     private long subscriptionBytes;
-    private int aliasBytes;
+    private int topicBytes;
 
     /** The QoS 1 and 2 messages that were sent since the last acknowledgement. */
     private long unacknowledgedBytes;
@@ -88,7 +88,7 @@ public final class ClientMemory {
     public void closed() {
         if (open) {
             addSubscriptions(-subscriptionBytes);
-            addAliases(-aliasBytes);
+            addTopics(-topicBytes);
             shard.addConnections(-1);
             open = false;
         }
@@ -103,11 +103,11 @@ public final class ClientMemory {
         }
     }
 
-    /** Adjusts the size of the topics that have an alias. */
-    public void addAliases(int added) {
+    /** Adjusts the size of the topics that the connection keeps: those with an alias, and those of resent updates. */
+    public void addTopics(int added) {
         if (open) {
-            int charged = Math.max(ORDINARY_BYTES, aliasBytes + added) - Math.max(ORDINARY_BYTES, aliasBytes);
-            aliasBytes += added;
+            int charged = Math.max(ORDINARY_BYTES, topicBytes + added) - Math.max(ORDINARY_BYTES, topicBytes);
+            topicBytes += added;
             bufferBytes += charged;
             shard.addBuffered(charged);
             watchIf(charged > 0);

@@ -128,7 +128,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
     @Override
     public void resending(long token, Message message) {
         resends = resends == null ? new ResentUpdates() : resends;
-        resends.add(token, message);
+        connection.countResentTopics(resends.add(token, message));
     }
 
     /** Queues a publish; the next {@link #run} may start it. */
@@ -146,6 +146,7 @@ public final class PublishPipeline implements PublishHandler, PublicationOwner {
         if (resendable) {
             publication.startedMicros = shard.clock.monotonicMicros();
             if (resends != null && resends.endsAt(token)) {
+                connection.countResentTopics(-resends.bytes());
                 resends = null;
             }
             if (publication.violation != null || publication.refused == QuotaReason.TENANT) {

@@ -12,6 +12,9 @@ public interface Publisher {
     /** Counts a large message of this client in the node's memory for publishes in flight, or stops counting it. */
     void countInFlight(Message message, boolean inFlight);
 
+    /** Adjusts the memory that is charged for the topics of resent updates. Closing the connection releases it. */
+    void countResentTopics(int addedBytes);
+
     /** Sets the Reason String of a rejected publish, before {@link #published}. */
     void explainRejection(long token, String detail);
 

@@ -19,8 +19,9 @@ final class ResentUpdates {
     private int bytes;
     private long lastToken;
 
-    /** Records a publish with the DUP flag. */
-    void add(long token, Message message) {
+    /** Records a publish with the DUP flag, and returns the memory that this takes. */
+    int add(long token, Message message) {
+        int before = bytes;
         lastToken = token;
         if (message.retain()
                 && message.qos() == QoS.AT_LEAST_ONCE
@@ -28,6 +29,11 @@ final class ResentUpdates {
                 && topics.add(message.topic())) {
             bytes += ENTRY_BYTES + message.topic().length();
         }
+        return bytes - before;
+    }
+
+    int bytes() {
+        return bytes;
     }
 
     /** Returns whether this publish is a new one. A client resends before it sends new messages. */

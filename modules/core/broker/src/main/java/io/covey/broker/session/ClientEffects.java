@@ -179,7 +179,7 @@ public final class ClientEffects implements ConnectionEffects, ClientName {
 
     @Override
     public void aliased(int addedBytes) {
-        client.memory().addAliases(addedBytes);
+        client.memory().addTopics(addedBytes);
     }
 
     // Metrics and logging.

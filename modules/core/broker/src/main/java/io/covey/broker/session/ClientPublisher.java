@@ -45,6 +45,11 @@ public final class ClientPublisher implements Publisher, BackPressureSource.Paus
     }
 
     @Override
+    public void countResentTopics(int addedBytes) {
+        session.memory().addTopics(addedBytes);
+    }
+
+    @Override
     public boolean continuesWithoutRetaining() {
         return session.name().version() != ProtocolVersion.V5
                 && !output.isInProcess()

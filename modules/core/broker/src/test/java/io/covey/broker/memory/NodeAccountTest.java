@@ -92,6 +92,27 @@ class NodeAccountTest {
     }
 
     @Test
+    void theTopicsOfResentUpdatesCountUntilANewPublishOrTheDisconnect() {
+        for (boolean disconnect : List.of(false, true)) {
+            TestClient client = node.client().connect("gateway", false, 60);
+            for (int id = 1; id <= 200; id++) {
+                client.publish("switches/" + id, "ON", QOS, true, id, true);
+                cluster.time.pass(10);
+            }
+            assertThat(account.bytes(MemoryKind.BUFFERS)).isBetween(16_000L, 20_000L);
+
+            if (disconnect) {
+                client.breakConnection();
+            } else {
+                client.publish("switches/1", "OFF", QOS, true, 201, false);
+            }
+            cluster.time.pass(100);
+
+            assertThat(account.bytes(MemoryKind.BUFFERS)).isZero();
+        }
+    }
+
+    @Test
     void aMessageCountsOnceHoweverManyClientsItWaitsFor() {
         List<TestClient> all = IntStream.range(0, 50)
                 .mapToObj(i -> stalled(0, "c" + i, 0, "t/#"))
