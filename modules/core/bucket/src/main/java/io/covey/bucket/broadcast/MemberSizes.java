@@ -12,23 +12,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the members of an {@link Audience} whose queues are full, without visiting the others [broadcast cost]. It
- * checks the nearly full members individually, and keeps one upper bound for the rest. This state only saves scans, so
- * replicas need not agree on it.
+ * keeps one upper bound for the nearly full members and one for the others, and scans a group only when its bound is
+ * reached. This state only saves scans, so replicas need not agree on it.
  */
 final class MemberSizes {
     /** A queue is nearly full if it cannot grow by this fraction, so it is above seven eighths of a limit. */
     private static final int GROWTH_DIVISOR = 7;
 
     private final Audiences audiences;
-
-    // Adding the bucket's appended totals to these gives upper bounds on the queues that are not nearly full.
-    private long messagesBound = Long.MIN_VALUE;
-    private long bytesBound = Long.MIN_VALUE;
+    private Bound ofOthers = new Bound();
 
     /** Null if there are none, as in most audiences. */
     private @Nullable NearlyFull nearlyFull;
 
-    private record NearlyFull(Set<Span> decoded, SlotSet dormant) {}
+    private record NearlyFull(Set<Span> decoded, SlotSet dormant, Bound bound) {}
+
+    /** An upper bound on the size of some queues. It is relative to the bucket's totals, so it grows with a broadcast. */
+    private final class Bound {
+        private long messages = Long.MIN_VALUE;
+        private long bytes = Long.MIN_VALUE;
+
+        void include(long queueMessages, long queueBytes) {
+            messages = Math.max(messages, queueMessages - audiences.lastOrder());
+            bytes = Math.max(bytes, queueBytes - audiences.appendedBytes());
+        }
+
+        boolean allows(Growth growth) {
+            return growth.fits(messages + audiences.lastOrder(), bytes + audiences.appendedBytes());
+        }
+    }
 
     /** What a publish adds to each queue. */
     record Growth(int entries, long bytes, BucketLimits limits) {
@@ -47,15 +59,9 @@ final class MemberSizes {
 
     /** Records the size of a queue that has joined, or has grown other than by a broadcast. */
     void measure(Span member) {
-        if (nearlyFull == null || !nearlyFull.decoded.contains(member)) {
-            DeliveryQueue queue = member.reader().queue();
-            raiseBounds(queue.messages(), queue.bytes());
-        }
-    }
-
-    private void raiseBounds(long messages, long bytes) {
-        messagesBound = Math.max(messagesBound, messages - audiences.lastOrder());
-        bytesBound = Math.max(bytesBound, bytes - audiences.appendedBytes());
+        DeliveryQueue queue = member.reader().queue();
+        Bound bound = nearlyFull != null && nearlyFull.decoded.contains(member) ? nearlyFull.bound : ofOthers;
+        bound.include(queue.messages(), queue.bytes());
     }
 
     void remove(Span member) {
@@ -80,23 +86,24 @@ final class MemberSizes {
 
     /** Returns the sorted client ids of the members whose limits do not allow this growth, given all members. */
     List<String> findFull(Growth growth, Collection<Span> decoded, SlotSet dormant) {
-        if (!growth.fits(messagesBound + audiences.lastOrder(), bytesBound + audiences.appendedBytes())) {
-            messagesBound = Long.MIN_VALUE;
-            bytesBound = Long.MIN_VALUE;
+        if (!ofOthers.allows(growth)) {
+            ofOthers = new Bound();
             return check(growth, decoded, dormant);
         }
-        return nearlyFull == null ? List.of() : check(growth, nearlyFull.decoded, nearlyFull.dormant);
+        return nearlyFull == null || nearlyFull.bound.allows(growth)
+                ? List.of()
+                : check(growth, nearlyFull.decoded, nearlyFull.dormant);
     }
 
     /** Returns the full ones of these members, which include all that were nearly full, and classifies each again. */
     private List<String> check(Growth growth, Collection<Span> decoded, SlotSet dormant) {
         audiences.countSizeChecks(decoded.size() + dormant.size());
         List<String> full = new ArrayList<>();
-        NearlyFull found = new NearlyFull(new HashSet<>(), new SlotSet());
+        NearlyFull found = new NearlyFull(new HashSet<>(), new SlotSet(), new Bound());
         for (Span member : decoded) {
             DeliveryQueue queue = member.reader().queue();
             addIfFull(queue, growth, full);
-            if (!addToBounds(queue.messages(), queue.bytes(), growth)) {
+            if (classify(queue.messages(), queue.bytes(), growth, found.bound)) {
                 found.decoded.add(member);
             }
         }
@@ -107,7 +114,7 @@ final class MemberSizes {
                 sizes.measure(slot, queue);
                 addIfFull(queue, growth, full);
             }
-            if (!addToBounds(sizes.messagesMax(slot), sizes.bytesMax(slot), growth)) {
+            if (classify(sizes.messagesMax(slot), sizes.bytesMax(slot), growth, found.bound)) {
                 found.dormant.add(slot);
             }
         });
@@ -122,12 +129,10 @@ final class MemberSizes {
         }
     }
 
-    /** Includes a queue in the bounds unless it is nearly full, and returns whether it did. */
-    private boolean addToBounds(long messages, long bytes, Growth growth) {
-        if (growth.nearlyFills(messages, bytes)) {
-            return false;
-        }
-        raiseBounds(messages, bytes);
-        return true;
+    /** Includes a queue in the bound of its group, and returns whether it is nearly full. */
+    private boolean classify(long messages, long bytes, Growth growth, Bound ofNearlyFull) {
+        boolean isNearlyFull = growth.nearlyFills(messages, bytes);
+        (isNearlyFull ? ofNearlyFull : ofOthers).include(messages, bytes);
+        return isNearlyFull;
     }
 }

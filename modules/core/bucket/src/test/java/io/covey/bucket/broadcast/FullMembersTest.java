@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,24 @@ class FullMembersTest {
         assertThat(bucket.backup.state().queueSizeChecks() - onBackup).isBetween(1L, 20L * ABANDONED);
         assertThat(devices.queued("abandoned3")).isEqualTo(LIMIT);
         assertThat(devices.queued("device3")).isEqualTo(15);
+    }
+
+    @Test
+    void aNearlyFullFleetIsNotCheckedUntilItMayBeFull() {
+        TestBucket bucket = new TestBucket();
+        TestFleet devices = new TestFleet(bucket);
+        bucket.active = bucket.limits.withQueues(LIMIT, 1 << 30, QueueOverflow.DROP_NEWEST);
+        devices.prepare("abandoned", ABANDONED, "t");
+        devices.publish("t", 6);
+        devices.prepare("device", 100, "t");
+        devices.publish("t", LIMIT - 4); // the abandoned sessions are full, and have left the audience
+        long checks = bucket.owner.state().queueSizeChecks();
+
+        devices.publish("t", 4);
+        assertThat(bucket.owner.state().queueSizeChecks()).isEqualTo(checks);
+
+        devices.publish("t", 1);
+        assertThat(devices.queued("device3")).isEqualTo(LIMIT);
     }
 
     @ParameterizedTest
