@@ -106,12 +106,15 @@ public final class ClientMemory {
     /** Adjusts the size of the topics that the connection keeps: those with an alias, and those of resent updates. */
     public void addTopics(int added) {
         if (open) {
-            int charged = Math.max(ORDINARY_BYTES, topicBytes + added) - Math.max(ORDINARY_BYTES, topicBytes);
+            int before = chargedTopicBytes();
             topicBytes += added;
-            bufferBytes += charged;
-            shard.addBuffered(charged);
-            watchIf(charged > 0);
+            shard.addBuffered(chargedTopicBytes() - before);
+            watchIf(chargedTopicBytes() > before);
         }
+    }
+
+    private int chargedTopicBytes() {
+        return Math.max(0, topicBytes - ORDINARY_BYTES);
     }
 
     /** Like {@link #hold}, but returns false if the message must be dropped instead. */
@@ -217,15 +220,16 @@ public final class ClientMemory {
 
     boolean unwatchIfIdle() {
         watched = open
-                && (bufferBytes > 0
+                && (bufferBytes + chargedTopicBytes() > 0
                         || Math.max(subscriptionBytes, incomingBytes) >= NOTABLE_BYTES
                         || client.owesAcknowledgement());
         return !watched;
     }
 
-    /** Returns the priority with which the client is disconnected for its buffers. */
+    /** Returns the priority with which the client is disconnected for its buffers. Only messages can stall. */
     long weight(long nowMillis) {
-        return nowMillis - progressMillis >= HESITANT_MILLIS ? bufferBytes * HESITANT_WEIGHT : bufferBytes;
+        boolean hesitant = nowMillis - progressMillis >= HESITANT_MILLIS;
+        return (hesitant ? bufferBytes * HESITANT_WEIGHT : bufferBytes) + chargedTopicBytes();
     }
 
     /** Returns a lower bound for the queued messages that a stalled client keeps from spilling. */
@@ -239,7 +243,7 @@ public final class ClientMemory {
 
     long bytes(MemoryKind kind, long nowMillis) {
         return switch (kind) {
-            case BUFFERS -> bufferBytes;
+            case BUFFERS -> bufferBytes + chargedTopicBytes();
             case SUBSCRIPTIONS -> subscriptionBytes;
             case INCOMING -> incomingBytes;
             case QUEUES -> pinnedBytes(nowMillis);

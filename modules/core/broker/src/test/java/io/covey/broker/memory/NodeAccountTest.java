@@ -91,25 +91,42 @@ class NodeAccountTest {
         assertThat(node.client().connect("known", false, 60).closed).isFalse();
     }
 
+    private void resendUpdates(TestClient client) {
+        for (int id = 1; id <= 200; id++) {
+            client.publish("switches/" + id, "ON", QOS, true, id, true);
+            cluster.time.pass(10);
+        }
+    }
+
     @Test
     void theTopicsOfResentUpdatesCountUntilANewPublishOrTheDisconnect() {
-        for (boolean disconnect : List.of(false, true)) {
-            TestClient client = node.client().connect("gateway", false, 60);
-            for (int id = 1; id <= 200; id++) {
-                client.publish("switches/" + id, "ON", QOS, true, id, true);
-                cluster.time.pass(10);
-            }
+        TestClient client = node.client().connect("gateway", false, 60);
+        for (int round = 0; round < 20; round++) { // the account rounds, so a leak shows only once it adds up
+            resendUpdates(client);
             assertThat(account.bytes(MemoryKind.BUFFERS)).isBetween(16_000L, 20_000L);
 
-            if (disconnect) {
-                client.breakConnection();
-            } else {
-                client.publish("switches/1", "OFF", QOS, true, 201, false);
-            }
+            client.publish("switches/1", "OFF", QOS, true, 201, false);
             cluster.time.pass(100);
-
             assertThat(account.bytes(MemoryKind.BUFFERS)).isZero();
         }
+
+        resendUpdates(client);
+        client.breakConnection();
+        cluster.time.pass(100);
+
+        assertThat(account.bytes(MemoryKind.BUFFERS)).isZero();
+    }
+
+    @Test
+    void aClientThatKeepsOnlyTopicsDoesNotCountAsStalled() {
+        TestClient gateway = node.client(0).connect("gateway", false, 60);
+        resendUpdates(gateway);
+        TestClient flooded = stalled(0, "flooded", 0, "t/#");
+
+        publish("t", 150, 50_000, QOS, false);
+
+        assertThat(flooded.closed).isTrue();
+        assertThat(gateway.closed).isFalse();
     }
 
     @Test
