@@ -17,10 +17,13 @@ import io.covey.broker.tenant.TenantQuotas;
 import io.covey.broker.tenant.TenantResource;
 import io.covey.bucket.batch.MemoryPressure;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueOverflow;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.event.DeliveryOutcome;
+import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.connection.spi.AuthenticationStep;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +49,9 @@ final class Bench {
     static final String PUBLISHER = "publisher";
     static final String SUBSCRIBER = "subscriber";
     static final String BIRTH = "spBv1.0/plant/NBIRTH/edge";
+    /** The message id of the receipts that fill the partitions. */
+    static final String BACKLOG_ID = "backlog";
+
     private static final String TENANT = "acme";
 
     final Row row;
@@ -122,6 +129,7 @@ final class Bench {
         switch (obstacle) {
             case QUEUE -> limits.queueBytesMax(small);
             case BUCKET -> limits.bucketBytesMax(small);
+            case RECEIPTS -> limits.bucketBytesMax(1 << 20);
             case RETAINED_COUNT -> limits.retainedMessagesMax(0);
             case RETAINED_BYTES, RETAINED_EVICT -> limits.retainedBytesMax(small);
             default -> {}
@@ -129,6 +137,9 @@ final class Bench {
         cluster.buckets.limits = limits.build();
         cluster.buckets.pressure = obstacle == Obstacle.NODE ? MemoryPressure.SESSIONS : MemoryPressure.ALL;
         eachNode(node -> node.node.storageFull(obstacle == Obstacle.STORAGE));
+        if (obstacle == Obstacle.RECEIPTS) {
+            fillWithReceipts();
+        }
         if (obstacle != Obstacle.UPGRADE) {
             cluster.atFormat(FormatVersion.NEWEST);
         }
@@ -139,6 +150,19 @@ final class Bench {
                         case TENANT_RETAINED -> Map.of(TenantResource.RETAINED_BYTES, 1L);
                         default -> Map.of();
                     });
+        }
+    }
+
+    /** Gives each partition one receipt for its outbox, and another that takes more than a quarter of its limit. */
+    private void fillWithReceipts() {
+        long nowMillis = cluster.time.loop().clusterMillis();
+        TrackedMessage message = new TrackedMessage(BACKLOG_ID, "t".repeat(150_000), QoS.AT_LEAST_ONCE, nowMillis);
+        Command report =
+                new EventCommand.ReportOutcome("", new DeliveryOutcome(message, "", DeliveryOutcome.REJECTED), null);
+        for (int round = 0; round < 2; round++) {
+            cluster.time.turn(() -> IntStream.range(0, TestCluster.PARTITIONS)
+                    .forEach(partition -> first.commands.submit(partition, report, true, result -> {})));
+            cluster.deliverOutboxes();
         }
     }
 
@@ -220,7 +244,8 @@ final class Bench {
     private final class FullSink implements SinkRouter {
         @Override
         public boolean matches(String topic) {
-            return active == Obstacle.SINK && topic.equals(scopedTopic());
+            return (active == Obstacle.SINK && topic.equals(scopedTopic()))
+                    || (active == Obstacle.RECEIPTS && topic.equals(EventKind.DELIVERY_DROPPED.topic()));
         }
 
         @Override

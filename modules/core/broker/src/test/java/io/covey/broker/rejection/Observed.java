@@ -155,6 +155,9 @@ record Observed(
                 each -> ids.add(Message.idOf(each.message().properties())));
         StringBuilder labels = new StringBuilder();
         for (String json : reader.payloads()) {
+            if (field(json, "id").equals(Bench.BACKLOG_ID)) {
+                continue;
+            }
             int index = ids.indexOf(field(json, "id"));
             boolean acknowledged = index >= 0 && field(json, "outcome").equals("acknowledged");
             labels.append(acknowledged ? Row.labelOf(subscriber.payloads().get(index)) : "?");

@@ -25,6 +25,8 @@ enum Obstacle {
     DELAYED_COUNT(QuotaReason.DELAYED_MESSAGES),
     /** A member runs a release without receipts. */
     UPGRADE(QuotaReason.UPGRADE),
+    /** A full sink holds up so many receipts that every partition has reached its limit for them. */
+    RECEIPTS(QuotaReason.RECEIPTS),
     TENANT_QUEUED(QuotaReason.TENANT),
     TENANT_RETAINED(QuotaReason.TENANT),
     TENANT_DELETED(null),

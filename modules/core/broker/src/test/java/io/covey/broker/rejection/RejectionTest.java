@@ -194,6 +194,7 @@ class RejectionTest {
         // These obstacles follow the retained store, which takes a deletion even on a full node.
         boolean stored = row.obstacle() == Obstacle.QUEUE
                 || row.obstacle() == Obstacle.SINK
+                || row.obstacle() == Obstacle.RECEIPTS
                 || (row.obstacle() == Obstacle.NODE && last.equals(Row.DELETION));
         if (stored || !expected.hits.contains(last) || !(expected.fate.isFinal() || expected.fate == Fate.NOT_STORED)) {
             return List.of(last); // [MQTT-3.3.1-5]
