@@ -156,7 +156,7 @@ public final class Channel implements BackPressureSource {
         link.send(target, publishes);
     }
 
-    /** Handles a cumulative acknowledgement. */
+    /** Handles a cumulative acknowledgement. A duplicate one causes a fast retransmit, as in TCP. */
     void acknowledged(long upTo, long nowMillis) {
         boolean moved = false;
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().publishes.sequence() <= upTo) {
@@ -170,6 +170,8 @@ public final class Channel implements BackPressureSource {
         if (moved) {
             answeredMillis = nowMillis;
             silent = false;
+        } else { // a later batch has arrived, so the oldest one is probably lost
+            resendOldest(1, nowMillis);
         }
         release(waiting, upTo);
         release(waitingUnlessSilent, upTo);
@@ -228,12 +230,12 @@ public final class Channel implements BackPressureSource {
             flowingMillis = nowMillis;
             unacknowledged.forEach(sent -> sendAgain(sent, false, nowMillis));
         } else if (nowMillis - answeredMillis >= RESEND_MILLIS) {
-            resendOldest(nowMillis);
+            resendOldest(RESEND_BATCHES_MAX, nowMillis);
         }
     }
 
-    private void resendOldest(long nowMillis) {
-        int batches = RESEND_BATCHES_MAX;
+    private void resendOldest(int batchesMax, long nowMillis) {
+        int batches = batchesMax;
         long budget = RESEND_BYTES_MAX;
         for (SentBatch sent : unacknowledged) {
             budget -= sent.bytes;

@@ -10,14 +10,12 @@ import java.util.function.ToIntFunction;
  * Confined to the shard's event loop.
  */
 final class ChannelInbox {
-    /** How many out-of-order batches are buffered. The sender resends those beyond this. */
-    static final int EARLY_MAX = 64;
-
     /** After this many receivers, the remaining messages wait for {@link #nextSlice}. */
     static final int SLICE_RECEIVERS = 16_384;
 
+    /** The batches behind a missing one. They are not acknowledged yet, so the sender's channel bounds them. */
     private final TreeMap<Long, List<ShardMessage.Publishes.PublishItem>> early = new TreeMap<>();
-    /** The batches that are in sequence. They are not acknowledged yet, so the sender's channel bounds them. */
+    /** The batches that are in sequence, with the same bound. */
     private final ArrayDeque<List<ShardMessage.Publishes.PublishItem>> ready = new ArrayDeque<>();
 
     private int nextItem;
@@ -33,9 +31,7 @@ final class ChannelInbox {
         long sequence = publishes.sequence();
         long expected = received + ready.size() + 1;
         if (sequence > expected) {
-            if (early.size() < EARLY_MAX) {
-                early.put(sequence, publishes.items());
-            }
+            early.put(sequence, publishes.items());
             return;
         }
         if (sequence < expected) {

@@ -225,6 +225,29 @@ class ChannelTest {
         assertThat(wire.size()).isBetween(batches, batches * 105 / 100);
     }
 
+    /**
+     * A takeover waits for the channel for only one lease duration [message ordering]. A batch that is lost twice stalls
+     * the channel for {@link Channel#RESEND_MILLIS}, so it keeps up with fewer than five of those per second.
+     */
+    @ParameterizedTest
+    @CsvSource({"0.01, 1", "0.05, 1", "0.1, 5"})
+    void aBusyChannelKeepsUpWithALossyLink(double loss, int millisPerBatch) {
+        Random random = new Random(1);
+        for (int now = 0; now < 20_000; now += millisPerBatch) {
+            offer("a", QoS.AT_LEAST_ONCE);
+            channel.flush(now);
+            channel.resend(now);
+            List<ShardMessage.Publishes> sent = List.copyOf(wire);
+            wire.clear();
+            sent.stream().filter(batch -> random.nextDouble() >= loss).forEach(this::take);
+            if (random.nextDouble() >= loss) {
+                channel.acknowledged(inbox.received(), now);
+            }
+
+            assertThat(now - delivered.size() * millisPerBatch).as("lag").isLessThan(3_000);
+        }
+    }
+
     @Test
     void aBusyChannelCatchesUpAfterAnOutage() {
         for (long now = 0; now < 4_000; now++) {
