@@ -1,6 +1,7 @@
 package io.covey.outbound;
 
 import io.covey.config.UrlSecrets;
+import io.covey.dns.FailoverSocketFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class DriverSource implements DataSource {
     }
 
     private Connection connect() throws SQLException {
-        Connection connection = DriverManager.getConnection(settings.url(), properties());
+        Connection connection = connectToAnyAddress();
         if (settings.writes() && isPostgres() && !settings.url().contains("prepareThreshold=")) {
             try {
                 prepareUnlessPooled(connection);
@@ -65,6 +66,18 @@ final class DriverSource implements DataSource {
             }
         }
         return connection;
+    }
+
+    private Connection connectToAnyAddress() throws SQLException {
+        for (int attempts = 1; ; attempts++) {
+            try {
+                return DriverManager.getConnection(settings.url(), properties());
+            } catch (SQLException failed) {
+                if (attempts >= FailoverSocketFactory.addressesOf(failed)) {
+                    throw failed;
+                }
+            }
+        }
     }
 
     /**
@@ -139,6 +152,7 @@ final class DriverSource implements DataSource {
             return Map.of(
                     "connectTimeout", Integer.toString(Math.max(1, settings.timeoutMillis() / hosts())),
                     "socketTimeout", Integer.toString(settings.abortSeconds() * 1_000),
+                    "socketFactory", FailoverSocketFactory.class.getName(),
                     "useServerPrepStmts", "true");
         }
         if (isPostgres()) {
@@ -158,6 +172,8 @@ final class DriverSource implements DataSource {
                     "0", // poolers such as PgBouncer mix up named statements
                     "logServerErrorDetail",
                     "false", // the detail may quote what clients sent
+                    "socketFactory",
+                    FailoverSocketFactory.class.getName(),
                     "ApplicationName",
                     "covey");
         }

@@ -1,6 +1,9 @@
 package io.covey.outbound;
 
 import io.covey.config.UrlSecrets;
+import io.covey.dns.ConnectRace;
+import io.covey.dns.HostAddresses;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -9,8 +12,11 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.ProxyOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +37,7 @@ final class HttpExchange {
 
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int REASON_LENGTH_MAX = 300;
+    private static final long NEXT_ADDRESS_MILLIS_MAX = 1_000;
 
     /** The prefix of Netty's native transport, as in "finishConnect(..) failed with error(-111): Connection refused". */
     private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
@@ -93,22 +100,44 @@ final class HttpExchange {
         active = null;
         phase = "connecting to " + url;
         try {
-            client.request(options()).onComplete(request -> send(client, request), this::fail);
+            HttpUrl target = url;
+            ProxyOptions proxy = settings.proxyFor(target);
+            ConnectRace.run(
+                            Objects.requireNonNull(Vertx.currentContext()),
+                            proxy == null
+                                    ? HostAddresses.of(target.host(), target.port())
+                                    : HostAddresses.of(proxy.getHost(), proxy.getPort()),
+                            Math.min(NEXT_ADDRESS_MILLIS_MAX, settings.timeoutMillis / 4),
+                            address -> ended
+                                    ? Future.failedFuture("the request has ended")
+                                    : client.request(options(address, proxy)),
+                            HttpExchange::discard)
+                    .onComplete(request -> send(client, request), this::fail);
         } catch (RuntimeException invalid) {
             fail(invalid);
         }
     }
 
-    private RequestOptions options() {
+    private static void discard(HttpClientRequest request) {
+        request.exceptionHandler(causedByTheClose -> {});
+        request.connection().close();
+    }
+
+    /** @param address the address of the proxy if there is one, otherwise of the server */
+    private RequestOptions options(InetAddress address, @Nullable ProxyOptions proxy) {
         RequestOptions options = new RequestOptions()
                 .setMethod(method)
                 .setSsl(url.tls())
                 .setHost(url.uriHost())
                 .setPort(url.port())
                 .setURI(content.target().isEmpty() || redirects > 0 ? url.target() : content.target())
-                .setProxyOptions(settings.proxyFor(url))
                 .setConnectTimeout(settings.timeoutMillis) // removes the request from the pool's own queue
                 .putHeader("User-Agent", "covey");
+        if (proxy == null) {
+            options.setServer(SocketAddress.inetSocketAddress(url.port(), address.getHostAddress()));
+        } else {
+            options.setProxyOptions(new ProxyOptions(proxy).setHost(address.getHostAddress()));
+        }
         content.headers().forEach(options::putHeader);
         if (!settings.authorization.isEmpty() && url.origin().equals(settings.url.origin())) {
             options.putHeader("Authorization", settings.authorization);

@@ -9,10 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.config.AuthKeys;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
+import io.covey.dns.TestHosts;
 import io.covey.outbound.HttpEndpoint.Response;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.dns.AddressResolverOptions;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -53,10 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpEndpointTest {
     private static final String SHORT = "auth.http.timeout=400";
 
-    /** Resolves the test's host names without DNS. */
-    private static final Vertx VERTX = Vertx.vertx(OutboundLoop.options()
-            .setAddressResolverOptions(new AddressResolverOptions()
-                    .setHostsValue(Buffer.buffer("127.0.0.1 localhost auth_service other.test"))));
+    private static final Vertx VERTX = Vertx.vertx(OutboundLoop.options());
 
     private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -151,6 +147,7 @@ class HttpEndpointTest {
     @Test
     void sendsPlainHttp11OnOneConnection() throws Exception {
         ScriptedServer server = server(responding(ok("yes")));
+        TestHosts.define("auth_service", server.port(), "127.0.0.2", "127.0.0.1"); // nothing listens at the first
         HttpEndpoint endpoint = endpoint("http://ann:p%40ss@auth_service:" + server.port() + "/a%20b?key=1");
 
         for (int i = 0; i < 2; i++) {
@@ -366,6 +363,7 @@ class HttpEndpointTest {
 
         assertThat(get(endpoint("https://localhost:" + port, trust())).body()).isEqualTo("yes");
         assertThat(failure(endpoint("https://localhost:" + port))).contains("ca-file");
+        TestHosts.define("other.test", port, "127.0.0.1");
         assertThat(failure(endpoint("https://other.test:" + port, trust()))).contains("No name matching other.test");
     }
 

@@ -1,5 +1,7 @@
 package io.covey.wire.remote;
 
+import io.covey.dns.ConnectRace;
+import io.covey.dns.HostAddresses;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.wire.channel.MqttChannel;
 import io.covey.wire.loop.VertxEventLoop;
@@ -12,7 +14,9 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TrustOptions;
+import java.net.InetAddress;
 import java.util.Set;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
@@ -20,6 +24,7 @@ import javax.net.ssl.X509TrustManager;
 /** Opens client connections from this node to remote brokers. Thread-safe. */
 public final class RemoteBrokers {
     private static final int CONNECT_MILLIS_MAX = 10_000;
+    private static final int NEXT_ADDRESS_MILLIS = 2_000;
     private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
 
     private final VertxEventLoops loops;
@@ -39,7 +44,12 @@ public final class RemoteBrokers {
         loop.context().runOnContext(ignored -> {
             NetClient client = loops.vertx()
                     .createNetClient(new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(CONNECT_MILLIS_MAX));
-            client.connect(options(address))
+            ConnectRace.run(
+                            loop.context(),
+                            HostAddresses.of(address.host(), address.port()),
+                            NEXT_ADDRESS_MILLIS,
+                            ip -> client.connect(options(address, ip)),
+                            NetSocket::close)
                     .onComplete(socket -> take(socket, client, loop, version, packetBytesMax, input), failure -> {
                         var unused = client.close();
                         input.lost(RemoteFailure.describe(failure));
@@ -69,8 +79,11 @@ public final class RemoteBrokers {
         }
     }
 
-    private static ConnectOptions options(RemoteAddress address) {
-        ConnectOptions options = new ConnectOptions().setHost(address.host()).setPort(address.port());
+    private static ConnectOptions options(RemoteAddress address, InetAddress ip) {
+        ConnectOptions options = new ConnectOptions()
+                .setHost(address.host()) // for SNI and the certificate
+                .setPort(address.port())
+                .setRemoteAddress(SocketAddress.inetSocketAddress(address.port(), ip.getHostAddress()));
         RemoteTls tls = address.tls();
         if (tls == null) {
             return options;
