@@ -184,7 +184,7 @@ final class LiveSession {
                 connectedAtMillis,
                 parameters.keepAliveSeconds(),
                 parameters.expirySeconds(),
-                parameters.receiveMaximum(),
+                deliveries.receiveMaximum(),
                 deliveries.inFlight(),
                 deliveries.waiting() + deliveries.unread(),
                 inbound.pending(),

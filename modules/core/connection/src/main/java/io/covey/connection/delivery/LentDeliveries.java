@@ -54,7 +54,7 @@ public final class LentDeliveries {
     /** Returns how many more messages may be sent now [MQTT-3.3.4-9]. */
     public int quota() {
         boolean exhausted = window.size() + sent.size() + session.parked() >= PACKET_IDS;
-        return session.isWritable() && !exhausted ? parameters.receiveMaximum() - session.inFlight() : 0;
+        return session.isWritable() && !exhausted ? Math.max(0, session.receiveMaximum() - session.inFlight()) : 0;
     }
 
     /** Keeps the next free place of the Receive Maximum from the session's own backlog, or gives it back. */

@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * [MQTT-4.4.0-2].
  */
 public final class OutboundDeliveries {
+    /**
+     * The window of a client with the bridge bit, from its first QoS 2 message on. Mosquitto acknowledges and discards
+     * the QoS 2 messages beyond its {@code max_inflight_messages}, which is 20 by default.
+     */
+    static final int BRIDGE_QOS_2_WINDOW = 20;
 
     private final ConnectionEffects effects;
     private final SessionSettings settings;
@@ -59,6 +64,7 @@ public final class OutboundDeliveries {
     /** The source of a persistent session's messages; null for a transient session. */
     private @Nullable DeliverySequencer sequencer;
 
+    private int receiveMaximum;
     private boolean writable = true;
     /** The highest sequence that was sent or skipped. */
     private long lastSent;
@@ -81,6 +87,7 @@ public final class OutboundDeliveries {
         this.aliases = OutboundAliases.of(
                 Math.min(settings.topicAliases().toClientMax(), parameters.topicAliasMaximum()),
                 settings.topicAliases().charactersMax());
+        this.receiveMaximum = parameters.receiveMaximum();
         this.persistent = parameters.persistent();
         this.lastSent = persistent ? 0 : -1; // a transient session numbers its own messages, from 0
     }
@@ -101,6 +108,11 @@ public final class OutboundDeliveries {
 
     public int inFlight() {
         return lent == null ? window.inFlight() : window.inFlight() + lent.inFlight();
+    }
+
+    /** Returns the maximum number of unacknowledged QoS 1 and 2 messages. */
+    public int receiveMaximum() {
+        return receiveMaximum;
     }
 
     public LentDeliveries lent() {
@@ -342,7 +354,7 @@ public final class OutboundDeliveries {
         // [MQTT-4.9.0-2]
         // [MQTT-3.3.4-9]
         int used = lent == null ? window.inFlight() : inFlight() + lent.reservedPlaces();
-        return writable && used < parameters.receiveMaximum();
+        return writable && used < receiveMaximum;
     }
 
     private boolean hasPacketId(long sequence) { // [MQTT-2.2.1-4]
@@ -411,7 +423,11 @@ public final class OutboundDeliveries {
             done(sequence, skipped);
             return;
         }
-        window.published(sequence, delivery.qos());
+        QoS qos = delivery.qos();
+        if (qos == QoS.EXACTLY_ONCE && parameters.bridge() && !parameters.isV5()) {
+            receiveMaximum = Math.min(receiveMaximum, BRIDGE_QOS_2_WINDOW);
+        }
+        window.published(sequence, qos);
         // [MQTT-3.3.1-1] [MQTT-4.3.2-2] [MQTT-4.3.3-2] [MQTT-3.3.1-3]
         output.sendPublish(delivery, QueueEntry.packetId(sequence), dup, alias(delivery));
     }
