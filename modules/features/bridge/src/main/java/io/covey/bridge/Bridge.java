@@ -19,6 +19,7 @@ import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.packet.Unsubscribe;
 import io.covey.routing.Subscription;
+import io.covey.wire.remote.RemoteAddress;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
     private final QueueMonitor queues;
     private @Nullable LocalSession local;
     private @Nullable RemoteSession remote;
+    private @Nullable RemoteAddress lastAddress;
     private boolean stateLoaded;
     private boolean connectedBefore;
 
@@ -299,6 +301,10 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         if (settings.retained().compared()) {
             relayState.syncState().afterConnect(answer.sessionPresent() && !sessionUncertain);
         }
+        if (!reconnectPolicy.address().equals(lastAddress)) {
+            lastAddress = reconnectPolicy.address();
+            relayState.sessionLost(); // the addresses may be independent brokers
+        }
         if (sessionUncertain) {
             relayState.connAckMissed(Objects.requireNonNull(local));
         }
@@ -335,11 +341,14 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         }
         boolean connected = end == RemoteSession.CloseStage.AFTER_CONNACK;
         report(connected, outcome.reason());
-        boolean stable = connected && loop.monotonicMillis() - connectedMillis >= STABLE_MILLIS;
+        long lastedMillis = connected ? loop.monotonicMillis() - connectedMillis : 0;
         if (outcome.rejectedLocally()) {
             reconnectPolicy.limitBackoff();
         }
-        long pauseMicros = reconnectPolicy.pauseMicros(connected, outcome.progressed() || stable);
+        long pauseMicros =
+                reconnectPolicy.pauseMicros(connected, outcome.progressed() || lastedMillis >= STABLE_MILLIS);
+        // The backoff limits the rate of connections, so the time that this one has lasted counts towards it.
+        pauseMicros = Math.max(pauseMicros - lastedMillis * 1_000, Math.min(pauseMicros, reconnectPolicy.minMicros()));
         connectNotBeforeMicros =
                 loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);
         if (connected) {

@@ -117,6 +117,10 @@ final class ReconnectPolicy {
         return address != 0 && !connected ? 0 : backoffMicros(failures); // the other addresses are tried immediately
     }
 
+    long minMicros() {
+        return remote.retrySecondsMin() * MICROS_PER_SECOND;
+    }
+
     /** Returns an exponential backoff with jitter, which spares a restarting remote broker a reconnect storm. */
     long backoffMicros(int failed) {
         return backoff.delayWithJitter(failed, random.getAsLong());

@@ -42,11 +42,13 @@ final class RemoteSession implements RemoteInput {
     private @Nullable RemoteLink link;
     private @Nullable Relay relay;
     private @Nullable String reason;
-    private Rejections.DisconnectCause blame = Rejections.DisconnectCause.UNKNOWN;
+    private Rejections.DisconnectCause blame = Rejections.DisconnectCause.CLOSED;
     private CloseStage end = CloseStage.NOT_REACHED;
     private boolean takenOver;
     private boolean received;
+    private long receivedBytes;
     private long receivedMillis;
+    private int keepAliveSeconds;
     private long pingedMillis;
     private boolean stopped;
 
@@ -68,7 +70,7 @@ final class RemoteSession implements RemoteInput {
      * How a connection ended.
      *
      * @param progressed whether a message was acknowledged in either direction
-     * @param poisonFound whether the message that caused the end is known, so that the next connection can skip it
+     * @param poisonFound whether the message or filter that caused the end is known, so that the next connection can skip it
      * @param rejectedLocally whether this cluster has temporarily rejected an incoming message
      */
     record Outcome(CloseStage end, String reason, boolean progressed, boolean poisonFound, boolean rejectedLocally) {}
@@ -130,8 +132,9 @@ final class RemoteSession implements RemoteInput {
             int receiveMaximum = Math.min(settings.session().receiveMaximum(), local.receiveMaximum());
             Connect.Will will =
                     settings.notifications().will(settings.retained().sent());
-            connection.send(
-                    variant.connect(settings.session(), will, receiveMaximum, context.environment.packetBytesMax()));
+            keepAliveSeconds = context.speed.keepAliveSeconds(settings.session().keepAliveSeconds());
+            connection.send(variant.connect(
+                    settings.session(), will, receiveMaximum, context.environment.packetBytesMax(), keepAliveSeconds));
         }
     }
 
@@ -167,6 +170,9 @@ final class RemoteSession implements RemoteInput {
         }
         if (answer.reason().isError()) {
             end = variant.isRefusedBy(answer) ? CloseStage.NOT_UNDERSTOOD : CloseStage.REFUSED;
+            if (answer.reason() == ReasonCode.CLIENT_IDENTIFIER_NOT_VALID) {
+                context.speed.refused(keepAliveSeconds);
+            }
             close(refusal(settings, answer.reason()), Rejections.DisconnectCause.NOT_A_MESSAGE);
             return;
         }
@@ -199,11 +205,15 @@ final class RemoteSession implements RemoteInput {
 
     /** Checks the timeouts; to be called regularly. */
     void tick(long nowMillis) {
-        receivedMillis = received ? nowMillis : receivedMillis;
-        received = false;
         if (output == null || stopped || reason != null) {
             return;
         }
+        // Part of a packet counts too: the response to a PINGREQ cannot overtake a large message.
+        if (received || (link != null && output.receivedBytes() != receivedBytes)) {
+            receivedMillis = nowMillis;
+        }
+        received = false;
+        receivedBytes = output.receivedBytes();
         if (link == null || relay == null) {
             if (nowMillis - receivedMillis >= CONNACK_MILLIS_MAX) {
                 end = CloseStage.NO_CONNACK;
@@ -214,9 +224,11 @@ final class RemoteSession implements RemoteInput {
             return;
         }
         long keepAliveMillis = link.limits.keepAliveSeconds() * MILLIS_PER_SECOND;
-        if (keepAliveMillis > 0 && nowMillis - receivedMillis >= keepAliveMillis * 3 / 2) {
+        long timeoutMillis = keepAliveMillis * 3 / 2 + link.transferMillis(context.speed);
+        if (keepAliveMillis > 0 && nowMillis - receivedMillis >= timeoutMillis) {
             close(
-                    "Keep Alive timeout: no packet from the remote broker for " + keepAliveMillis * 3 / 2 + " ms",
+                    "Keep Alive timeout: no data from the remote broker for " + timeoutMillis / MILLIS_PER_SECOND
+                            + " s",
                     Rejections.DisconnectCause.NOT_A_MESSAGE);
             return;
         }
@@ -275,6 +287,7 @@ final class RemoteSession implements RemoteInput {
         stopped = true;
         if (link != null) {
             link.end();
+            context.speed.lost(link, context.loop.monotonicMillis() - receivedMillis);
         }
         boolean poisonFound = relay != null && relay.lost(blame, takenOver);
         owner.lost(

@@ -107,6 +107,16 @@ final class FakeRemote implements BridgeEnvironment.Network, RemoteOutput {
     }
 
     @Override
+    public long receivedBytes() {
+        return 0;
+    }
+
+    @Override
+    public void allowBytes(long bytes) {
+        throw new AssertionError("this remote broker sees only whole packets; use ModelRemote");
+    }
+
+    @Override
     public void reading(boolean on) {
         reads = on;
     }

@@ -7,6 +7,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.codec.PacketDecoder;
 import io.covey.protocol.codec.PacketEncoder;
+import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.Publish;
 import io.covey.wire.remote.RemoteInput;
@@ -29,6 +30,20 @@ final class ModelLink implements RemoteOutput {
     private boolean closedByRemote;
     private boolean cut;
 
+    /** Whether the link drops everything, and neither side is notified. */
+    boolean silent;
+
+    private final ModelPipe up;
+    private final ModelPipe down;
+    private final ArrayDeque<Part> unsent = new ArrayDeque<>();
+    private long allowance = UNLIMITED;
+    private long receivedBytes;
+    private long bytesUntilReset;
+    private long keepAliveMillis;
+    private long heardMillis;
+
+    private record Part(int bytes, Runnable arrived) {}
+
     ModelLink(ManualLoop time, EventLoop bridgeLoop, ModelRemote remote, ProtocolVersion version, RemoteInput bridge) {
         this.time = time;
         this.bridgeLoop = bridgeLoop;
@@ -36,6 +51,64 @@ final class ModelLink implements RemoteOutput {
         this.version = version;
         this.bridge = bridge;
         latencyMicros = remote.latencyMicros;
+        bytesUntilReset = remote.bytesUntilReset.getAsLong();
+        up = new ModelPipe(time, remote, bytes -> {
+            heardMillis = remote.countsPartialPackets && !silent ? time.monotonicMillis() : heardMillis;
+            return carry(bytes) && !closedByRemote;
+        });
+        down = new ModelPipe(bridgeLoop, remote, bytes -> {
+            boolean arrives = carry(bytes);
+            receivedBytes += arrives ? bytes : 0;
+            return arrives;
+        });
+    }
+
+    private boolean carry(int bytes) {
+        if (cut || silent) {
+            return false;
+        }
+        remote.carriedBytes += bytes;
+        bytesUntilReset -= bytes;
+        if (bytesUntilReset < 0) {
+            cut();
+        }
+        return !cut;
+    }
+
+    /** Makes the remote broker close the connection after one and a half times the Keep Alive without a packet. */
+    private void checkKeepAlive() {
+        long leftMillis = heardMillis + keepAliveMillis * 3 / 2 - time.monotonicMillis();
+        if (closedByRemote || (closedByBridge && !silent)) {
+            return;
+        }
+        if (leftMillis > 0) {
+            time.schedule(leftMillis * 1_000, this::checkKeepAlive);
+        } else {
+            closeRemoteEnd();
+        }
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes;
+    }
+
+    @Override
+    public void allowBytes(long bytes) {
+        allowance = bytes == UNLIMITED || allowance == UNLIMITED ? bytes : allowance + bytes;
+        transmit();
+    }
+
+    private void transmit() {
+        while (allowance > 0 && !unsent.isEmpty()) {
+            Part part = unsent.remove();
+            int bytes = (int) Math.min(part.bytes, allowance);
+            allowance -= allowance == UNLIMITED ? 0 : bytes;
+            up.send(bytes, bytes == part.bytes ? part.arrived : () -> {});
+            if (bytes < part.bytes) {
+                unsent.addFirst(new Part(part.bytes - bytes, part.arrived));
+            }
+        }
     }
 
     @Override
@@ -46,11 +119,22 @@ final class ModelLink implements RemoteOutput {
         ByteWriter out = new ByteWriter(64);
         PacketEncoder.encode(packet, version, out);
         ControlPacket decoded = decoder.decode(ByteBuffer.wrap(out.toByteArray()));
-        time.schedule(latencyMicros, () -> {
-            if (!cut && !closedByRemote) {
-                remote.receive(this, decoded, out.size());
-            }
-        });
+        if (out.size() > remote.packetBytesMax) { // a broker reads the size from the fixed header
+            unsent.add(new Part(2, this::closeRemoteEnd));
+            unsent.add(new Part(out.size() - 2, () -> {}));
+        } else {
+            unsent.add(new Part(out.size(), () -> arrived(decoded)));
+        }
+        transmit();
+    }
+
+    private void arrived(ControlPacket packet) {
+        heardMillis = time.monotonicMillis();
+        if (packet instanceof Connect connect && connect.keepAliveSeconds() > 0) {
+            keepAliveMillis = connect.keepAliveSeconds() * 1_000L;
+            checkKeepAlive();
+        }
+        remote.receive(this, packet);
     }
 
     @Override
@@ -89,13 +173,18 @@ final class ModelLink implements RemoteOutput {
         if (!closedByBridge) {
             notifyBridge(0);
             closedByBridge = true;
-            time.schedule(latencyMicros, () -> remote.closed(this));
+            time.schedule(up.drainMicros(), () -> {
+                if (!silent) {
+                    closedByRemote = true;
+                    remote.closed(this);
+                }
+            });
         }
     }
 
     void toBridge(ControlPacket packet) {
         if (!closedByRemote) {
-            bridgeLoop.schedule(latencyMicros, () -> {
+            down.send(ModelRemote.size(packet), () -> {
                 unread.add(packet);
                 read();
             });
@@ -106,7 +195,9 @@ final class ModelLink implements RemoteOutput {
     void closeRemoteEnd() {
         closedByRemote = true;
         remote.closed(this);
-        notifyBridge(latencyMicros);
+        if (!silent) {
+            notifyBridge(cut ? latencyMicros : down.drainMicros());
+        }
     }
 
     /** Breaks the connection; packets in flight are lost in both directions. */

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** A remote broker with sessions and retained messages, whose misbehaviour a test chooses. */
@@ -84,6 +85,17 @@ public final class ModelRemote {
     public int filtersPerPacketMax = Integer.MAX_VALUE;
     public int subscriptionsMax = Integer.MAX_VALUE;
     long latencyMicros = 2_000;
+
+    /** The bandwidth of each direction of a connection; 0 for unlimited. */
+    public long bytesPerSecond;
+
+    /** Returns after how many bytes a new connection is reset. */
+    public LongSupplier bytesUntilReset = () -> Long.MAX_VALUE;
+
+    /** Whether part of a packet counts as activity for the Keep Alive. */
+    public boolean countsPartialPackets = true;
+
+    public long carriedBytes;
 
     private final ManualLoop time;
     private final Map<String, Session> sessions = new LinkedHashMap<>();
@@ -149,6 +161,21 @@ public final class ModelRemote {
         new ArrayList<>(links.keySet()).forEach(ModelLink::cut);
     }
 
+    /** Makes all connections drop their packets without notifying either side. */
+    public void silence() {
+        links.keySet().forEach(link -> link.silent = true);
+    }
+
+    /** Lets a reset reach the bridge on the connections that were silent. */
+    public void resetSilent() {
+        for (ModelLink link : new ArrayList<>(links.keySet())) {
+            if (link.silent) {
+                link.silent = false;
+                link.cut();
+            }
+        }
+    }
+
     public void forgetSessions() {
         cut();
         sessions.clear();
@@ -181,12 +208,14 @@ public final class ModelRemote {
         }
     }
 
-    void receive(ModelLink link, ControlPacket packet, int bytes) {
+    static int size(ControlPacket packet) {
+        return packet instanceof Publish publish ? 8 + publish.topic().length() + publish.payload().length : 4;
+    }
+
+    void receive(ModelLink link, ControlPacket packet) {
         packets.add(packet);
         Session session = links.get(link);
-        if (bytes > packetBytesMax) {
-            link.closeRemoteEnd();
-        } else if (packet instanceof Connect connect) {
+        if (packet instanceof Connect connect) {
             connect(link, connect);
         } else if (packet instanceof Publish publish) {
             published(session, publish);

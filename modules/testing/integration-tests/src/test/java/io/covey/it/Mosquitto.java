@@ -68,7 +68,7 @@ public final class Mosquitto implements AutoCloseable {
     }
 
     /** Stops it in order, so that it writes what it keeps, and starts it again. */
-    void restart() throws Exception {
+    public void restart() throws Exception {
         stop();
         process = launch();
     }

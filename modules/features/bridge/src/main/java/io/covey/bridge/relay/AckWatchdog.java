@@ -1,5 +1,6 @@
 package io.covey.bridge.relay;
 
+import io.covey.bridge.runtime.LinkSpeed;
 import io.covey.bridge.runtime.RemoteLink;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class AckWatchdog {
     }
 
     /** Returns whether the acknowledgement is overdue, whether or not the remote broker has read the packet. */
-    boolean isOverdue(long nowMillis) {
-        return awaited != null && nowMillis - sinceMillis >= timeoutMillis;
+    boolean isOverdue(long nowMillis, LinkSpeed speed) {
+        return awaited != null && nowMillis - sinceMillis >= timeoutMillis + link.transferMillis(speed);
     }
 }

@@ -41,6 +41,9 @@ final class IncomingRelay {
 
     private static final int HELD_OVERHEAD_BYTES = 128;
 
+    /** How long a resumed remote session has to resend its unacknowledged packets. */
+    private static final long RESEND_MICROS = 5_000_000;
+
     private final BridgeContext context;
     private final OverlapFilter overlaps;
     private final LoopDetector loopDetector;
@@ -59,11 +62,13 @@ final class IncomingRelay {
     /** QoS 2 identifiers that this cluster received on earlier connections, and that still await PUBREL. */
     private final BitSet unreleased = new BitSet();
 
-    /** The identifiers that awaited PUBREL when a CONNACK was lost, and that the remote broker has not used since. */
-    private final BitSet uncertain;
+    private final IncomingPacketIds ids;
 
     /** Identifiers that the bridge itself is releasing in this cluster. Their PUBCOMPs are not forwarded. */
     private final BitSet forgetting = new BitSet();
+
+    /** Runs once the identifiers are verified; null afterwards. */
+    private @Nullable Runnable afterVerified;
 
     private boolean localReads = true;
     private boolean publishing;
@@ -88,7 +93,7 @@ final class IncomingRelay {
             @Nullable EchoFilter echoFilter,
             Consumer<String> failed) {
         overlaps = state.overlaps();
-        uncertain = state.uncertainPacketIds();
+        ids = state.incomingIds();
         this.context = context;
         this.link = link;
         this.local = local;
@@ -97,16 +102,56 @@ final class IncomingRelay {
         this.failed = failed;
         loopDetector = context.environment.loopDetector();
         local.unreleased().forEach(receipt -> unreleased.set(receipt.packetId()));
-        uncertain.and(unreleased);
+        ids.retain(unreleased);
     }
 
     /**
      * Releases the QoS 2 identifiers of a remote session that no longer exists. The new session reuses them, and this
-     * cluster would take its messages for duplicates.
+     * cluster would take its messages for duplicates. If the bridge may have missed a CONNACK, Session Present proves
+     * nothing, but the old session shows itself by resending [MQTT-4.4.0-1].
+     *
+     * @param subscribe runs when no such identifier is left. Until then, a new session has no messages
      */
-    void forgetPacketIds() {
+    void verifyPacketIds(boolean sessionPresent, Runnable subscribe) {
+        afterVerified = subscribe;
+        if (ids.verified || unreleased.isEmpty()) {
+            verified();
+        } else if (!sessionPresent) {
+            forgetAll();
+        } else {
+            link.after(RESEND_MICROS, () -> {
+                if (afterVerified != null) {
+                    link.ping(this::nothingResent);
+                }
+            });
+        }
+    }
+
+    private void nothingResent() {
+        if (afterVerified != null && forgetting.isEmpty()) {
+            int count = unreleased.cardinality();
+            context.log.warn(
+                    "bridge found its session at the remote broker without its incomplete QoS 2 messages",
+                    1,
+                    () -> "messages=" + count + "; they have arrived here; the remote broker has probably lost the"
+                            + " session, with the messages that it had queued");
+            forgetAll();
+        }
+    }
+
+    private void forgetAll() {
         while (!unreleased.isEmpty()) {
             forget(unreleased.nextSetBit(0));
+        }
+    }
+
+    /** Continues once this cluster has stored the releases. */
+    private void verified() {
+        Runnable next = afterVerified;
+        if (next != null && forgetting.isEmpty()) {
+            afterVerified = null;
+            ids.verified = true;
+            link.after(0, next);
         }
     }
 
@@ -118,6 +163,7 @@ final class IncomingRelay {
 
     /** Handles a PUBLISH from the remote broker. */
     void publish(Publish packet) {
+        verified();
         if (suspended && packet.qos() != QoS.AT_MOST_ONCE) {
             return;
         }
@@ -188,27 +234,28 @@ final class IncomingRelay {
             context.events.copied(false);
         } else if (inFlight.put(packetId, packet.topic()) != null && packet.qos() == QoS.AT_LEAST_ONCE) {
             return; // resent by the remote broker's timer; the pending PUBACK responds to both
-        } else if (!unreleased.isEmpty()) {
+        } else {
             forgetStaleIds(packet);
         }
         unreleased.clear(packetId);
-        uncertain.clear(packetId);
+        ids.uncertain.clear(packetId);
         local.packet(packet);
     }
 
     /** Releases the identifiers that the remote broker has lost, as far as this message shows. */
     private void forgetStaleIds(Publish packet) {
         boolean qos2 = packet.qos() == QoS.EXACTLY_ONCE;
-        if (qos2 && packet.dup()) {
+        boolean differs = qos2 && ids.replace(packet);
+        if (unreleased.isEmpty() || (qos2 && packet.dup() && !differs)) {
             return;
         }
         if (unreleased.get(packet.packetId())) {
             forget(packet.packetId()); // reused for another message [MQTT-3.3.1-1]
         }
-        if (qos2 && !uncertain.isEmpty()) {
+        if (qos2 && !packet.dup() && !ids.uncertain.isEmpty()) {
             // A resumed session would have resent them before a new message [MQTT-4.4.0-1]. Other identifiers are
             // kept, so that a broker that resends late causes no duplicates after an ordinary reconnect.
-            uncertain.stream().filter(unreleased::get).forEach(this::forget);
+            ids.uncertain.stream().filter(unreleased::get).forEach(this::forget);
         }
     }
 
@@ -222,7 +269,9 @@ final class IncomingRelay {
 
     /** Handles a PUBREL from the remote broker. */
     void release(PubRel packet) {
+        verified();
         unreleased.clear(packet.packetId());
+        ids.released(packet.packetId());
         local.packet(packet);
     }
 
@@ -236,6 +285,7 @@ final class IncomingRelay {
             int packetId = ((PubComp) packet).packetId();
             if (forgetting.get(packetId)) {
                 forgetting.clear(packetId);
+                verified();
             } else {
                 completed(packetId);
                 link.output.send(new PubComp(packetId, ReasonCode.SUCCESS, Properties.EMPTY));
@@ -258,6 +308,7 @@ final class IncomingRelay {
         }
         progressed = true;
         if (reason.isError()) {
+            ids.released(packetId);
             context.log.dropped(
                     false,
                     BridgeEvents.Drop.REFUSED,

@@ -46,6 +46,7 @@ final class OutgoingRelay implements RepairSender {
     private final BridgeContext context;
     private final DeadLetters deadLetters;
     private final PoisonMessageDetector suspects;
+    private final RejectionTrial trial;
     private final EventLoop loop;
     private final SendThrottle throttle;
     private final RemoteLink link;
@@ -91,16 +92,15 @@ final class OutgoingRelay implements RepairSender {
     /** @param echoFilter null if the remote broker does not echo the bridge's own messages */
     OutgoingRelay(
             BridgeContext context,
-            SendThrottle throttle,
-            PoisonMessageDetector suspects,
-            DeadLetters deadLetters,
+            RelayState state,
             RemoteLink link,
             LocalSession local,
             RetainedTraffic retained,
             @Nullable EchoFilter echoFilter) {
-        this.throttle = throttle;
-        this.suspects = suspects;
-        this.deadLetters = deadLetters;
+        throttle = state.throttle();
+        suspects = state.suspects();
+        trial = state.trial();
+        deadLetters = state.deadLetters();
         this.context = context;
         this.link = link;
         this.local = local;
@@ -217,8 +217,8 @@ final class OutgoingRelay implements RepairSender {
             return new OutgoingConverter.DropCause(
                     BridgeEvents.Drop.NO_RULE, "no rule in " + context.key("topics") + " sends this topic");
         }
-        if (suspects.failures(message) >= PoisonMessageDetector.FAILURES_MAX
-                && transfer.original.qos() != QoS.AT_MOST_ONCE) {
+        Suspect suspect = suspects.find(message);
+        if (suspect != null && suspect.poison && transfer.original.qos() != QoS.AT_MOST_ONCE) {
             return new OutgoingConverter.DropCause(
                     BridgeEvents.Drop.UNACKNOWLEDGED,
                     "the remote broker closes the connection or does not acknowledge when it gets this message: check"
@@ -253,7 +253,7 @@ final class OutgoingRelay implements RepairSender {
             return true;
         }
         if (used >= throttle.window(link.limits.receiveMaximum()) // [MQTT-3.3.4-7]
-                || suspects.failures(transfer.message()) >= 0
+                || suspects.find(transfer.message()) != null
                 || (repairIds != 0 && inFlight.containsKey(transfer.packetId))) { // [MQTT-2.2.1-3]
             return false;
         }
@@ -291,11 +291,20 @@ final class OutgoingRelay implements RepairSender {
         if (transfer.repair) {
             transfer.packetId = freePacketId();
         }
-        inFlight.put(transfer.packetId, transfer);
-        if (suspects.failures(transfer.message()) >= 0) {
+        Suspect suspect = suspects.find(transfer.message());
+        if (suspect == null) {
+            transmit(transfer);
+        } else {
             isolated = transfer;
+            long bytes = copies.packetBytes(copy);
+            long headerBytes = bytes - message.payload().length;
+            trial.send(link, suspect, new RejectionTrial.Packet(bytes, headerBytes, () -> transmit(transfer)));
         }
-        link.output.sendPublish(copy, transfer.packetId, transfer.dup);
+    }
+
+    private void transmit(OutgoingMessage transfer) {
+        inFlight.put(transfer.packetId, transfer);
+        link.publish(transfer.copy(), transfer.packetId, transfer.dup);
     }
 
     private void sendAtMostOnce(OutgoingMessage transfer) {
@@ -309,7 +318,7 @@ final class OutgoingRelay implements RepairSender {
         if (transfer.original.qos() != QoS.AT_MOST_ONCE) {
             loop.atEndOfTurn(() -> complete(transfer, ReasonCode.SUCCESS));
         }
-        link.output.sendPublish(transfer.copy(), 0, false); // [MQTT-3.3.1-2]
+        link.publish(transfer.copy(), 0, false); // [MQTT-3.3.1-2]
     }
 
     /**
@@ -357,6 +366,7 @@ final class OutgoingRelay implements RepairSender {
         }
         if (isolated != null) {
             suspects.clear(isolated.message());
+            trial.responded();
             isolated = null;
         }
         // Some brokers respond with "Packet Identifier in use" to a resent QoS 2 message that they already have.
@@ -500,16 +510,22 @@ final class OutgoingRelay implements RepairSender {
     /**
      * Notes which messages may have caused the end of the connection.
      *
-     * @return whether one of them is now known to be a poison message
+     * @param poison whether the trial has shown the packet that was sent alone to be poison
      */
-    boolean failed(Rejections.DisconnectCause blame) {
+    void failed(Rejections.DisconnectCause blame, boolean poison) {
         OutgoingMessage alone = isolated;
-        if (blame == Rejections.DisconnectCause.NOT_A_MESSAGE) {
-            return false;
+        if (alone != null && poison) {
+            suspects.foundPoison(alone.message());
+        } else if (alone != null && blame == Rejections.DisconnectCause.CLOSED) {
+            context.log.warn(
+                    "bridge lost its connection again while resending a message",
+                    1,
+                    () -> "topic=" + BridgeLog.printable(alone.message().topic()) + " bytes="
+                            + alone.message().payload().length + "; it stays queued; if the link works, set "
+                            + context.key("max-packet-size") + " to the remote broker's limit");
         }
-        if (alone != null) {
-            suspects.failedAlone(alone.message(), blame == Rejections.DisconnectCause.A_MESSAGE);
-            return suspects.failures(alone.message()) >= PoisonMessageDetector.FAILURES_MAX;
+        if (alone != null || blame == Rejections.DisconnectCause.NOT_A_MESSAGE) {
+            return;
         }
         List<Message> oldest = inFlight.values().stream()
                 .filter(transfer -> !transfer.received)
@@ -519,7 +535,6 @@ final class OutgoingRelay implements RepairSender {
         if (!oldest.isEmpty()) {
             suspects.suspect(oldest);
         }
-        return false;
     }
 
     /** Returns a token that identifies the oldest outstanding acknowledgement, or null if there is none. */
@@ -549,7 +564,7 @@ final class OutgoingRelay implements RepairSender {
     public boolean hasCaughtUp(long publishedAtMillis) {
         return started
                 && (newestSentMillis >= publishedAtMillis
-                        || (held.isEmpty() && retries.isEmpty() && inFlight.isEmpty()));
+                        || (held.isEmpty() && retries.isEmpty() && inFlight.isEmpty() && isolated == null));
     }
 
     /** Returns the reason with which the remote broker is currently rejecting messages, or null. */

@@ -6,14 +6,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a poison message: one that makes the remote broker close the connection, or that it never acknowledges. Before
  * MQTT 5.0 that is the only way to reject a message.
  *
  * <p>The oldest messages that were unacknowledged when a connection ended are suspects. The next connection sends each
- * suspect alone, so that another failure can be attributed to it. Owned by the event loop.
+ * suspect alone, in a {@link RejectionTrial}. Owned by the event loop.
  */
 final class PoisonMessageDetector {
     /**
@@ -22,56 +24,48 @@ final class PoisonMessageDetector {
     static final int SUSPECTS_MAX = 16;
 
     /** How often a message that is sent alone may fail. */
-    static final int FAILURES_MAX = 3;
+    static final int FAILURES_MAX = RejectionTrial.FAILURES_MAX;
 
     private static final int POISON_MAX = 10_000;
 
-    private final Map<String, Map<Long, Integer>> failuresByTopic = new HashMap<>();
+    private Map<String, Map<Long, Suspect>> byTopic = new HashMap<>();
 
     /** Retained poison messages, which reconciliation must not send again. */
     private final Set<Long> retainedPoison = new HashSet<>();
 
     boolean isEmpty() {
-        return failuresByTopic.isEmpty();
+        return byTopic.isEmpty();
     }
 
-    /** Returns how often the message has failed alone, or -1 if it is no suspect. */
-    int failures(Message message) {
-        Map<Long, Integer> ofTopic = failuresByTopic.isEmpty() ? null : failuresByTopic.get(message.topic());
-        return ofTopic == null ? -1 : ofTopic.getOrDefault(Digests.of(message.payload()), -1);
+    /** Returns the evidence against the message, or null if it is no suspect. */
+    @Nullable
+    Suspect find(Message message) {
+        Map<Long, Suspect> ofTopic = byTopic.isEmpty() ? null : byTopic.get(message.topic());
+        return ofTopic == null ? null : ofTopic.get(Digests.of(message.payload()));
     }
 
-    /** Replaces the suspects. Messages that were suspects before keep their failures. */
+    /** Replaces the suspects. Messages that were suspects before keep their evidence. */
     void suspect(List<Message> unacknowledged) {
-        List<Integer> before = unacknowledged.stream().map(this::failures).toList();
-        failuresByTopic.clear();
-        for (int i = 0; i < unacknowledged.size(); i++) {
-            put(unacknowledged.get(i), Math.max(0, before.get(i)));
+        Map<String, Map<Long, Suspect>> next = new HashMap<>();
+        for (Message message : unacknowledged) {
+            next.computeIfAbsent(message.topic(), topic -> new HashMap<>())
+                    .put(Digests.of(message.payload()), Objects.requireNonNullElseGet(find(message), Suspect::new));
         }
+        byTopic = next;
     }
 
-    /**
-     * @param certain whether the remote broker's reason code blames the message, so that no further attempt is needed
-     */
-    void failedAlone(Message message, boolean certain) {
-        put(message, certain ? FAILURES_MAX : failures(message) + 1);
-        if (message.retain() && failures(message) >= FAILURES_MAX && retainedPoison.size() < POISON_MAX) {
+    void foundPoison(Message message) {
+        if (message.retain() && retainedPoison.size() < POISON_MAX) {
             retainedPoison.add(Digests.of(message.topic(), message.payload()));
         }
     }
 
-    private void put(Message message, int failures) {
-        failuresByTopic
-                .computeIfAbsent(message.topic(), topic -> new HashMap<>())
-                .put(Digests.of(message.payload()), failures);
-    }
-
     void clear(Message message) {
-        Map<Long, Integer> ofTopic = failuresByTopic.get(message.topic());
+        Map<Long, Suspect> ofTopic = byTopic.get(message.topic());
         if (ofTopic != null) {
             ofTopic.remove(Digests.of(message.payload()));
             if (ofTopic.isEmpty()) {
-                failuresByTopic.remove(message.topic());
+                byTopic.remove(message.topic());
             }
         }
     }

@@ -20,7 +20,10 @@ public final class Rejections {
         A_MESSAGE,
         /** Load, a restart, a takeover, the network or this cluster. */
         NOT_A_MESSAGE,
-        UNKNOWN
+        /** The remote broker is known to have ended the connection or ignored a packet, but not why. */
+        UNKNOWN,
+        /** The connection was closed or reset without a DISCONNECT, by the remote broker or by the network. */
+        CLOSED
     }
 
     private Rejections() {}

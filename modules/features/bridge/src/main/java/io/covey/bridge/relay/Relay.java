@@ -45,6 +45,9 @@ public final class Relay {
     private final AckWatchdog watchdog;
     private boolean overdue;
 
+    /** Whether the bridge relies on the subscriptions of an earlier connection. */
+    private boolean resumed;
+
     /** Why this cluster has rejected an incoming message, or the empty string. */
     private String localRejection = "";
 
@@ -71,21 +74,13 @@ public final class Relay {
         flagCleared = !variant.asksAsBridge();
         EchoFilter echoFilter = variant.asksAsBridge() ? null : new EchoFilter();
         traffic = new RetainedTraffic(context, relayState.syncState(), link, flagCleared);
-        outgoing = new OutgoingRelay(
-                context,
-                relayState.throttle(),
-                relayState.suspects(),
-                relayState.deadLetters(),
-                link,
-                local,
-                traffic,
-                echoFilter);
+        outgoing = new OutgoingRelay(context, relayState, link, local, traffic, echoFilter);
         incoming = new IncomingRelay(context, relayState, link, local, traffic, echoFilter, this::rejectedLocally);
-        subscriptions = new RemoteSubscriptions(
-                context, relayState.subscriptionHistory(), link, sessionPresent, this::subscribed);
+        subscriptions = new RemoteSubscriptions(context, relayState, link, sessionPresent, this::subscribed);
         second = new RetainedReadConnection(context, relayState.readHistory(), link, address);
         repairs = new RetainedRepairs(context, relayState.syncState(), local, outgoing);
-        sync = new RetainedSync(context, relayState.syncState(), link, traffic, outgoing, repairs, second);
+        sync = new RetainedSync(
+                context, relayState.syncState(), relayState.downloads(), link, traffic, outgoing, repairs, second);
         watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
     }
 
@@ -112,9 +107,20 @@ public final class Relay {
         // behind a backlog.
         local.startForwarding(outgoing, incoming);
         if (!sessionPresent) {
-            incoming.forgetPacketIds();
+            relayState.sessionLost();
         }
-        subscriptions.start();
+        incoming.verifyPacketIds(sessionPresent, this::subscribe);
+    }
+
+    private void subscribe() {
+        // Before MQTT 5.0, every SUBSCRIBE brings all retained messages again.
+        boolean costly = !link.limits.isV5() && !flagCleared;
+        if (costly && relayState.downloads().isSpent(context.loop.monotonicMillis()) && subscriptions.resume()) {
+            traffic.expectNoResend();
+            resumed = true;
+        } else {
+            subscriptions.start();
+        }
     }
 
     private void subscribed() {
@@ -155,11 +161,16 @@ public final class Relay {
             timedOut("SUBSCRIBE");
         } else if (watchdog.check(outgoing.oldestOutstanding(), nowMillis)) {
             timedOut("a message");
+        } else if (resumed && !relayState.downloads().isSpent(nowMillis)) {
+            // A broker that has restarted from an outdated file may lack them. Only at the start of a connection can
+            // the
+            // retained messages that a SUBSCRIBE brings be told from changes.
+            close.accept("the bridge reconnects to renew its subscriptions", Rejections.DisconnectCause.NOT_A_MESSAGE);
         } else if (sync.isDue(outgoing.messages() + incoming.messages(), nowMillis)) {
             sync.begin(subscriptions.granted(), this::reconciled);
         }
         boolean before = overdue;
-        overdue = watchdog.isOverdue(nowMillis);
+        overdue = watchdog.isOverdue(nowMillis, context.speed);
         if (overdue && !before) {
             context.log.warn(
                     "bridge gets no acknowledgement from the remote broker",
@@ -215,11 +226,13 @@ public final class Relay {
         relayState.deadLetters().cancel();
     }
 
-    /** Notes the loss of the connection; returns whether it has identified a poison message. */
+    /** Notes the loss of the connection; returns whether it has identified a poison message or filter. */
     public boolean lost(Rejections.DisconnectCause blame, boolean takenOver) {
         second.mainLost(takenOver);
         relayState.deadLetters().cancel();
+        boolean poison = relayState.trial().lost(blame);
         subscriptions.failed(blame);
-        return outgoing.failed(blame);
+        outgoing.failed(blame, poison);
+        return poison;
     }
 }

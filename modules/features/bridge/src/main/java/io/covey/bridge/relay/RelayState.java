@@ -1,17 +1,14 @@
 package io.covey.bridge.relay;
 
+import io.covey.bridge.retained.DownloadBudget;
 import io.covey.bridge.retained.RetainedReadConnection;
 import io.covey.bridge.retained.SyncState;
 import io.covey.bridge.runtime.BridgeContext;
 import io.covey.bridge.settings.BridgeSettings;
 import io.covey.bridge.settings.Credentials;
-import java.util.BitSet;
+import java.util.List;
 
-/**
- * What a bridge keeps from one connection to the remote broker to the next. Owned by the event loop.
- *
- * @param uncertainPacketIds incoming QoS 2 identifiers that may belong to a remote session that no longer exists
- */
+/** What a bridge keeps from one connection to the remote broker to the next. Owned by the event loop. */
 public record RelayState(
         SendThrottle throttle,
         PoisonMessageDetector suspects,
@@ -19,7 +16,9 @@ public record RelayState(
         SyncState syncState,
         SubscriptionHistory subscriptionHistory,
         OverlapFilter overlaps,
-        BitSet uncertainPacketIds,
+        IncomingPacketIds incomingIds,
+        RejectionTrial trial,
+        DownloadBudget downloads,
         RetainedReadConnection.History readHistory) {
     public static RelayState of(BridgeContext context, Credentials credentials) {
         BridgeSettings settings = context.settings;
@@ -30,12 +29,22 @@ public record RelayState(
                 new SyncState(settings.name(), context.environment.retained(), context.loop, context.log),
                 new SubscriptionHistory(),
                 new OverlapFilter(),
-                new BitSet(),
+                new IncomingPacketIds(),
+                new RejectionTrial(context.loop),
+                new DownloadBudget(settings),
                 new RetainedReadConnection.History());
     }
 
     /** Notes that a lost CONNACK may have announced a new remote session. */
     public void connAckMissed(LocalSession local) {
-        local.unreleased().forEach(pending -> uncertainPacketIds.set(pending.packetId()));
+        local.unreleased().forEach(pending -> incomingIds.uncertain.set(pending.packetId()));
+        sessionLost();
+    }
+
+    /** Notes that the remote session is new, or may be. */
+    public void sessionLost() {
+        incomingIds.verified = false;
+        subscriptionHistory.complete = List.of();
+        downloads.reset();
     }
 }

@@ -4,16 +4,19 @@ import io.covey.bridge.runtime.BridgeContext;
 import io.covey.bridge.runtime.BridgeLog;
 import io.covey.bridge.runtime.RemoteLink;
 import io.covey.bridge.settings.TopicRule;
+import io.covey.protocol.ByteWriter;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.codec.PacketEncoder;
 import io.covey.protocol.packet.SubAck;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.protocol.packet.SubscriptionRequest;
 import io.covey.protocol.packet.Unsubscribe;
 import io.covey.protocol.topic.TopicFilters;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +38,12 @@ public final class RemoteSubscriptions {
 
     private final BridgeContext context;
     private final SubscriptionHistory history;
+    private final RejectionTrial trial;
     private final RemoteLink link;
     private final AckWatchdog watchdog;
     private final boolean sessionPresent;
     private final Runnable done;
-    private final Map<String, QoS> granted = new HashMap<>();
+    private final Set<String> granted = new HashSet<>();
     private final Map<String, String> rejected = new LinkedHashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
     private List<SubscriptionPlan.Planned> outstanding = List.of();
@@ -48,21 +52,29 @@ public final class RemoteSubscriptions {
 
     /** @param done runs once, when every filter is granted or rejected */
     RemoteSubscriptions(
-            BridgeContext context,
-            SubscriptionHistory history,
-            RemoteLink link,
-            boolean sessionPresent,
-            Runnable done) {
+            BridgeContext context, RelayState state, RemoteLink link, boolean sessionPresent, Runnable done) {
         this.context = context;
         this.link = link;
         this.sessionPresent = sessionPresent;
         this.done = done;
-        this.history = history;
+        history = state.subscriptionHistory();
+        trial = state.trial();
         watchdog = new AckWatchdog(link, context.ackTimeoutMillis());
         qosMax = link.limits.qosMax();
     }
 
+    /** Continues with the subscriptions that the remote session has; returns false if it may lack any. */
+    boolean resume() {
+        if (history.complete.isEmpty()) {
+            return false;
+        }
+        granted.addAll(history.complete);
+        done.run();
+        return true;
+    }
+
     void start() {
+        history.complete = List.of();
         for (TopicRule rule : context.names.in()) {
             String filter = rule.remoteFilter();
             if (history.isSkipped(filter, context.loop.monotonicMillis())) {
@@ -77,10 +89,10 @@ public final class RemoteSubscriptions {
     private void next() {
         SubscriptionPlan plan = SubscriptionPlan.of(context.names.in(), rejected.keySet());
         List<SubscriptionPlan.Planned> missing = plan.subscriptions().stream()
-                .filter(each -> !granted.containsKey(each.filter()))
+                .filter(each -> !granted.contains(each.filter()))
                 .toList();
         List<SubscriptionPlan.Planned> together = missing.stream()
-                .filter(each -> !history.isSuspect(each.filter())
+                .filter(each -> history.find(each.filter()) == null
                         && !attempts.containsKey(each.filter())
                         && !needsIdentifier(each))
                 .limit(RemoteLink.FILTERS_PER_PACKET)
@@ -89,7 +101,7 @@ public final class RemoteSubscriptions {
             finish(plan);
         } else if (!together.isEmpty()) {
             request(together);
-        } else if (history.isSuspect(missing.get(0).filter())) {
+        } else if (history.find(missing.get(0).filter()) != null) {
             link.ping(() -> request(missing.subList(0, 1))); // so a failure is attributable to this filter
         } else {
             request(missing.subList(0, 1));
@@ -101,7 +113,6 @@ public final class RemoteSubscriptions {
     }
 
     private void request(List<SubscriptionPlan.Planned> subscriptions) {
-        outstanding = subscriptions;
         SubscriptionPlan.Planned first = subscriptions.get(0);
         Properties properties = needsIdentifier(first)
                 ? Properties.builder()
@@ -113,13 +124,25 @@ public final class RemoteSubscriptions {
                         .build()
                 : Properties.EMPTY;
         // Sets Retain As Published and No Local [MQTT 5.0, 3.8.3.1].
-        link.output.send(new Subscribe(
+        Subscribe packet = new Subscribe(
                 ++packetId,
                 properties,
                 subscriptions.stream()
                         .map(each -> new SubscriptionRequest(
                                 each.filter(), each.qos().min(qosMax), true, true, RETAINED_IF_NEW))
-                        .toList()));
+                        .toList());
+        Runnable send = () -> {
+            outstanding = subscriptions;
+            link.output.send(packet);
+        };
+        Suspect suspect = history.find(first.filter());
+        if (suspect == null) {
+            send.run();
+        } else {
+            ByteWriter encoded = new ByteWriter(64);
+            PacketEncoder.encode(packet, link.limits.version(), encoded);
+            trial.send(link, suspect, new RejectionTrial.Packet(encoded.size(), 0, send));
+        }
     }
 
     /** Handles a SUBACK; returns false if it has the wrong number of reason codes [MQTT-3.8.4-6]. */
@@ -130,6 +153,7 @@ public final class RemoteSubscriptions {
         if (response.reasons().size() != outstanding.size()) {
             return false;
         }
+        trial.responded();
         long pauseMicros = context.requestPauseMicros();
         for (int i = 0; i < outstanding.size(); i++) {
             String filter = outstanding.get(i).filter();
@@ -153,7 +177,7 @@ public final class RemoteSubscriptions {
     }
 
     private void grant(SubscriptionPlan.Planned subscription, QoS qos) {
-        granted.put(subscription.filter(), qos);
+        granted.add(subscription.filter());
         if (qos.value()
                 < subscription.qos().min(context.settings.limits().qosMax()).value()) {
             context.log.warn(
@@ -184,6 +208,7 @@ public final class RemoteSubscriptions {
         if (!qos2 || history.hasGrantedQos2()) {
             return false;
         }
+        trial.responded();
         qosMax = QoS.AT_LEAST_ONCE; // AWS IoT Core ignores a SUBSCRIBE with QoS 2
         outstanding = List.of();
         next();
@@ -206,12 +231,13 @@ public final class RemoteSubscriptions {
         }
         // An earlier configuration may have subscribed to a filter that is covered now.
         unsubscribe(plan.covered().stream()
-                .filter(filter -> sessionPresent || granted.containsKey(filter))
+                .filter(filter -> sessionPresent || granted.contains(filter))
                 .toList());
     }
 
     private void unsubscribe(List<String> filters) {
         if (filters.isEmpty()) {
+            history.complete = rejected.isEmpty() ? granted() : List.of();
             done.run();
             return;
         }
@@ -232,7 +258,7 @@ public final class RemoteSubscriptions {
 
     /** Returns the filters that the remote broker has granted. */
     List<String> granted() {
-        return List.copyOf(granted.keySet());
+        return List.copyOf(granted);
     }
 
     Set<String> rejected() {

@@ -4,6 +4,7 @@ import io.covey.protocol.ReasonCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a Topic Filter that makes the remote broker close the connection, as AWS IoT Core does if its policy denies the
@@ -13,28 +14,34 @@ final class SubscriptionHistory {
     /** How long a failing filter is skipped. The first connection after that retries it. */
     private static final long SKIP_MILLIS = 600_000;
 
-    private final Map<String, Integer> failures = new HashMap<>();
+    private final Map<String, Suspect> suspects = new HashMap<>();
     private final Map<String, Long> skipUntilMillis = new HashMap<>();
     private boolean grantedQos2;
+
+    /** The filters of the remote session, if it has granted all of them; otherwise empty. */
+    List<String> complete = List.of();
 
     /** Notes that the connection ended while a SUBSCRIBE with these filters was outstanding. */
     void failed(List<String> filters, long nowMillis) {
         for (String filter : filters) {
-            // The first failure only makes a suspect: the connection was not known to work.
-            if (failures.merge(filter, 1, Integer::sum) >= PoisonMessageDetector.FAILURES_MAX) {
+            Suspect suspect = suspects.computeIfAbsent(filter, first -> new Suspect());
+            if (suspect.poison) {
+                suspect.poison = false;
                 skipUntilMillis.put(filter, nowMillis + SKIP_MILLIS);
             }
         }
     }
 
     void responded(String filter, ReasonCode reason) {
-        failures.remove(filter);
+        suspects.remove(filter);
         skipUntilMillis.remove(filter);
         grantedQos2 |= reason == ReasonCode.GRANTED_QOS_2;
     }
 
-    boolean isSuspect(String filter) {
-        return failures.containsKey(filter);
+    /** Returns the evidence against the filter, or null if it is no suspect. */
+    @Nullable
+    Suspect find(String filter) {
+        return suspects.get(filter);
     }
 
     boolean isSkipped(String filter, long nowMillis) {

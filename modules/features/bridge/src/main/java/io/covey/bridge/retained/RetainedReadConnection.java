@@ -145,6 +145,7 @@ public final class RetainedReadConnection {
         private boolean mayHaveTakenOver;
         private boolean closed;
         private long heardMillis = context.loop.monotonicMillis();
+        private long heardBytes;
         private long pingedMillis = heardMillis;
 
         Attempt(boolean probe) {
@@ -177,6 +178,7 @@ public final class RetainedReadConnection {
         @Override
         public void packet(ControlPacket packet) {
             heardMillis = context.loop.monotonicMillis();
+            heardBytes = Objects.requireNonNull(output).receivedBytes();
             if (closed) {
                 return;
             }
@@ -244,8 +246,10 @@ public final class RetainedReadConnection {
 
         private void tick(long nowMillis) {
             boolean waiting = link == null || (reader != null && reader.isReading());
-            if (!waiting) {
+            long receivedBytes = output == null ? 0 : output.receivedBytes();
+            if (!waiting || receivedBytes != heardBytes) { // part of a large message has arrived
                 heardMillis = nowMillis;
+                heardBytes = receivedBytes;
             }
             if (nowMillis - heardMillis > context.ackTimeoutMillis() + PROBE_MICROS / 1_000) {
                 fail("the remote broker does not respond");

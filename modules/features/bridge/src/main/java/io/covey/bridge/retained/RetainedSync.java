@@ -42,6 +42,7 @@ public final class RetainedSync {
 
     private final BridgeContext context;
     private final SyncState state;
+    private final DownloadBudget downloads;
     private final RetainedMessages here;
     private final RemoteLink link;
     private final RetainedTraffic traffic;
@@ -69,6 +70,7 @@ public final class RetainedSync {
     public RetainedSync(
             BridgeContext context,
             SyncState state,
+            DownloadBudget downloads,
             RemoteLink link,
             RetainedTraffic traffic,
             RepairSender outgoing,
@@ -81,6 +83,7 @@ public final class RetainedSync {
         this.repairs = repairs;
         this.second = second;
         this.state = state;
+        this.downloads = downloads;
         here = context.environment.retained();
         begunClusterMillis = context.loop.clusterMillis();
         begunMillis = context.loop.monotonicMillis();
@@ -97,10 +100,15 @@ public final class RetainedSync {
             messages = copied;
             activeMillis = nowMillis;
         }
-        return !begun
+        boolean ready = !begun
                 && traffic.isEnabled()
                 && outgoing.hasCaughtUp(begunClusterMillis)
                 && (nowMillis - activeMillis >= QUIET_MILLIS || nowMillis - begunMillis >= CATCH_UP_MILLIS_MAX);
+        if (ready && !traffic.needsComparison() && downloads.isSpent(nowMillis)) {
+            traffic.caughtUp();
+            return false;
+        }
+        return ready;
     }
 
     /** @param filters the bridge's subscriptions at the remote broker */
@@ -108,6 +116,7 @@ public final class RetainedSync {
         begun = true;
         finished = done;
         traffic.beginComparison();
+        downloads.begin();
         if (filters.isEmpty()) {
             readLocal(0, new HashSet<>());
             return;
@@ -136,6 +145,7 @@ public final class RetainedSync {
     // Comparing.
 
     private void note(Publish message) {
+        downloads.downloaded(message.topic().length() + message.payload().length);
         TopicRule rule = context.names.inRule(message.topic());
         if (rule != null && remote.size() < COMPARED_MAX) {
             readable.add(rule);
@@ -283,6 +293,9 @@ public final class RetainedSync {
         }
         candidates.clear();
         traffic.endComparison();
+        if (reader != null) {
+            downloads.spend(context.loop.monotonicMillis());
+        }
         state.dropLegacy();
         finished.run();
     }

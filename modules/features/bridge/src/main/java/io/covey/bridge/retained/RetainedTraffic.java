@@ -41,6 +41,10 @@ public final class RetainedTraffic {
     private @Nullable Set<String> touched;
 
     private boolean catchingUp = true;
+    private boolean crossed;
+
+    /** Whether this connection's SUBSCRIBE brings all retained messages. */
+    private boolean resends;
 
     /** The messages of one topic that went in each direction, as digests. If both did, they may have crossed. */
     static final class ForwardedDigests {
@@ -69,7 +73,13 @@ public final class RetainedTraffic {
         this.link = link;
         this.flagCleared = flagCleared;
         this.state = state;
+        resends = !link.limits.isV5();
         enabled = context.settings.retained().compared() && link.limits.retainAvailable();
+    }
+
+    /** Notes that this connection sends no SUBSCRIBE. */
+    public void expectNoResend() {
+        resends = false;
     }
 
     boolean isEnabled() {
@@ -84,6 +94,7 @@ public final class RetainedTraffic {
             if (exchange.sent.equals(exchange.received)) {
                 exchange.last = exchange.sent; // the remote broker had it from an earlier connection
             }
+            crossed |= exchange.received != null;
         }
     }
 
@@ -150,6 +161,7 @@ public final class RetainedTraffic {
         ForwardedDigests exchange = note(topic);
         if (exchange != null) {
             exchange.received = digest;
+            crossed |= exchange.sent != null;
         }
         state.received(topic, packet.topic(), digest);
         return true;
@@ -161,7 +173,7 @@ public final class RetainedTraffic {
      */
     private boolean isResent(String topic, long digest, boolean redelivered) {
         return catchingUp
-                && !link.limits.isV5()
+                && resends
                 && digest != Digests.NONE
                 && (redelivered
                         || state.mayBeResent(topic, digest)
@@ -180,16 +192,31 @@ public final class RetainedTraffic {
         }
         if (exchanges.size() < EXCHANGES_MAX && !exchanges.containsKey(topic)) {
             exchanges.put(topic, new ForwardedDigests(state.digestOrLegacy(topic)));
-            if (!link.limits.isV5()) {
+            if (resends) {
                 state.expectResend(topic);
             }
         }
         return exchanges.get(topic);
     }
 
+    /**
+     * Returns whether the comparison cannot wait: messages of one topic have crossed, so that each side may have the
+     * other's, or the remote broker does not show which messages are retained.
+     */
+    boolean needsComparison() {
+        return flagCleared || crossed;
+    }
+
+    /** Notes that both queues have delivered their backlog. */
+    void caughtUp() {
+        if (catchingUp) {
+            catchingUp = false;
+            state.caughtUp();
+        }
+    }
+
     void beginComparison() {
-        catchingUp = false;
-        state.caughtUp();
+        caughtUp();
         touched = new HashSet<>();
     }
 

@@ -12,6 +12,7 @@ public final class BridgeContext {
     public final BridgeEvents events;
     public final TopicMapper names;
     public final BridgeLog log;
+    public final LinkSpeed speed = new LinkSpeed();
 
     public BridgeContext(BridgeSettings settings, BridgeEnvironment environment) {
         this.settings = settings;

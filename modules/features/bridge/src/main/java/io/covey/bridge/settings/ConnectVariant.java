@@ -41,6 +41,16 @@ public record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
 
     public Connect connect(
             BridgeSettings.Session session, Connect.@Nullable Will will, int receiveMaximum, int packetBytesMax) {
+        return connect(session, will, receiveMaximum, packetBytesMax, session.keepAliveSeconds());
+    }
+
+    /** Builds a CONNECT with another Keep Alive than the configured one. */
+    public Connect connect(
+            BridgeSettings.Session session,
+            Connect.@Nullable Will will,
+            int receiveMaximum,
+            int packetBytesMax,
+            int keepAliveSeconds) {
         byte[] password = session.password().get();
         Properties properties = version.isV5()
                 ? Properties.builder()
@@ -53,7 +63,7 @@ public record ConnectVariant(ProtocolVersion version, boolean bridgeBit) {
                 version,
                 bridgeBit,
                 session.cleanStart(),
-                session.keepAliveSeconds(),
+                keepAliveSeconds,
                 properties,
                 session.clientId(),
                 will,

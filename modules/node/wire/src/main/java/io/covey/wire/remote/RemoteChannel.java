@@ -5,6 +5,7 @@ import io.covey.protocol.ProtocolVersion;
 import io.covey.protocol.ProtocolViolation;
 import io.covey.protocol.codec.ServerPacketDecoder;
 import io.covey.protocol.packet.ControlPacket;
+import io.covey.wire.channel.MqttChannel;
 import io.covey.wire.channel.ReceiveBuffer;
 import io.covey.wire.channel.SendBuffer;
 import io.covey.wire.channel.TcpKeepAlive;
@@ -46,6 +47,8 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
     private boolean reportedWritable = true;
     private boolean turnEndAwaited;
     private int countedIn;
+    private long receivedBytes;
+    private @Nullable OutputGate gate;
     private @Nullable String why;
 
     RemoteChannel(
@@ -59,6 +62,43 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         sendBuffer = new SendBuffer(channel, loop);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         TcpKeepAlive.begin(channel);
+        channel.pipeline().addFirst(new ByteCounter());
+    }
+
+    /** Counts in front of the TLS handler, because a record can take long on a slow link. */
+    private final class ByteCounter extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            receivedBytes += ((ByteBuf) bytes).readableBytes();
+            context.fireChannelRead(bytes);
+        }
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes;
+    }
+
+    @Override
+    public void allowBytes(long bytes) {
+        if (bytes == UNLIMITED) {
+            removeGate();
+        } else if (!closed) {
+            if (gate == null) {
+                sendBuffer.flush();
+                gate = new OutputGate(channel);
+                channel.pipeline().addBefore(MqttChannel.NAME, null, gate);
+            }
+            gate.allow(channel.pipeline().context(gate), bytes);
+        }
+    }
+
+    private void removeGate() {
+        OutputGate open = gate;
+        gate = null;
+        if (open != null && channel.pipeline().context(open) != null) {
+            channel.pipeline().remove(open);
+        }
     }
 
     @Override
@@ -187,6 +227,7 @@ final class RemoteChannel extends ChannelInboundHandlerAdapter implements Remote
         if (!decoding) {
             receiveBuffer.release();
         }
+        removeGate();
         sendBuffer.write();
         channel.config().setAutoRead(true); // to notice when the other side closes
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

@@ -8,6 +8,8 @@ import io.covey.protocol.packet.ControlPacket;
  * end of each loop iteration.
  */
 public interface RemoteOutput {
+    long UNLIMITED = Long.MAX_VALUE;
+
     /** Sends a packet that is not a PUBLISH. */
     void send(ControlPacket packet);
 
@@ -16,6 +18,15 @@ public interface RemoteOutput {
 
     /** Resumes or pauses reading from the remote broker. */
     void reading(boolean on);
+
+    /** Returns the number of bytes received so far, including those of an incomplete packet or TLS record. */
+    long receivedBytes();
+
+    /**
+     * Lets this many more bytes reach the socket, and holds back the rest. The first call applies to the packets that are
+     * sent after it; {@link #UNLIMITED} ends the limit.
+     */
+    void allowBytes(long bytes);
 
     /** Returns whether the write buffer is below its high-water mark. */
     boolean isWritable();
