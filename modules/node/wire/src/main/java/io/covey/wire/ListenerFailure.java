@@ -7,6 +7,7 @@ import java.nio.channels.UnsupportedAddressTypeException;
 public final class ListenerFailure extends RuntimeException {
     private final String listener;
     private final String address;
+    private final boolean addressMissing;
 
     ListenerFailure(ListenerSettings settings, String host, Throwable cause) {
         super(
@@ -18,6 +19,7 @@ public final class ListenerFailure extends RuntimeException {
                 false);
         listener = settings.name();
         address = address(settings, host);
+        addressMissing = settings.socket() == null && isAddressMissing(cause);
     }
 
     private static String address(ListenerSettings settings, String host) {
@@ -32,6 +34,18 @@ public final class ListenerFailure extends RuntimeException {
     /** Returns the listener's address as host:port, or the path of its socket. */
     public String address() {
         return address;
+    }
+
+    boolean isAddressMissing() {
+        return addressMissing;
+    }
+
+    /** Returns whether binding failed with EADDRNOTAVAIL: no interface has the address, at least not yet. */
+    public static boolean isAddressMissing(Throwable cause) {
+        String message = String.valueOf(cause.getMessage());
+        return message.contains("assign requested address") // glibc and macOS
+                || message.contains("Address not available") // musl
+                || message.contains("error(-99)"); // Netty's native transport, in any locale
     }
 
     /** Describes why binding to an address failed. */

@@ -23,7 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +46,11 @@ public final class MqttListeners {
 
     private final Map<String, Listener> listeners;
 
-    private MqttListeners(Map<String, Listener> listeners) {
+    private final @Nullable MissingAddresses missing;
+
+    private MqttListeners(Map<String, Listener> listeners, @Nullable MissingAddresses missing) {
         this.listeners = Map.copyOf(listeners);
+        this.missing = missing;
     }
 
     private record Listener(PipelineInitializer takeover, int port, List<NetServerInternal> servers) {}
@@ -57,6 +62,21 @@ public final class MqttListeners {
      */
     public static Future<MqttListeners> open(
             VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
+        return open(loops, settings, acceptor, gate, null);
+    }
+
+    /** Opens the listeners, but does not fail for an address that the machine lacks: it is bound once it appears. */
+    public static Future<MqttListeners> openAvailable(
+            VertxEventLoops loops, List<ListenerSettings> settings, ConnectionAcceptor acceptor, ConnectionGate gate) {
+        return open(loops, settings, acceptor, gate, new MissingAddresses(loops.vertx()));
+    }
+
+    private static Future<MqttListeners> open(
+            VertxEventLoops loops,
+            List<ListenerSettings> settings,
+            ConnectionAcceptor acceptor,
+            ConnectionGate gate,
+            @Nullable MissingAddresses missing) {
         gate.resetPublishBytes();
         List<PipelineInitializer> takeovers = settings.stream()
                 .map(each -> new PipelineInitializer(each, acceptor, gate, loops.eventLoops()))
@@ -70,7 +90,7 @@ public final class MqttListeners {
             }
         }
         Promise<MqttListeners> done = Promise.promise();
-        openNext(loops, takeovers.iterator(), new LinkedHashMap<>(), done);
+        openNext(loops, takeovers.iterator(), new LinkedHashMap<>(), missing, done);
         return done.future();
     }
 
@@ -95,45 +115,70 @@ public final class MqttListeners {
             VertxEventLoops loops,
             Iterator<PipelineInitializer> takeovers,
             Map<String, Listener> open,
+            @Nullable MissingAddresses missing,
             Promise<MqttListeners> done) {
         if (!takeovers.hasNext()) {
-            done.complete(new MqttListeners(open));
+            done.complete(new MqttListeners(open, missing));
             return;
         }
         PipelineInitializer takeover = takeovers.next();
         String name = takeover.settings().name();
-        open(loops, takeover, ANY_PORT_TRIES)
+        open(loops, takeover, missing, ANY_PORT_TRIES)
                 .onComplete(
                         listener -> {
                             if (open.putIfAbsent(name, listener) != null) {
                                 closeAfterFailure(
-                                        open, new IllegalArgumentException("two listeners are named " + name), done);
+                                        open,
+                                        missing,
+                                        new IllegalArgumentException("two listeners are named " + name),
+                                        done);
                             } else {
-                                openNext(loops, takeovers, open, done);
+                                openNext(loops, takeovers, open, missing, done);
                             }
                         },
-                        failure -> closeAfterFailure(open, failure, done));
+                        failure -> closeAfterFailure(open, missing, failure, done));
     }
 
-    private static void closeAfterFailure(Map<String, Listener> open, Throwable failure, Promise<MqttListeners> done) {
-        new MqttListeners(open).close(Duration.ZERO).onComplete(closed -> done.fail(failure));
+    private static void closeAfterFailure(
+            Map<String, Listener> open,
+            @Nullable MissingAddresses missing,
+            Throwable failure,
+            Promise<MqttListeners> done) {
+        new MqttListeners(open, missing).close(Duration.ZERO).onComplete(closed -> done.fail(failure));
     }
 
-    private static Future<Listener> open(VertxEventLoops loops, PipelineInitializer takeover, int tries) {
+    private static Future<Listener> open(
+            VertxEventLoops loops, PipelineInitializer takeover, @Nullable MissingAddresses missing, int tries) {
         ListenerSettings settings = takeover.settings();
-        List<NetServerInternal> open = new ArrayList<>();
+        List<NetServerInternal> open = new CopyOnWriteArrayList<>();
         Future<Void> all = Future.succeededFuture();
         for (String host : settings.hosts()) {
-            all = all.compose(before -> listen(loops, takeover, host, open));
+            Supplier<Future<Void>> bind = () -> listen(loops, takeover, host, open);
+            all = all.compose(before -> bind.get().recover(failure -> {
+                if (missing != null
+                        && settings.port() != 0
+                        && failure instanceof ListenerFailure cause
+                        && cause.isAddressMissing()) {
+                    missing.retry(cause, bind);
+                    return Future.succeededFuture();
+                }
+                return Future.failedFuture(failure);
+            }));
         }
-        return all.map(opened -> new Listener(
-                        takeover, settings.socket() == null ? open.get(0).actualPort() : 0, List.copyOf(open)))
+        return all.map(opened -> new Listener(takeover, port(settings, open), open))
                 .recover(failure -> {
                     open.forEach(server -> server.close());
                     // A port that is free on the first address may be taken on the next.
                     boolean again = settings.socket() == null && settings.port() == 0 && !open.isEmpty() && tries > 1;
-                    return again ? open(loops, takeover, tries - 1) : Future.failedFuture(failure);
+                    return again ? open(loops, takeover, missing, tries - 1) : Future.failedFuture(failure);
                 });
+    }
+
+    private static int port(ListenerSettings settings, List<NetServerInternal> open) {
+        if (settings.socket() != null) {
+            return 0;
+        }
+        return open.isEmpty() ? settings.port() : open.get(0).actualPort();
     }
 
     /** Binds one address on all event loops and adds the servers to {@code open}. */
@@ -216,6 +261,17 @@ public final class MqttListeners {
         return listener(listener).port();
     }
 
+    /** Returns why addresses are not bound yet, by {@code listener=host:port}. */
+    public Map<String, String> missingAddresses() {
+        return missing == null ? Map.of() : Map.copyOf(missing.reasons());
+    }
+
+    /** Returns whether the node accepts connections at no address, because all are missing. */
+    public boolean isUnreachable() {
+        return !listeners.isEmpty()
+                && listeners.values().stream().allMatch(each -> each.servers().isEmpty());
+    }
+
     /** Returns the number of open connections of a listener. */
     public int connections(String listener) {
         return listener(listener).takeover().connections();
@@ -240,6 +296,11 @@ public final class MqttListeners {
      * @param timeout the timeout after which the remaining connections are closed
      */
     public Future<Void> close(Duration timeout) {
+        Future<?> retries = missing == null ? Future.succeededFuture() : missing.stop();
+        return retries.transform(done -> closeServers(timeout));
+    }
+
+    private Future<Void> closeServers(Duration timeout) {
         List<Future<Void>> closed = new ArrayList<>();
         for (Listener listener : listeners.values()) {
             Future<Void> acceptThrottle = listener.takeover().stopAccepting();

@@ -11,6 +11,7 @@ import io.covey.protocol.packet.ConnAck;
 import io.covey.protocol.packet.Connect;
 import io.covey.protocol.packet.PingReq;
 import io.covey.testkit.LoopbackPorts;
+import io.covey.wire.channel.ConnectionGate;
 import io.covey.wire.channel.MqttChannel;
 import io.covey.wire.loop.VertxEventLoops;
 import io.covey.wire.settings.ListenerSettings;
@@ -20,6 +21,7 @@ import io.netty.channel.Channel;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,48 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MqttListenersTest {
     private static final ListenerSettings TCP = ListenerSettings.tcp("tcp", WireFixture.HOST, 0);
+
+    @Test
+    void aMissingAddressIsReportedAndTheOtherListenersOpen() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            ListenerSettings vpn = ListenerSettings.tcp("vpn", "192.0.2.1", 1883);
+            VertxEventLoops loops = WireFixture.await(VertxEventLoops.deploy(vertx, 2, 0, System::currentTimeMillis));
+            MqttListeners some = WireFixture.await(
+                    MqttListeners.openAvailable(loops, List.of(vpn, TCP), new FakeBroker(), ConnectionGate.open()));
+            MqttListeners none = WireFixture.await(
+                    MqttListeners.openAvailable(loops, List.of(vpn), new FakeBroker(), ConnectionGate.open()));
+
+            assertThat(some.missingAddresses()).containsOnlyKeys("vpn=192.0.2.1:1883");
+            assertThat(some.port("tcp")).isPositive();
+            assertThat(some.isUnreachable()).isFalse();
+            assertThat(none.isUnreachable()).isTrue();
+            WireFixture.await(some.close(Duration.ZERO));
+            WireFixture.await(none.close(Duration.ZERO));
+        } finally {
+            WireFixture.await(vertx.close());
+        }
+    }
+
+    @Test
+    void aMissingAddressIsRetriedUntilItCanBeBound() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try {
+            ListenerFailure failure = new ListenerFailure(TCP, "192.0.2.1", new BindException("no address"));
+            CountDownLatch attempts = new CountDownLatch(2);
+            MissingAddresses missing = new MissingAddresses(vertx);
+            missing.retry(failure, () -> {
+                attempts.countDown();
+                return attempts.getCount() > 0 ? Future.failedFuture(failure) : Future.succeededFuture();
+            });
+            attempts.await();
+            WireFixture.await(missing.stop());
+
+            assertThat(missing.reasons()).isEmpty();
+        } finally {
+            WireFixture.await(vertx.close());
+        }
+    }
 
     @Test
     void aPortInUseNamesListenerAndAddress() throws Exception {

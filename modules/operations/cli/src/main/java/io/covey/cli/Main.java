@@ -36,6 +36,7 @@ import io.covey.config.Spelling;
 import io.covey.observability.BuildInfo;
 import io.covey.server.ServerProcess;
 import io.covey.storage.StorageException;
+import io.covey.wire.AddressMissingException;
 import io.covey.wire.ListenerFailure;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -160,7 +161,10 @@ public final class Main {
                 throw exception;
             }
             command.getErr().println("covey: " + error);
-            return OPERATOR_ERROR;
+            // The systemd unit restarts after any status but OPERATOR_ERROR.
+            return unwrap(exception) instanceof AddressMissingException
+                    ? CommandLine.ExitCode.SOFTWARE
+                    : OPERATOR_ERROR;
         });
         commandLine.setParameterExceptionHandler((error, arguments) -> {
             CommandLine command = error.getCommandLine();
@@ -213,13 +217,19 @@ public final class Main {
         return String.valueOf(message).lines().findFirst().orElse("");
     }
 
-    private static @Nullable String usageError(Throwable failure) {
+    private static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                 && cause.getCause() != null) {
             cause = cause.getCause();
         }
+        return cause;
+    }
+
+    private static @Nullable String usageError(Throwable failure) {
+        Throwable cause = unwrap(failure);
         return cause instanceof ConfigurationException
+                        || cause instanceof AddressMissingException
                         || cause instanceof ListenerFailure
                         || cause instanceof StorageException
                 ? cause.getMessage()

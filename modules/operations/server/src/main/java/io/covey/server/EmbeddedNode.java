@@ -15,6 +15,7 @@ import io.covey.routing.ShardAddress;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.LocalBackend;
 import io.covey.server.settings.ServerSettings;
+import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.settings.ListenerSettings;
 import java.util.LinkedHashMap;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -177,10 +177,10 @@ public final class EmbeddedNode {
         public void waitingForCluster() {} // an embedded node has no cluster
 
         @Override
-        public void ready(ServerSettings same, ToIntFunction<String> portOf, String management, long millis) {
+        public void ready(ServerSettings same, MqttListeners open, String management, long millis) {
             Map<String, Integer> opened = new LinkedHashMap<>();
             for (ListenerSettings listener : settings.listeners()) {
-                opened.put(listener.name(), portOf.applyAsInt(listener.name()));
+                opened.put(listener.name(), open.port(listener.name()));
             }
             LOG.debug("ready; ports={} afterMillis={}", opened, millis);
             ports.complete(Map.copyOf(opened));

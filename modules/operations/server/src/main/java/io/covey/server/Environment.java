@@ -6,9 +6,9 @@ import io.covey.local.BucketMemoryTracker;
 import io.covey.observability.BrokerMetrics;
 import io.covey.server.backend.Backend;
 import io.covey.server.settings.ServerSettings;
+import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
 /**
  * The program that hosts a node: a dedicated process ({@link ServerProcess}) or another application
@@ -30,11 +30,10 @@ interface Environment {
     /**
      * Signals that clients can connect. Called once per incarnation.
      *
-     * @param ports the port of each listener by listener name
      * @param management the address of the management port
      * @param millis the time since startup began
      */
-    void ready(ServerSettings settings, ToIntFunction<String> ports, String management, long millis);
+    void ready(ServerSettings settings, MqttListeners listeners, String management, long millis);
 
     /** Logs a progress message about the shutdown or drain. */
     void logProgress(String line);

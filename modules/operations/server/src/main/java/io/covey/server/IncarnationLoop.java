@@ -13,6 +13,7 @@ import io.covey.management.cluster.Drain;
 import io.covey.routing.RouteHashing;
 import io.covey.routing.RouteTableWriter;
 import io.covey.wire.MqttListeners;
+import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.loop.VertxEventLoops;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
@@ -131,8 +132,12 @@ final class IncarnationLoop implements Drain {
         node.sinks.serve();
         node.sources.sources().serve(current);
         node.descriptors.measure();
-        MqttListeners listeners = await(MqttListeners.open(
-                loops, node.settings.listeners(), node.environment.acceptor(current, loops.loops()), node.gate));
+        ConnectionAcceptor acceptor = node.environment.acceptor(current, loops.loops());
+        // The caller of an embedded node gets an exception instead of a retry.
+        MqttListeners listeners = await(
+                node.environment.hasManagementPort()
+                        ? MqttListeners.openAvailable(loops, node.settings.listeners(), acceptor, node.gate)
+                        : MqttListeners.open(loops, node.settings.listeners(), acceptor, node.gate));
         reportReady(listeners);
         return listeners;
     }
@@ -212,10 +217,10 @@ final class IncarnationLoop implements Drain {
                     node.managementVertx, node.settings.connections().connectionsMax());
         }
         node.management.setListeners(listeners);
+        node.health.watch(listeners);
         node.health.listening(true);
         node.statistics.publish();
-        node.environment.ready(
-                node.settings, listeners::port, node.management.address(), node.statistics.uptimeMillis());
+        node.environment.ready(node.settings, listeners, node.management.address(), node.statistics.uptimeMillis());
     }
 
     /**

@@ -24,17 +24,18 @@ import io.covey.server.reload.NextStartCheck;
 import io.covey.server.reload.Reload;
 import io.covey.server.settings.MemoryLayout;
 import io.covey.server.settings.ServerSettings;
+import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.covey.wire.settings.ListenerSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -251,11 +252,15 @@ public final class ServerProcess {
         }
 
         @Override
-        public void ready(ServerSettings settings, ToIntFunction<String> ports, String management, long millis) {
+        public void ready(ServerSettings settings, MqttListeners open, String management, long millis) {
             List<String> addresses = new ArrayList<>();
+            Set<String> missing = open.missingAddresses().keySet();
             for (ListenerSettings listener : settings.listeners()) {
-                int port = ports.applyAsInt(listener.name());
-                for (String host : listener.hosts()) {
+                int port = open.port(listener.name());
+                List<String> hosts = listener.hosts().stream()
+                        .filter(host -> !missing.contains(listener.name() + "=" + host + ":" + port))
+                        .toList();
+                for (String host : hosts) {
                     LOG.info(
                             "listener open; name={} type={} host={} port={}",
                             listener.name(),
@@ -263,7 +268,9 @@ public final class ServerProcess {
                             host,
                             port);
                 }
-                addresses.add(listener.name() + "=" + listener.hosts().get(0) + ":" + port);
+                if (!hosts.isEmpty()) {
+                    addresses.add(listener.name() + "=" + hosts.get(0) + ":" + port);
+                }
             }
             if (!wasReady) {
                 wasReady = true;
@@ -272,7 +279,7 @@ public final class ServerProcess {
                         + " management=" + management + " after " + millis + " ms");
             }
             LOG.info("ready; node={} afterMillis={}", settings.nodeName(), millis);
-            systemd.ready("serving clients");
+            systemd.ready(missing.isEmpty() ? "serving clients" : "started without the addresses " + missing);
         }
 
         @Override

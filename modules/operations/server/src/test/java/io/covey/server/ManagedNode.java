@@ -19,6 +19,7 @@ import io.covey.server.backend.Backend;
 import io.covey.server.backend.LocalBackend;
 import io.covey.server.reload.Reload;
 import io.covey.server.settings.ServerSettings;
+import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -172,8 +172,8 @@ final class ManagedNode implements Environment, AutoCloseable {
     public void waitingForCluster() {}
 
     @Override
-    public void ready(ServerSettings settings, ToIntFunction<String> ports, String address, long millis) {
-        port = ports.applyAsInt("tcp");
+    public void ready(ServerSettings settings, MqttListeners listeners, String address, long millis) {
+        port = listeners.port("tcp");
         management.complete(address);
     }
 

@@ -11,11 +11,11 @@ import io.covey.observability.BrokerMetrics;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.LocalBackend;
 import io.covey.server.settings.ServerSettings;
+import io.covey.wire.MqttListeners;
 import io.covey.wire.channel.ConnectionAcceptor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,7 +52,7 @@ class StartupFailureTest {
         public void waitingForCluster() {}
 
         @Override
-        public void ready(ServerSettings settings, ToIntFunction<String> ports, String management, long millis) {
+        public void ready(ServerSettings settings, MqttListeners listeners, String management, long millis) {
             throw new NoClassDefFoundError("example/Missing");
         }
 

@@ -14,6 +14,7 @@ import io.covey.server.backend.ClockSkewMonitor;
 import io.covey.server.backend.GracefulLeave;
 import io.covey.server.backend.RunningNode;
 import io.covey.server.integration.NodeBridges;
+import io.covey.wire.MqttListeners;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class NodeHealth implements Health {
     private volatile List<EventLoop> loops = List.of();
     private volatile @Nullable ClockSkewMonitor clock;
     private volatile @Nullable NodeBridges bridges;
+    private volatile @Nullable MqttListeners listeners;
     private volatile String replicasBehind = NOT_JOINED;
     private volatile boolean listening;
     private volatile boolean started;
@@ -60,6 +62,10 @@ public final class NodeHealth implements Health {
 
     public void watch(NodeBridges ofNode) {
         bridges = ofNode;
+    }
+
+    public void watch(MqttListeners ofNode) {
+        listeners = ofNode;
     }
 
     /** Records that a new incarnation has started and has no replicas yet. */
@@ -133,11 +139,25 @@ public final class NodeHealth implements Health {
                 new Condition("routes", serving, serving ? "caught up" : "not caught up with the other nodes"),
                 replicasCondition(),
                 administrationCondition(),
-                new Condition("listeners", listening, listening ? "open" : "not open"),
+                listenersCondition(),
                 readinessProbe.condition(),
                 watched == null ? new Condition("clock", true, "not checked yet") : watched.condition(),
                 opened == null ? new Condition("bridges", true, "not started yet") : opened.condition(),
                 new Condition("zones", true, zones().describe()));
+    }
+
+    /** A node stays ready while some of its addresses are missing, because the others serve clients. */
+    private Condition listenersCondition() {
+        MqttListeners open = listeners;
+        if (!listening || open == null) {
+            return new Condition("listeners", listening, listening ? "open" : "not open");
+        }
+        List<String> missing =
+                open.missingAddresses().values().stream().sorted().toList();
+        return new Condition(
+                "listeners",
+                !open.isUnreachable(),
+                missing.isEmpty() ? "open" : "retrying " + String.join("; ", missing));
     }
 
     /**

@@ -84,6 +84,7 @@ import io.covey.sink.SinkStatus;
 import io.covey.sink.Sinks;
 import io.covey.source.Sources;
 import io.covey.validation.Validations;
+import io.covey.wire.AddressMissingException;
 import io.covey.wire.ListenerFailure;
 import io.covey.wire.MqttListeners;
 import io.vertx.core.Future;
@@ -254,12 +255,19 @@ public final class ManagementPort {
                             server.port(),
                             management.describeRemoteAccess(opened));
                 })
-                .recover(failure -> Future.failedFuture(new ConfigurationException("management.port: cannot listen on "
-                        + host + ":" + wanted + ": " + ListenerFailure.reason(failure))))
+                .recover(failure -> Future.failedFuture(cannotListen(host + ":" + wanted, failure)))
                 .compose(server -> vertx.executeBlocking(() -> {
                     localToken.renew(server.port(), access.localTrust() == ManagementAccess.LocalTrust.UNTRUSTED);
                     return server;
                 }));
+    }
+
+    private static RuntimeException cannotListen(String address, Throwable cause) {
+        String message = "management.port: cannot listen on " + address + ": " + ListenerFailure.reason(cause);
+        return ListenerFailure.isAddressMissing(cause)
+                ? new AddressMissingException(
+                        message + "; check management.host, or start again when the network is up")
+                : new ConfigurationException(message);
     }
 
     private void watchSinks(ClusterRpc rpc) {
