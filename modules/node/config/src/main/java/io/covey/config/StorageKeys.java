@@ -19,6 +19,12 @@ public final class StorageKeys {
             .knownAs("durable_sessions.enable", "persistence/mode", "persistence")
             .choice("os", List.of("memory", "os", "fsync"));
 
+    public static final Key<Duration> SYNC_INTERVAL = KEYS.define("storage.sync-interval")
+            .describe("how long written data may wait for fsync with storage.durability=os, which is what a power loss"
+                    + " on all machines can lose; a longer interval writes less to flash storage")
+            .tuning()
+            .duration(Unit.MILLISECONDS, 100, 1, 600_000);
+
     public static final Key<Boolean> SPILL = KEYS.define("storage.spill")
             .describe("whether long queues move from memory to disk; false: they are limited by mqtt.memory-limit;"
                     + " ignored with storage.durability=memory")

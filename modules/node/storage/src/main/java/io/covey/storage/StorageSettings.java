@@ -8,10 +8,20 @@ package io.covey.storage;
  *     written
  * @param logBytesMin the log size below which no compaction runs
  * @param segmentBytes the size of one log segment
+ * @param syncIntervalMillis how long written records may wait for a sync that no acknowledgement needs
  */
-public record StorageSettings(Durability durability, long reserveBytes, long logBytesMin, int segmentBytes) {
+public record StorageSettings(
+        Durability durability, long reserveBytes, long logBytesMin, int segmentBytes, long syncIntervalMillis) {
+    /** The default sync interval. */
+    public static final long SYNC_INTERVAL_MILLIS = 100;
+
     /** The segment size. The log rolls to a new segment after the record that exceeds it. */
     static final int SEGMENT_BYTES = 16 << 20;
+
+    /** Creates settings with the default sync interval. */
+    public StorageSettings(Durability durability, long reserveBytes, long logBytesMin, int segmentBytes) {
+        this(durability, reserveBytes, logBytesMin, segmentBytes, SYNC_INTERVAL_MILLIS);
+    }
 
     /** Returns the default settings: a 64 MiB reserve, and no compaction below 64 MiB of log. */
     public static StorageSettings of(Durability durability) {

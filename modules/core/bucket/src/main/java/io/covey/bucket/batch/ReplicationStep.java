@@ -76,10 +76,17 @@ public record ReplicationStep(
     }
 
     public void write(ByteWriter out) {
+        write(out, true);
+    }
+
+    /** Writes the step. Without the limits, the reader must know them. */
+    public void write(ByteWriter out, boolean withLimits) {
         out.i64(owner).i64(ownerBefore);
         before.write(out);
         after.write(out);
-        limits.write(out);
+        if (withLimits) {
+            limits.write(out);
+        }
         out.varLong(timeMillis)
                 .u8(pressure.ordinal()
                         | (spill == null ? 0 : WITH_SPILL)
@@ -97,11 +104,16 @@ public record ReplicationStep(
     }
 
     public static ReplicationStep read(ByteReader in) {
+        return read(in, null);
+    }
+
+    /** @param known the limits of a step that was written without them, otherwise null */
+    public static ReplicationStep read(ByteReader in, @Nullable BucketLimits known) {
         long owner = in.i64();
         long ownerBefore = in.i64();
         BucketVersion before = BucketVersion.read(in);
         BucketVersion after = BucketVersion.read(in);
-        BucketLimits limits = BucketLimits.read(in);
+        BucketLimits limits = known == null ? BucketLimits.read(in) : known;
         long timeMillis = in.varLong();
         int flags = in.u8();
         int format = (flags & WITH_FORMAT) == 0 ? IMPLIED_FORMAT : in.u8();

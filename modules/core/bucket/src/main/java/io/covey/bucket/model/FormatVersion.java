@@ -150,6 +150,12 @@ public final class FormatVersion {
     /** A bucket rejects the rest of a batch after a republished message that it has rejected, or a retained one. */
     public static final int ORDERED_REPUBLISHING = 14;
 
+    /** The owner of a bucket responds to a poll without replicating or logging it. */
+    public static final int OWNER_READS = 14;
+
+    /** A log record omits the limits if they are those of the partition's previous record. */
+    public static final int IMPLIED_LIMITS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -5,6 +5,7 @@ import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketVersion;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
@@ -102,7 +103,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         }
         this.compactor = new Compactor(disk, log, chunks, reserve, settings, events, filesOf);
         this.syncRecovery = new SyncFailureRecovery(disk, log, settings, events, filesOf);
-        this.synchronizer = new LogSyncer(log, disk, events, syncRecovery, compactor::compactSoon);
+        this.synchronizer =
+                new LogSyncer(log, disk, settings.syncIntervalMillis(), events, syncRecovery, compactor::compactSoon);
     }
 
     public void start(FileManifest manifest) {
@@ -157,7 +159,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         PartitionFiles files = filesOf[partition];
         if (!files.endAt(bucket.version(), bucket.owner())) {
             if (continues(files, bucket, step)) {
-                log.append(LogFormat.BATCH, partition, head(partition, step), batch, length);
+                append(partition, step, batch, length);
                 files.advanceTo(step.after(), step.owner());
             } else if (!writeSnapshot(partition, bucket)) {
                 return false;
@@ -176,7 +178,8 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
             written = true;
         } else if (continues(files, bucket, step)) {
             files.advanceTo(step.after(), step.owner()); // the log keeps the record even if the write fails
-            written = flush(() -> log.appendAndFlush(LogFormat.BATCH, partition, head(partition, step), batch));
+            int kind = kindOf(partition, step);
+            written = flush(() -> log.appendAndFlush(kind, partition, head(partition, step, kind), batch));
         } else {
             written = writeSnapshot(partition, bucket);
         }
@@ -201,9 +204,20 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
                 && step.owner() == bucket.owner();
     }
 
-    private ByteWriter head(int partition, ReplicationStep step) {
+    private void append(int partition, ReplicationStep step, byte[] batch, int length) {
+        int kind = kindOf(partition, step);
+        log.append(kind, partition, head(partition, step, kind), batch, length);
+    }
+
+    private int kindOf(int partition, ReplicationStep step) {
+        return filesOf[partition].repeatsLimits(step.limits()) && step.format() >= FormatVersion.IMPLIED_LIMITS
+                ? LogFormat.BATCH_WITH_SAME_LIMITS
+                : LogFormat.BATCH;
+    }
+
+    private ByteWriter head(int partition, ReplicationStep step, int kind) {
         ByteWriter head = filesOf[partition].head().clear().varInt(partition);
-        step.write(head);
+        step.write(head, kind == LogFormat.BATCH);
         return head;
     }
 
@@ -246,7 +260,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         if (!endsAt(partition, ReplicaVersion.before(step))) {
             return false;
         }
-        log.append(LogFormat.BATCH, partition, head(partition, step), batch, length);
+        append(partition, step, batch, length);
         filesOf[partition].advanceTo(step.after(), step.owner());
         return true;
     }
@@ -398,6 +412,11 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     /** Returns whether new messages must be rejected because the disk is nearly full. Thread-safe. */
     public boolean isFull() {
         return compactor.isFull();
+    }
+
+    /** Returns the position after the last record. */
+    long logEnd() {
+        return log.end();
     }
 
     public Disk disk() {

@@ -1,6 +1,7 @@
 package io.covey.storage.log;
 
 import io.covey.storage.StorageEvents;
+import io.covey.storage.StorageSettings;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.disk.DiskActivity;
 import java.io.IOException;
@@ -10,16 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs fsync on the log from a background thread: every 100 ms while the log grows, and immediately if a replica is
+ * Runs fsync on the log from a background thread: at an interval while the log grows, and immediately if a replica is
  * waiting. Requests that arrive during one fsync share the next (group commit). A failed fsync is never retried; it
  * starts a {@link SyncFailureRecovery}.
  */
 final class LogSyncer {
-    /** The maximum time that written records stay unsynced, excluding the duration of the fsync itself. */
-    static final long PERIOD_MILLIS = 100;
-
     private final SegmentLog log;
     private final Disk disk;
+
+    /** The maximum time that written records stay unsynced, excluding the duration of the fsync itself. */
+    private final long periodMillis;
+
     private final StorageEvents events;
     private final SyncFailureRecovery syncRecovery;
     private final Runnable onRecovered;
@@ -46,7 +48,14 @@ final class LogSyncer {
      *
      * @param onRecovered runs when a {@link SyncFailureRecovery} has finished
      */
-    LogSyncer(SegmentLog log, Disk disk, StorageEvents events, SyncFailureRecovery syncRecovery, Runnable onRecovered) {
+    LogSyncer(
+            SegmentLog log,
+            Disk disk,
+            long periodMillis,
+            StorageEvents events,
+            SyncFailureRecovery syncRecovery,
+            Runnable onRecovered) {
+        this.periodMillis = periodMillis;
         this.log = log;
         this.disk = disk;
         this.events = events;
@@ -118,16 +127,22 @@ final class LogSyncer {
         if (waiting.isEmpty()) {
             awaitUnsyncedData();
         }
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PERIOD_MILLIS);
+        long begunNanos = System.nanoTime();
         try {
-            long millis = PERIOD_MILLIS;
+            long millis = waitMillis();
             while (waiting.isEmpty() && millis > 0 && !closed) {
                 lock.wait(millis);
-                millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+                millis = waitMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
             }
         } catch (InterruptedException ending) {
             closed = true;
         }
+    }
+
+    /** A long interval must not delay a snapshot, which frees space, or the recovery from a failed fsync. */
+    private long waitMillis() {
+        boolean urgent = !files.isEmpty() || syncRecovery.isActive();
+        return urgent ? Math.min(periodMillis, StorageSettings.SYNC_INTERVAL_MILLIS) : periodMillis;
     }
 
     /** Waits until there is unsynced data. */

@@ -1,6 +1,7 @@
 package io.covey.storage.log;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.protocol.ByteWriter;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class PartitionFiles {
 
     private @Nullable BucketVersion version;
     private long owner;
+    private @Nullable BucketLimits loggedLimits;
 
     /** Whether the node's current bucket could be recovered from these files. */
     private volatile boolean inUse;
@@ -44,6 +46,13 @@ public final class PartitionFiles {
     private long bucketBytesAtSnapshot;
 
     private volatile long bucketBytesWhenTaken;
+
+    /** Notes the limits of the next record; returns whether a record since the last snapshot has stated the same. */
+    boolean repeatsLimits(BucketLimits limits) {
+        BucketLimits before = loggedLimits;
+        loggedLimits = limits;
+        return limits.equals(before);
+    }
 
     ByteWriter head() {
         return head;
@@ -78,6 +87,7 @@ public final class PartitionFiles {
 
     void markTaken(long position) {
         takenPosition = position;
+        loggedLimits = null; // recovery may start here
         bucketBytesWhenTaken = bucketBytes;
     }
 

@@ -78,6 +78,10 @@ public final class Recovery implements LogReader.Visitor {
         private @Nullable Bucket bucket;
         private @Nullable SnapshotFile snapshot;
         private long snapshotBytes;
+
+        /** The limits of the last record. */
+        private @Nullable BucketLimits loggedLimits;
+
         private @Nullable String damage;
 
         /**
@@ -284,7 +288,7 @@ public final class Recovery implements LogReader.Visitor {
 
     @Override
     public void record(int kind, long position, SegmentLog.Segment segment, ByteReader body) {
-        if (kind != LogFormat.BATCH && kind != LogFormat.DROPPED) {
+        if (kind != LogFormat.BATCH && kind != LogFormat.BATCH_WITH_SAME_LIMITS && kind != LogFormat.DROPPED) {
             return;
         }
         int number = body.varInt();
@@ -315,19 +319,26 @@ public final class Recovery implements LogReader.Visitor {
         if (kind == LogFormat.DROPPED) {
             partitions[number] = new PartitionState();
         } else if (position < partition.lostAt) {
-            apply(number, partition, body);
+            apply(number, partition, kind == LogFormat.BATCH_WITH_SAME_LIMITS, body);
         } else if (position < log.synced()) {
             partition.damage = "its snapshot is corrupt";
         }
     }
 
-    private void apply(int number, PartitionState partition, ByteReader body) {
+    private void apply(int number, PartitionState partition, boolean sameLimits, ByteReader body) {
         Bucket bucket = partition.bucket;
-        ReplicationStep step = ReplicationStep.read(body);
         if (bucket == null) {
             partition.damage = "it has records but no snapshot";
             return;
         }
+        if (sameLimits && partition.loggedLimits == null) {
+            if (partition.damage == null) {
+                partition.damage = "records after " + bucket.version() + " are missing";
+            }
+            return;
+        }
+        ReplicationStep step = ReplicationStep.read(body, sameLimits ? partition.loggedLimits : null);
+        partition.loggedLimits = step.limits();
         if (bucket.version().equals(step.after()) && bucket.owner() == step.owner()) {
             return;
         }

@@ -13,6 +13,7 @@ import io.covey.storage.recovery.StorageDirectory;
 import io.covey.storage.recovery.TestNode;
 import io.covey.testkit.TimeBounds;
 import io.covey.testkit.Timed;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -104,6 +105,39 @@ class DiskJournalTest {
         again.abandon();
     }
 
+    @Test
+    void onlyTheFirstRecordAfterASnapshotStatesTheLimits() {
+        TestNode node = new TestNode(disk, 1, new StorageSettings(Durability.OS, 0, 60_000, 8_192, 600_000), 3);
+        List<Long> sizes = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            if (i == 3) {
+                assertThat(node.journal.writeSnapshot(0, node.buckets[0])).isTrue();
+            }
+            long before = node.journal.logEnd();
+            assertThat(node.apply(0, List.of(new Command.Tick()))).isTrue();
+            sizes.add(node.journal.logEnd() - before);
+        }
+        node.journal.close();
+
+        assertThat(sizes.get(2)).isLessThan(sizes.get(1) - 15);
+        assertThat(sizes.subList(3, 5)).isEqualTo(sizes.subList(1, 3));
+        TestNode again = new TestNode(disk, 1, OS, 4);
+        assertThat(again.buckets[0].digest()).isEqualTo(node.buckets[0].digest());
+        again.abandon();
+    }
+
+    @Test
+    void aLongSyncIntervalDelaysNoRequestedSync() throws InterruptedException {
+        TestNode node = new TestNode(disk, 3, new StorageSettings(Durability.FSYNC, 0, 60_000, 8_192, 600_000), 6);
+        fill(node);
+        node.awaitDurable();
+        node.journal.close();
+
+        TestNode again = new TestNode(disk, 3, OS, 4);
+        assertThat(again.buckets[0].digest()).isEqualTo(node.buckets[0].digest());
+        again.abandon();
+    }
+
     /** The thread that syncs rests each time, since nothing new is written. */
     @Test
     @Timed
@@ -115,7 +149,7 @@ class DiskJournalTest {
             node.awaitDurable();
         }
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-        TimeBounds.check(questions + " syncs", millis, questions * LogSyncer.PERIOD_MILLIS / 2.0);
+        TimeBounds.check(questions + " syncs", millis, questions * StorageSettings.SYNC_INTERVAL_MILLIS / 2.0);
         node.abandon();
     }
 

@@ -54,7 +54,7 @@ class DamageTest {
     private int firstBatch(String segment) throws Exception {
         byte[] bytes = disk.read(segment);
         int at = LogFormat.HEADER_BYTES;
-        while (bytes[at + 1] != LogFormat.BATCH) {
+        while (bytes[at + 1] != LogFormat.BATCH && bytes[at + 1] != LogFormat.BATCH_WITH_SAME_LIMITS) {
             at += LogFormat.RECORD_HEADER_BYTES + LogFormat.bodyLength(bytes, at, LogFormat.base(segment));
         }
         return at + LogFormat.RECORD_HEADER_BYTES;

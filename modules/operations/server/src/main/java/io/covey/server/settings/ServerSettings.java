@@ -153,7 +153,11 @@ public record ServerSettings(
         }
         StorageSettings defaults = StorageSettings.of(durability);
         return new StorageSettings(
-                durability, configuration.get(StorageKeys.RESERVE), defaults.logBytesMin(), defaults.segmentBytes());
+                durability,
+                configuration.get(StorageKeys.RESERVE),
+                defaults.logBytesMin(),
+                defaults.segmentBytes(),
+                configuration.millis(StorageKeys.SYNC_INTERVAL));
     }
 
     private static String nameOf(Configuration configuration) {

@@ -104,6 +104,7 @@ export default {
   'batch.lazy-linger': '客户端的确认等待与其他变更合并成批的最长时间',
   'storage.directory': '此节点的数据目录',
   'storage.durability': '已确认的消息能承受哪些故障；memory：至少一个副本仍在运行的任何故障；os：还包括所有进程崩溃；fsync：还包括所有机器断电；参见 docs/concepts/guarantees.md',
+  'storage.sync-interval': '在 storage.durability=os 时，已写入的数据等待 fsync 的最长时间，也就是所有机器同时断电时可能丢失的部分；间隔越长，对闪存的写入越少',
   'storage.spill': '长队列是否从内存转移到磁盘；false：队列受 mqtt.memory-limit 限制；storage.durability=memory 时忽略',
   'storage.max-size': '此节点磁盘上排队消息的最大总量，包括备份副本；其文件可能占用 1.5 倍空间；0：卷容量的一半与未被其他数据占用空间的 60 % 中的较小者；快照超过卷容量的八分之一时会更小',
   'storage.copy-delay': '节点因 SIGTERM 停止后，其他节点开始复制其排队消息之前的宽限期；其间这些消息少一个在线副本；0：立即复制',
