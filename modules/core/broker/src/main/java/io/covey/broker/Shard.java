@@ -278,7 +278,7 @@ final class Shard implements ShardLifecycle {
                 legacy,
                 new WillDelivery(wills, willQueues, dispatchedWills),
                 delayedPublisher,
-                EventPublisher.pages(publishing, admission, eventInterest));
+                EventPublisher.pages(publishing, admission, eventInterest, loop::wallMillis));
 
         this.localClients = new LocalClients(loop, status, registry, subscriptions, routes);
         this.sessionLookup = new SessionLookup(self, loop, status, link, lanes, registry);

@@ -47,6 +47,11 @@ public interface EventLoop {
     /** Returns the cluster time ({@link SteadyClock}) in epoch milliseconds. Thread-safe. */
     long clusterMillis();
 
+    /** Converts a cluster time to the system's time ({@link WallClock}), as it leaves the broker. Thread-safe. */
+    default long wallMillis(long clusterMillis) {
+        return clusterMillis;
+    }
+
     /** Returns a random 63-bit number. Simulations derive it from their seed. */
     long uniqueLong();
 

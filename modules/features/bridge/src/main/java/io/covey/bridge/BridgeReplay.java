@@ -10,6 +10,7 @@ import io.covey.deadletter.DeadLetterReplay;
 import io.covey.protocol.Message;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,15 @@ public final class BridgeReplay extends DeadLetterReplay {
         this.bridge = bridge;
     }
 
-    /** Returns the dead-letter queue of a bridge. The instance runs one replay at a time. */
-    public static DeadLetterQueue queueOf(String bridge, DeadLetterQueue.ServingNode serving) {
+    /**
+     * Returns the dead-letter queue of a bridge. The instance runs one replay at a time.
+     *
+     * @param wallMillis converts a cluster time to the system's time
+     */
+    public static DeadLetterQueue queueOf(
+            String bridge, DeadLetterQueue.ServingNode serving, LongUnaryOperator wallMillis) {
         AtomicReference<@Nullable BridgeReplay> last = new AtomicReference<>();
-        return new DeadLetterQueue(queueId(bridge), serving, BridgeReplay::describe, (node, max) -> {
+        return new DeadLetterQueue(queueId(bridge), serving, letter -> describe(letter, wallMillis), (node, max) -> {
             BridgeReplay replay = new BridgeReplay(node, bridge, max);
             node.operatorLoop().submit(() -> {
                 if (replay.startAfter(last.get())) {
@@ -46,11 +52,16 @@ public final class BridgeReplay extends DeadLetterReplay {
         return SessionKind.BRIDGE_DEAD_LETTERS.clientId(bridge);
     }
 
-    private static DeadLetter describe(Message message) {
+    private static DeadLetter describe(Message message, LongUnaryOperator wallMillis) {
         return new DeadLetter(
                 DeadLetter.UNKNOWN_TIME,
                 "see the bridge's log",
-                new DeadLetter.Content("", message.topic(), message.publishedAtMillis(), message.payload(), true));
+                new DeadLetter.Content(
+                        "",
+                        message.topic(),
+                        wallMillis.applyAsLong(message.publishedAtMillis()),
+                        message.payload(),
+                        true));
     }
 
     @Override

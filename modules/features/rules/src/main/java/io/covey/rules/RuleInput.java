@@ -83,9 +83,9 @@ public final class RuleInput {
      * Creates the input without copying or parsing anything.
      *
      * @param peerAddress the publisher's {@code host:port}, or null if it has none
-     * @param timestampMillis the current time: the column {@code timestamp} and the clock of the time functions
+     * @param timestampMillis the system's time when the message arrived, for the columns and the time functions
      * @param messageId a number that no other message in the cluster has in the same millisecond; the column {@code
-     *     id} combines it with the time
+     *     id} combines it with the message's cluster time, which never repeats
      * @param random the source of 64 random bits for {@code uuid_v4()} and {@code random()}
      */
     public RuleInput(
@@ -206,8 +206,7 @@ public final class RuleInput {
             case "username" -> textOrMissing(identity.user());
             case "claimed_username" -> textOrMissing(identity.claimedUser());
             case "qos" -> (long) message.qos().value();
-            case "timestamp" -> timestampMillis;
-            case "publish_received_at" -> message.publishedAtMillis();
+            case "timestamp", "publish_received_at" -> timestampMillis;
             case "id" -> id(budget);
             case "flags" -> flags();
             case "pub_props" -> properties(budget);

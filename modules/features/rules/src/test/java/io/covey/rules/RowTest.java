@@ -44,7 +44,7 @@ class RowTest {
                 "payload":"AP8K","payload_encoding":"base64","flags":{"dup":false,"retain":true},\
                 "pub_props":{"User-Property":{"k":"2"},"Content-Type":"text/plain",\
                 "User-Property-Pairs":[{"key":"k","value":"1"},{"key":"k","value":"2"}],"Message-Expiry-Interval":60},\
-                "peerhost":"::1","peername":"[::1]:99","client_attrs":{},"publish_received_at":1000,"timestamp":1001,\
+                "peerhost":"::1","peername":"[::1]:99","client_attrs":{},"publish_received_at":1001,"timestamp":1001,\
                 "node":"n1","event":"message.publish"}""");
     }
 

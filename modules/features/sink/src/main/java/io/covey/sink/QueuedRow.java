@@ -41,7 +41,7 @@ record QueuedRow(SinkRecord record, List<String> republishedBy, long expiresAtMi
         byte[] encoded = row.encode();
         ByteWriter out = new ByteWriter(encoded.length + clientId.length() + 16);
         boolean expires = expiresAtMillis != Message.NEVER;
-        out.u8(expires ? EXPIRING_VERSION : VERSION).string(clientId).varLong(message.publishedAtMillis());
+        out.u8(expires ? EXPIRING_VERSION : VERSION).string(clientId).varLong(source.timestampMillis());
         if (expires) {
             out.varLong(expiresAtMillis);
         }

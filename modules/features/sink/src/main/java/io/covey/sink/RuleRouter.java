@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the rules for a topic in a trie, and evaluates them. One per shard, confined to its event loop. */
@@ -45,6 +46,7 @@ final class RuleRouter implements SinkRouter {
     private final LongSupplier random;
     private final int eventInterest;
     private final IntPredicate hasFormat;
+    private final LongUnaryOperator wallMillis;
     private long messageId;
 
     /** Counts the calls of {@link #matches}, so that a sink with overlapping filters is collected once. */
@@ -72,7 +74,13 @@ final class RuleRouter implements SinkRouter {
         }
     }
 
-    RuleRouter(Collection<Sink> sinks, String node, SplittableRandom random, IntPredicate hasFormat) {
+    RuleRouter(
+            Collection<Sink> sinks,
+            String node,
+            SplittableRandom random,
+            IntPredicate hasFormat,
+            LongUnaryOperator wallMillis) {
+        this.wallMillis = wallMillis;
         this.hasFormat = hasFormat;
         this.node = node;
         this.random = random::nextLong;
@@ -120,7 +128,7 @@ final class RuleRouter implements SinkRouter {
                         source.identity(),
                         source.peerAddress().isEmpty() ? null : source.peerAddress(),
                         node,
-                        source.message().publishedAtMillis(),
+                        wallMillis.applyAsLong(source.message().publishedAtMillis()),
                         messageId++,
                         random)
                 .declaring(source.sparkplugMetrics());
@@ -141,7 +149,10 @@ final class RuleRouter implements SinkRouter {
                     trace(tracer, source, sink, outcome, "");
                 }
                 if (admission == Admission.DROP) {
-                    drop(sink.monitor(), rows.subList(before, rows.size()), input.timestampMillis());
+                    drop(
+                            sink.monitor(),
+                            rows.subList(before, rows.size()),
+                            source.message().publishedAtMillis());
                 }
                 if (admission == Admission.REJECT) {
                     String topic = source.message().topic();

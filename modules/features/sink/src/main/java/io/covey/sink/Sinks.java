@@ -146,7 +146,8 @@ public final class Sinks {
             port.setRouter(
                     enabled.isEmpty()
                             ? null
-                            : new RuleRouter(enabled, environment.nodeName(), random, port::hasFormat));
+                            : new RuleRouter(
+                                    enabled, environment.nodeName(), random, port::hasFormat, port.loop()::wallMillis));
         }
     }
 

@@ -26,8 +26,8 @@ class RuleRouterTest {
     private final Sink all = sink("all", "topics=a/#,a/b");
     private final Sink hot = sink("hot", "sql=SELECT payload.t AS t, username FROM \"a/+\" WHERE t > 80");
     private boolean expiringRows = true;
-    private final RuleRouter router =
-            new RuleRouter(List.of(all, hot), "node", new SplittableRandom(1), format -> expiringRows);
+    private final RuleRouter router = new RuleRouter(
+            List.of(all, hot), "node", new SplittableRandom(1), format -> expiringRows, millis -> millis);
     private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
 
     private final List<String> traced = new ArrayList<>();

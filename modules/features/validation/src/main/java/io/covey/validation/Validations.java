@@ -14,6 +14,7 @@ import io.covey.rules.RuleInput;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class Validations {
     private final FunctionTable functions;
     private final String node;
     private final Meters meters;
+    private final LongUnaryOperator wallMillis;
     private volatile List<ValidationMonitor> active = List.of();
 
     /**
@@ -55,8 +57,18 @@ public final class Validations {
             String reloadError,
             List<RecentFailures.Failure> recent) {}
 
-    /** Compiles and activates the configured validations, or throws a {@link ConfigurationException}. */
-    public Validations(Configuration configuration, FunctionTable functions, String node, Meters meters) {
+    /**
+     * Compiles and activates the configured validations, or throws a {@link ConfigurationException}.
+     *
+     * @param wallMillis converts a message's time to the system's time, which conditions compare with
+     */
+    public Validations(
+            Configuration configuration,
+            FunctionTable functions,
+            String node,
+            Meters meters,
+            LongUnaryOperator wallMillis) {
+        this.wallMillis = wallMillis;
         this.functions = functions;
         this.node = node;
         this.meters = meters;
@@ -147,7 +159,7 @@ public final class Validations {
                         verified(source.identity()),
                         source.peerAddress().isEmpty() ? null : source.peerAddress(),
                         node,
-                        source.message().publishedAtMillis(),
+                        wallMillis.applyAsLong(source.message().publishedAtMillis()),
                         random(),
                         Validations::random)
                 .declaring(source.sparkplugMetrics());

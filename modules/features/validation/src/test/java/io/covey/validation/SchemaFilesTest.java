@@ -37,7 +37,11 @@ class SchemaFilesTest {
     private static Validations open(Path file) {
         List<String> keys = List.of("validations.v.topics=t/#", "validations.v.schema-file=" + file);
         return new Validations(
-                ConfigurationLoader.load(null, Map.of(), keys), FunctionTable.BUILT_IN, "n", new Meters());
+                ConfigurationLoader.load(null, Map.of(), keys),
+                FunctionTable.BUILT_IN,
+                "n",
+                new Meters(),
+                millis -> millis);
     }
 
     private static boolean accepts(Validations validations, String client, String payload) {

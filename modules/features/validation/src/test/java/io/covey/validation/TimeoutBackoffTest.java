@@ -26,8 +26,8 @@ class TimeoutBackoffTest {
     private final RuleException timeout = FunctionCall.timeout("timed out");
 
     private final Meters meters = new Meters();
-    private final Validations validations =
-            new Validations(condition("f()"), FunctionTable.BUILT_IN.with("f", 0, 0, this::call), "node", meters);
+    private final Validations validations = new Validations(
+            condition("f()"), FunctionTable.BUILT_IN.with("f", 0, 0, this::call), "node", meters, millis -> millis);
     private RuleException fault = timeout;
     private int calls;
 

@@ -59,7 +59,7 @@ class ValidationsTest {
     }
 
     private Validations open(Configuration configuration) {
-        return new Validations(configuration, FunctionTable.BUILT_IN, "node", meters);
+        return new Validations(configuration, FunctionTable.BUILT_IN, "node", meters, millis -> millis);
     }
 
     private static String result(MessageValidator validator, byte[] payload) {

@@ -1,5 +1,6 @@
 package io.covey.local;
 
+import io.covey.control.ClockHistory;
 import io.covey.control.SteadyClock;
 
 /**
@@ -8,6 +9,8 @@ import io.covey.control.SteadyClock;
  */
 public final class ProcessClock {
     private static final SteadyClock TIME = new SteadyClock(System::currentTimeMillis, System::nanoTime);
+
+    private static volatile ClockHistory history = ClockHistory.EMPTY;
 
     static {
         TIME.hold();
@@ -18,5 +21,14 @@ public final class ProcessClock {
     /** Returns the process clock. Set it, if at all, before using buckets or joining the cluster. */
     public static SteadyClock time() {
         return TIME;
+    }
+
+    /** Returns the offsets of the system clock in the node's earlier runs. Thread-safe. */
+    public static ClockHistory history() {
+        return history;
+    }
+
+    public static void setHistory(ClockHistory earlier) {
+        history = earlier;
     }
 }

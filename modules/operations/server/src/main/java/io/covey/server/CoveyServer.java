@@ -8,7 +8,9 @@ import io.covey.broker.tenant.TenantReport;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
 import io.covey.deadletter.DeadLetterQueue;
+import io.covey.local.ProcessClock;
 import io.covey.management.cluster.Drain;
+import io.covey.management.query.ClusterTime;
 import io.covey.observability.GroupMetrics;
 import io.covey.observability.TenantMetrics;
 import io.covey.server.backend.ClockSkewMonitor;
@@ -116,6 +118,7 @@ final class CoveyServer {
 
     private void openManagementPort() throws InterruptedException {
         if (node.environment.hasManagementPort()) { // opened first, so that operators can diagnose a slow startup
+            ClusterTime.useHistory(ProcessClock::history);
             IncarnationLoop.await(node.management.open(
                     node.descriptors.managementConnectionsMax(),
                     node.health,
@@ -129,7 +132,11 @@ final class CoveyServer {
 
     private VertxEventLoops deployLoops(Vertx vertx) throws InterruptedException {
         VertxEventLoops deployed = IncarnationLoop.await(VertxEventLoops.deploy(
-                vertx, node.settings.shards(), node.settings.turnIntervalMicros(), node.backend.clock()::millis));
+                vertx,
+                node.settings.shards(),
+                node.settings.turnIntervalMicros(),
+                node.backend.clock()::millis,
+                node.wallClock::millisAt));
         node.health.setLoops(deployed.loops());
         node.statistics.registerMetrics(deployed);
         return deployed;

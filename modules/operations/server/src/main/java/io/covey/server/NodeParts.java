@@ -4,7 +4,9 @@ import io.covey.auth.AuthenticatorChain;
 import io.covey.auth.provider.VerifiedPasswordCache;
 import io.covey.broker.Node;
 import io.covey.config.NodeKeys;
+import io.covey.control.WallClock;
 import io.covey.local.BucketMemoryTracker;
+import io.covey.local.ProcessClock;
 import io.covey.observability.BrokerMetrics;
 import io.covey.server.backend.Backend;
 import io.covey.server.backend.GracefulLeave;
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeParts {
     final ServerSettings settings;
+    final WallClock wallClock = new WallClock(System::currentTimeMillis, this::clusterMillis, ProcessClock::history);
     final Environment environment;
     final BrokerMetrics metrics = new BrokerMetrics();
     /** A separate Vert.x instance, so that requests to the management port do not delay clients. */
@@ -110,7 +113,11 @@ final class NodeParts {
         metrics.addAccount(load.account());
         metrics.addPlugins(settings.plugins().meters());
         this.validations = new Validations(
-                settings.configuration(), settings.plugins().functions(), settings.nodeName(), metrics.meters());
+                settings.configuration(),
+                settings.plugins().functions(),
+                settings.nodeName(),
+                metrics.meters(),
+                wallClock::millisAt);
         load.dropOnlyIf(() -> administration.state().pending().isEmpty());
         this.management = new ManagementPort(
                 managementVertx,

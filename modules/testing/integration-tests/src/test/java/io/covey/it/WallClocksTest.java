@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,13 +34,14 @@ class WallClocksTest {
     private NodeProcess node;
     private int[] ports = {};
     private Path data;
+    private List<String> settings = List.of();
 
     private void start(ShiftedClock clock) throws Exception {
         if (ports.length == 0) {
             ports = LoopbackPorts.free(2);
             data = NodeProcess.newData("clocks");
         }
-        node = NodeProcess.startBy(clock.program(), "clocks", ports[0], ports[1], data, List.of());
+        node = NodeProcess.startBy(clock.program(), "clocks", ports[0], ports[1], data, settings);
         node.awaitReady();
     }
 
@@ -131,6 +134,55 @@ class WallClocksTest {
         node.kill();
         start(clock);
         connect(client("lasting", 600), true).disconnect();
+    }
+
+    @Test
+    void timesThatLeaveTheBrokerAreThoseOfTheSystemClock() throws Exception {
+        long daysOff = 40 * 24 * HOUR;
+        ShiftedClock clock = ShiftedClock.of(-daysOff - 6 * HOUR);
+        settings = List.of(
+                "mqtt.sender-property-topics=meter/#",
+                "sinks.copy.type=republish",
+                "sinks.copy.topic=row",
+                "sinks.copy.payload=${timestamp} ${publish_received_at} ${now}",
+                "sinks.copy.sql=SELECT timestamp, publish_received_at, now_timestamp('millisecond') AS now FROM \"meter/#\"");
+        start(clock);
+        assertTimes(-daysOff - 6 * HOUR);
+        clock.set(-daysOff); // NTP
+        assertTimes(-daysOff);
+        connect(client("writer", 0), false).retain("status", "on", 1).disconnect();
+        Waiting.untilDone("the correction is stored", () -> assertThat(Files.readString(data.resolve("covey.node")))
+                .contains("clock-ahead=2"));
+        node.kill();
+
+        clock.set(0);
+        start(clock);
+        assertTimes(0);
+        assertThat(node.get("/api/v1/retained?filter=status"))
+                .containsAnyOf(minute(-daysOff), minute(-daysOff - 60), minute(-daysOff - 120));
+    }
+
+    private static String minute(long shiftSeconds) {
+        return Instant.now().plusSeconds(shiftSeconds).toString().substring(0, "2000-01-01T00:00".length());
+    }
+
+    /** Checks a client event, the sender properties and a rule's columns. */
+    private void assertTimes(long shiftSeconds) throws IOException {
+        Wire watcher = connect(client("watcher", 0), false).subscribe("$events/client_connected", 1);
+        Wire reader = connect(client("reader", 0), false).subscribe("meter/#", 1);
+        Wire rows = connect(client("rows", 0), false).subscribe("row", 1);
+        reader.publish("meter/1", "x", 1);
+        String times = watcher.next(Packet.PUBLISH).text() + " "
+                + reader.next(Packet.PUBLISH).all(Prop.USER_PROPERTY) + " "
+                + rows.next(Packet.PUBLISH).text();
+        long expected = System.currentTimeMillis() + 1_000 * shiftSeconds;
+        assertThat(Pattern.compile("\\b\\d{13}\\b").matcher(times).results().map(each -> Long.parseLong(each.group())))
+                .as(times)
+                .hasSize(6)
+                .allMatch(millis -> Math.abs(millis - expected) < 60_000);
+        for (Wire wire : List.of(watcher, reader, rows)) {
+            wire.drop();
+        }
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Renders a client event as a JSON object with EMQX's field names. An unknown value is null. */
@@ -25,14 +26,21 @@ final class EventJson {
     private final StringBuilder out = new StringBuilder(512);
 
     private final String tenant;
+    private final LongUnaryOperator wallMillis;
 
-    private EventJson(String tenant) {
+    private EventJson(String tenant, LongUnaryOperator wallMillis) {
+        this.wallMillis = wallMillis;
         this.tenant = tenant;
     }
 
-    /** @param system whether to add the fields that EMQX has only under {@code $SYS/} */
-    static byte[] of(ClientEvent event, boolean system) {
-        EventJson json = new EventJson(event.tenant());
+    /**
+     * Renders an event.
+     *
+     * @param system whether to add the fields that EMQX has only under {@code $SYS/}
+     * @param wallMillis converts a cluster time to the system's time
+     */
+    static byte[] of(ClientEvent event, boolean system, LongUnaryOperator wallMillis) {
+        EventJson json = new EventJson(event.tenant(), wallMillis);
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
         json.localName("clientid", SelfTestClient.matches(event.clientId()) ? SinkInput.OPERATOR : event.clientId());
@@ -56,7 +64,7 @@ final class EventJson {
     }
 
     private byte[] finish(ClientEvent event) {
-        name("timestamp").append(event.timeMillis());
+        time("timestamp", event.timeMillis());
         return out.append('}').toString().getBytes(UTF_8);
     }
 
@@ -68,7 +76,7 @@ final class EventJson {
         text("reason", outcome.reason());
         localName("topic", message.topic());
         name("qos").append(message.qos().value());
-        name("publish_received_at").append(message.publishedAtMillis());
+        time("publish_received_at", message.publishedAtMillis());
     }
 
     private void identity(Identity identity) {
@@ -97,7 +105,7 @@ final class EventJson {
         } else if (detail instanceof ClientEvent.Disconnected disconnected) {
             text("reason", disconnected.reason());
             connection(event.client());
-            value("disconnected_at", event.timeMillis());
+            time("disconnected_at", event.timeMillis());
         } else if (detail instanceof ClientEvent.Subscribed added) {
             localName("topic", added.filter());
             value("qos", added.qos().value());
@@ -106,7 +114,7 @@ final class EventJson {
             value("qos", removed.qos().value());
         } else if (detail instanceof ClientEvent.Expired expired) {
             value("expiry_interval", expired.expirySeconds());
-            value("disconnected_at", expired.disconnectedAtMillis());
+            time("disconnected_at", expired.disconnectedAtMillis());
         } else if (detail instanceof ClientEvent.Dropped dropped) {
             text("reason", dropped.reason());
             localName("topic", dropped.topic());
@@ -121,7 +129,7 @@ final class EventJson {
         text("listener", client == null ? null : client.listener());
         text("proto_name", client == null ? null : client.options().protocolLevel() == MQTT_3_1 ? "MQIsdp" : "MQTT");
         value("proto_ver", client == null ? null : client.options().protocolLevel());
-        value("connected_at", client == null ? null : client.connectedAtMillis());
+        value("connected_at", client == null ? null : wallMillis.applyAsLong(client.connectedAtMillis()));
     }
 
     private void options(@Nullable ClientDetails client) {
@@ -146,7 +154,7 @@ final class EventJson {
                 .append("{\"dup\":false,\"retain\":")
                 .append(message.retain())
                 .append('}');
-        value("publish_received_at", message.publishedAtMillis());
+        time("publish_received_at", message.publishedAtMillis());
         value("payload_size", unrouted.payloadBytes());
         if (payload.length < unrouted.payloadBytes()) {
             value("payload", null);
@@ -163,7 +171,7 @@ final class EventJson {
         ClientDetails client = event.client();
         text("ipaddress", client == null ? null : host(client.peerAddress()));
         value("sockport", client == null ? null : port(client.localAddress()));
-        value("ts", event.timeMillis());
+        time("ts", event.timeMillis());
         text("protocol", "mqtt");
         if (event.detail() instanceof ClientEvent.Connected) {
             value("connack", 0);
@@ -188,6 +196,10 @@ final class EventJson {
 
     private StringBuilder name(String name) {
         return out.append(out.isEmpty() ? '{' : ',').append('"').append(name).append("\":");
+    }
+
+    private void time(String name, long clusterMillis) {
+        name(name).append(wallMillis.applyAsLong(clusterMillis));
     }
 
     /** Writes a number, a boolean or null. */

@@ -24,6 +24,7 @@ import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
 import io.covey.protocol.topic.Namespace;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Publishes one page of a bucket's client events, in order. Another shard may publish the same page, also concurrently:
@@ -38,6 +39,7 @@ public final class EventPublisher extends InternalPublisher {
     private static final String UNKNOWN_NODE = "unknown";
 
     private final Admission admission;
+    private final LongUnaryOperator wallMillis;
     private final int partition;
     private final long firstNumber;
     private final OutboxEffect.PublishEvents page;
@@ -60,15 +62,17 @@ public final class EventPublisher extends InternalPublisher {
     }
 
     /** Returns the publisher of a shard's pages. */
-    public static Pages pages(Context context, Admission admission, EventInterest interest) {
+    public static Pages pages(
+            Context context, Admission admission, EventInterest interest, LongUnaryOperator wallMillis) {
         return (partition, entryNumber, page, done, abandoned) -> new EventPublisher(
-                        context, admission, partition, entryNumber, page, done, abandoned)
+                        context, admission, wallMillis, partition, entryNumber, page, done, abandoned)
                 .publish(interest.selected());
     }
 
     private EventPublisher(
             Context context,
             Admission admission,
+            LongUnaryOperator wallMillis,
             int partition,
             long entryNumber,
             OutboxEffect.PublishEvents page,
@@ -76,6 +80,7 @@ public final class EventPublisher extends InternalPublisher {
             Runnable abandoned) {
         super(context, RejectionPolicy.RETRY_ASIDE);
         this.admission = admission;
+        this.wallMillis = wallMillis;
         this.partition = partition;
         this.firstNumber = entryNumber * FORMS * OutboxEffect.PublishEvents.EVENTS_MAX;
         this.page = page;
@@ -109,7 +114,7 @@ public final class EventPublisher extends InternalPublisher {
         String local = system ? EventTopics.systemTopic(kind, node, Namespace.local(event.clientId())) : kind.topic();
         String topic = Namespace.of(event.tenant()).topic(local); // [tenant isolation]
 
-        byte[] json = EventJson.of(event, system);
+        byte[] json = EventJson.of(event, system, wallMillis);
         Message message =
                 new Message(topic, json, QoS.EXACTLY_ONCE, false, Properties.EMPTY, event.timeMillis(), Message.NEVER);
         DeduplicationId origin = event.detail() instanceof DeliveryOutcome

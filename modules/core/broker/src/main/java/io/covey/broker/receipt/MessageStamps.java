@@ -11,6 +11,7 @@ import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
+import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /** Adds the id for delivery receipts, and the sender, to a message's User Properties. Confined to the shard's loop. */
 final class MessageStamps {
@@ -40,13 +40,13 @@ final class MessageStamps {
                     + " characters");
 
     private final ShardStatus status;
-    private final LongSupplier random;
+    private final EventLoop loop;
     private String idPrefix = "";
     private long lastId;
 
-    MessageStamps(ShardStatus status, LongSupplier random) {
+    MessageStamps(ShardStatus status, EventLoop loop) {
         this.status = status;
-        this.random = random;
+        this.loop = loop;
     }
 
     /** Returns the publication, or one with the stamped message. It may have a violation or a rejection. */
@@ -101,7 +101,7 @@ final class MessageStamps {
         return false;
     }
 
-    private static void nameSender(List<Properties.Entry> entries, String publisher, SinkInput sender) {
+    private void nameSender(List<Properties.Entry> entries, String publisher, SinkInput sender) {
         // Some libraries expose User Properties as case-insensitive headers.
         entries.removeIf(entry -> entry.value() instanceof UserProperty pair
                 && OF_SENDER.contains(pair.name().toLowerCase(Locale.ROOT)));
@@ -111,7 +111,8 @@ final class MessageStamps {
         if (!user.isEmpty() && Utf8.fits(user) && Utf8.isSendable(user)) {
             entries.add(entry(USER, user));
         }
-        entries.add(entry(RECEIVED_AT, Long.toString(sender.message().publishedAtMillis())));
+        entries.add(entry(
+                RECEIVED_AT, Long.toString(loop.wallMillis(sender.message().publishedAtMillis()))));
     }
 
     private static Properties.Entry entry(String name, String value) {
@@ -128,7 +129,7 @@ final class MessageStamps {
 
     private String nextId() {
         if (idPrefix.isEmpty()) {
-            idPrefix = Long.toHexString(random.getAsLong()) + "-";
+            idPrefix = Long.toHexString(loop.uniqueLong()) + "-";
         }
         return idPrefix + ++lastId;
     }

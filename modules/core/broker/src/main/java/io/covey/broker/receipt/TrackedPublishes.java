@@ -26,7 +26,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
-        this.stamps = new MessageStamps(status, loop::uniqueLong);
+        this.stamps = new MessageStamps(status, loop);
     }
 
     @Override

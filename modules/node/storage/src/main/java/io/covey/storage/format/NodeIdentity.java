@@ -26,6 +26,7 @@ import java.util.Map;
  * @param format the {@link FormatVersion} that the node writes
  * @param lastQuorum the member ids of the last quorum in which the node voted, separated by commas; may be empty
  * @param removed the dead nodes that were removed from the cluster, in the cluster layer's encoding; may be empty
+ * @param clockHistory the offsets of the system clock before {@code clockAhead}, encoded; may be empty
  */
 public record NodeIdentity(
         String node,
@@ -37,7 +38,8 @@ public record NodeIdentity(
         long clockAhead,
         int format,
         String lastQuorum,
-        String removed) {
+        String removed,
+        String clockHistory) {
     public static final String FILE = FileNames.IDENTITY;
 
     private static final String HEAD = "covey-storage ";
@@ -47,42 +49,92 @@ public record NodeIdentity(
 
     /** Creates the identity of a node that has not joined a cluster yet. */
     public NodeIdentity(String node, String cluster, int partitions) {
-        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "", "");
+        this(node, cluster, partitions, "", 0, false, 0, UNMARKED_FORMAT, "", "", "");
     }
 
     public NodeIdentity formedAs(String newFormation) {
         return new NodeIdentity(
-                node, cluster, partitions, newFormation, agreed, left, clockAhead, format, lastQuorum, removed);
+                node,
+                cluster,
+                partitions,
+                newFormation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory);
     }
 
     public NodeIdentity agreedOn(long size) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, size, left, clockAhead, format, lastQuorum, removed);
+                node,
+                cluster,
+                partitions,
+                formation,
+                size,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory);
     }
 
     public NodeIdentity withDrained(boolean drained) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, drained, clockAhead, format, lastQuorum, removed);
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                drained,
+                clockAhead,
+                format,
+                lastQuorum,
+                removed,
+                clockHistory);
     }
 
-    public NodeIdentity withClockAhead(long millis) {
+    public NodeIdentity withClockAhead(long millis, String history) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum, removed);
+                node, cluster, partitions, formation, agreed, left, millis, format, lastQuorum, removed, history);
     }
 
     public NodeIdentity withFormat(int version) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, clockAhead, version, lastQuorum, removed);
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                version,
+                lastQuorum,
+                removed,
+                clockHistory);
     }
 
     public NodeIdentity withLastQuorum(String members) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, clockAhead, format, members, removed);
+                node, cluster, partitions, formation, agreed, left, clockAhead, format, members, removed, clockHistory);
     }
 
     public NodeIdentity withRemoved(String nodes) {
         return new NodeIdentity(
-                node, cluster, partitions, formation, agreed, left, clockAhead, format, lastQuorum, nodes);
+                node,
+                cluster,
+                partitions,
+                formation,
+                agreed,
+                left,
+                clockAhead,
+                format,
+                lastQuorum,
+                nodes,
+                clockHistory);
     }
 
     public void write(Disk disk) throws IOException {
@@ -90,6 +142,7 @@ public record NodeIdentity(
                 + "\npartitions="
                 + partitions + "\nformation=" + formation + "\nagreed=" + agreed + (left ? "\nleft=true" : "")
                 + (clockAhead == 0 ? "" : "\nclock-ahead=" + clockAhead)
+                + (clockHistory.isEmpty() ? "" : "\nclock-history=" + clockHistory)
                 + (lastQuorum.isEmpty() ? "" : "\nlast-quorum=" + lastQuorum)
                 + (removed.isEmpty() ? "" : "\nremoved=" + removed) + "\n";
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -143,7 +196,8 @@ public record NodeIdentity(
                 Long.parseLong(values.getOrDefault("clock-ahead", "0")),
                 format,
                 values.getOrDefault("last-quorum", ""),
-                values.getOrDefault("removed", ""));
+                values.getOrDefault("removed", ""),
+                values.getOrDefault("clock-history", ""));
     }
 
     private static int readFormat(Disk disk, String version) {

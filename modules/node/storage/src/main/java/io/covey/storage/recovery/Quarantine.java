@@ -109,7 +109,7 @@ final class Quarantine {
                 }
             }
             new NodeIdentity(owner.node(), "", owner.partitions())
-                    .withClockAhead(owner.clockAhead())
+                    .withClockAhead(owner.clockAhead(), owner.clockHistory())
                     .write(disk);
         }
         DirectorySync.force(data.resolve(DIRECTORY));

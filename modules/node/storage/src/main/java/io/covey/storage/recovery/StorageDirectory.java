@@ -478,8 +478,13 @@ public final class StorageDirectory {
     }
 
     /** Persists the offset of the system clock from the cluster time, and blocks until it is synced. */
-    public void recordClockAhead(long millis) {
-        changeIdentity(before -> before.withClockAhead(millis));
+    public void recordClockAhead(long millis, String history) {
+        changeIdentity(before -> before.withClockAhead(millis, history));
+    }
+
+    /** Returns the encoded offsets of the system clock before {@link #clockAhead}. */
+    public String clockHistory() {
+        return identity.clockHistory();
     }
 
     private synchronized void changeIdentity(UnaryOperator<NodeIdentity> change) {

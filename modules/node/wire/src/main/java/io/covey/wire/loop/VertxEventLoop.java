@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ public final class VertxEventLoop implements EventLoop {
     private final SingleThreadEventLoop eventLoop;
     private final SecureRandom random = new SecureRandom();
     private final LongSupplier clusterMillis;
+    private final LongUnaryOperator wallMillis;
 
     private final LoopTraffic traffic = new LoopTraffic();
     private final CloseThrottle closeThrottle = new CloseThrottle(this);
@@ -72,9 +74,15 @@ public final class VertxEventLoop implements EventLoop {
     private @Nullable ByteBuf sharedBytes;
 
     VertxEventLoop(
-            int shard, Context context, int turnIntervalMicros, LongAdder nodeArrivals, LongSupplier clusterMillis) {
+            int shard,
+            Context context,
+            int turnIntervalMicros,
+            LongAdder nodeArrivals,
+            LongSupplier clusterMillis,
+            LongUnaryOperator wallMillis) {
         this.shard = shard;
         this.clusterMillis = clusterMillis;
+        this.wallMillis = wallMillis;
         pacing = new LoopPacer(turnIntervalMicros * NANOS_PER_MICRO, nodeArrivals, System.nanoTime());
         this.context = context;
         eventLoop = (SingleThreadEventLoop) ((ContextInternal) context).nettyEventLoop();
@@ -308,6 +316,11 @@ public final class VertxEventLoop implements EventLoop {
     @Override
     public long clusterMillis() {
         return clusterMillis.getAsLong();
+    }
+
+    @Override
+    public long wallMillis(long eventMillis) {
+        return wallMillis.applyAsLong(eventMillis);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The event loops of a node's shards. Shard {@code i} runs on loop {@code i} for as long as the {@link Vertx} instance lives. Each loop belongs to a verticle of
@@ -29,15 +30,22 @@ public final class VertxEventLoops {
         this.loops = verticles.stream().map(ShardVerticle::loop).toList();
     }
 
+    /** Deploys the verticles with a cluster time that is also the system's time. */
+    public static Future<VertxEventLoops> deploy(
+            Vertx vertx, int shards, int turnIntervalMicros, LongSupplier clusterMillis) {
+        return deploy(vertx, shards, turnIntervalMicros, clusterMillis, LongUnaryOperator.identity());
+    }
+
     /**
      * Deploys the verticles.
      *
      * @param shards the number of event loops; the future fails if Vert.x has fewer
      * @param turnIntervalMicros the pacing interval of a busy loop ({@link LoopPacer}); 0 disables pacing
      * @param clusterMillis returns the cluster time; must be thread-safe
+     * @param wallMillis converts a cluster time to the system's time; must be thread-safe
      */
     public static Future<VertxEventLoops> deploy(
-            Vertx vertx, int shards, int turnIntervalMicros, LongSupplier clusterMillis) {
+            Vertx vertx, int shards, int turnIntervalMicros, LongSupplier clusterMillis, LongUnaryOperator wallMillis) {
         int available = 0;
         for (Object loop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
             available += loop instanceof io.netty.channel.EventLoop ? 1 : 0;
@@ -50,8 +58,8 @@ public final class VertxEventLoops {
         ByteBufAllocator.DEFAULT.directBuffer().release();
         Promise<VertxEventLoops> done = Promise.promise();
         LongAdder arrivals = new LongAdder();
-        BiFunction<Integer, Context, VertxEventLoop> made =
-                (shard, context) -> new VertxEventLoop(shard, context, turnIntervalMicros, arrivals, clusterMillis);
+        BiFunction<Integer, Context, VertxEventLoop> made = (shard, context) ->
+                new VertxEventLoop(shard, context, turnIntervalMicros, arrivals, clusterMillis, wallMillis);
         deployNext(vertx, shards, made, available, new ArrayList<>(), done);
         return done.future();
     }

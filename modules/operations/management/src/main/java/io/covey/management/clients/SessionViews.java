@@ -12,6 +12,7 @@ import io.covey.broker.link.LiveConnection;
 import io.covey.broker.operator.SessionReport;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.Result.SessionDescription;
+import io.covey.management.query.ClusterTime;
 import io.covey.protocol.ProtocolVersion;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.Subscription;
@@ -90,7 +91,7 @@ final class SessionViews {
     }
 
     private @Nullable Instant time(long millis) {
-        return millis < 0 ? null : Instant.ofEpochMilli(millis - nowMillis + wallMillis);
+        return millis < 0 ? null : ClusterTime.toInstant(millis, nowMillis, wallMillis);
     }
 
     private static SubscriptionView subscription(Subscription subscription) {

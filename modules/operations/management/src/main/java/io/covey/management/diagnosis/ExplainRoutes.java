@@ -210,9 +210,8 @@ public final class ExplainRoutes implements Routes {
     }
 
     private void respond(Reply<Explanation> reply, ClientDiagnostics facts) {
-        long offset = System.currentTimeMillis() - broker.operatorLoop().clusterMillis();
-        LongFunction<String> time =
-                millis -> Instant.ofEpochMilli(millis + offset).toString();
+        LongFunction<String> time = millis ->
+                Instant.ofEpochMilli(broker.operatorLoop().wallMillis(millis)).toString();
         reply.send(new Diagnosis(facts, time).explain());
     }
 

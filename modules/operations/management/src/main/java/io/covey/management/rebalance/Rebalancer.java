@@ -2,6 +2,7 @@ package io.covey.management.rebalance;
 
 import io.covey.api.RebalanceApi.RebalanceRun;
 import io.covey.api.RebalanceApi.RebalanceStatus;
+import io.covey.management.query.ClusterTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class Rebalancer {
         final RebalancePlan plan;
         final List<Long> members = self.members();
         final long startedAtMillis = self.clusterMillis();
+        final Instant startedAt = ClusterTime.toInstant(startedAtMillis, startedAtMillis);
         long lastStepMillis = startedAtMillis;
         long closed;
         boolean awaitsResponses;
@@ -51,8 +53,7 @@ final class Rebalancer {
         }
 
         RebalanceRun describe() {
-            return new RebalanceRun(
-                    plan.state().id, plan.state().detail, self.name(), Instant.ofEpochMilli(startedAtMillis), closed);
+            return new RebalanceRun(plan.state().id, plan.state().detail, self.name(), startedAt, closed);
         }
     }
 

@@ -7,6 +7,7 @@ import io.covey.bucket.slot.KeyHash;
 import io.covey.cluster.ClusterStorage;
 import io.covey.config.ClusterKeys;
 import io.covey.config.StorageKeys;
+import io.covey.control.ClockHistory;
 import io.covey.local.ProcessClock;
 import io.covey.local.QueueSpill;
 import io.covey.local.SpillSettings;
@@ -59,6 +60,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     private boolean full;
     private boolean queuesFull;
     private volatile boolean renewing;
+    private volatile ClockHistory clockHistory = ClockHistory.EMPTY;
 
     private NodeStorage(
             ServerSettings settings, StorageSettings storage, BrokerMetrics metrics, Consumer<String> startStep) {
@@ -152,13 +154,18 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
                 .orElse(0);
         ProcessClock.time()
                 .set(ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
+        // A member of a cluster has the events of other nodes too, and their time continued while it was down.
+        if (settings.cluster() == null && storedMillis > 0) {
+            clockHistory = ClockHistory.decode(directory.clockHistory()).with(storedMillis, directory.clockAhead());
+        }
+        ProcessClock.setHistory(clockHistory);
     }
 
     /** Persists how far the system clock is ahead of the cluster clock, if that has changed significantly. */
     void recordClockAhead(long millis) {
         try {
             if (Math.abs(millis - directory.clockAhead()) >= ClockSkewMonitor.SKEW_THRESHOLD_MILLIS) {
-                directory.recordClockAhead(millis);
+                directory.recordClockAhead(millis, clockHistory.encode());
             }
         } catch (StorageException notNow) {
             LOG.debug("cannot persist the clock offset; will retry", notNow);

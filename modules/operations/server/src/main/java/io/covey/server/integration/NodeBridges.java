@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,11 +57,18 @@ public final class NodeBridges {
     private final Bridges bridges;
     private final BrokerMetrics metrics;
     private final Map<String, DeadLetterQueue> deadLetters = new ConcurrentHashMap<>();
+    private final LongUnaryOperator wallMillis;
     private volatile @Nullable Node serving;
     private Configuration configuration;
     private volatile List<BridgeSettings> current;
 
-    private NodeBridges(ServerSettings settings, Supplier<String> clusterId, Bridges bridges, BrokerMetrics metrics) {
+    private NodeBridges(
+            ServerSettings settings,
+            Supplier<String> clusterId,
+            Bridges bridges,
+            BrokerMetrics metrics,
+            LongUnaryOperator wallMillis) {
+        this.wallMillis = wallMillis;
         this.metrics = metrics;
         this.clusterId = clusterId;
         this.bridges = bridges;
@@ -86,7 +94,7 @@ public final class NodeBridges {
                 name -> events(metrics.bridge(name)),
                 deadLetterMonitor);
         timers.setPeriodic(Bridges.POLL_MILLIS, timer -> bridges.poll());
-        return new NodeBridges(settings, clusterId, bridges, metrics);
+        return new NodeBridges(settings, clusterId, bridges, metrics, loops.get(0)::wallMillis);
     }
 
     /**
@@ -172,7 +180,8 @@ public final class NodeBridges {
     public @Nullable DeadLetterQueue deadLetterQueue(String name) {
         for (BridgeSettings bridge : current) {
             if (bridge.name().equals(name)) {
-                return deadLetters.computeIfAbsent(name, first -> BridgeReplay.queueOf(name, () -> serving));
+                return deadLetters.computeIfAbsent(
+                        name, first -> BridgeReplay.queueOf(name, () -> serving, wallMillis));
             }
         }
         return null;

@@ -79,7 +79,8 @@ public class ValidationBenchmark {
                         ConfigurationLoader.load(null, Map.of(), assignments),
                         FunctionTable.BUILT_IN,
                         "node-1",
-                        new Meters())
+                        new Meters(),
+                        millis -> millis)
                 .newValidator();
     }
 
