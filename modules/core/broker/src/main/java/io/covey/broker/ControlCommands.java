@@ -54,6 +54,11 @@ final class ControlCommands implements BucketCommands {
     }
 
     @Override
+    public long lastWorkMillis() {
+        return gateway.lastWorkMillis();
+    }
+
+    @Override
     public void publish(int partition, OutboxEntry entry, Runnable done) {
         outbox.publish(partition, entry, done);
     }

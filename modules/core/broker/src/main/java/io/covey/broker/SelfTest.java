@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Created by {@link Node#test}. Confined to the shard's event loop unless a method notes otherwise.
  */
 public final class SelfTest {
-    /** No client's Topic Filter can match this, since it contains U+0000 and begins with a dollar sign. */
-    private static final String TOPIC = "$\0/";
-
     private static final byte[] NOTHING = {};
 
     private final EventLoop loop;
@@ -137,7 +134,9 @@ public final class SelfTest {
     }
 
     private void publish() {
-        String topic = name(TOPIC, tried -> Partitions.ofTopic(TOPIC + tried, partitions) == topicPartition);
+        String topic = name(
+                SelfTestClient.TOPIC,
+                tried -> Partitions.ofTopic(SelfTestClient.TOPIC + tried, partitions) == topicPartition);
         wire.packet(new Publish(false, QoS.AT_LEAST_ONCE, true, topic, 1, Properties.EMPTY, NOTHING));
     }
 

@@ -153,6 +153,8 @@ public final class TestBuckets {
     private void give(BatchOutcome outcome, BucketGateway.BatchCallback answer) {
         if (outcome instanceof BatchOutcome.Applied applied) {
             answer.confirmed(losesLoans ? withoutLentMessages(applied.result()) : applied.result());
+        } else if (outcome instanceof BatchOutcome.Read read) {
+            answer.confirmed(read.result());
         } else if (outcome instanceof BatchOutcome.Rejected refused) {
             answer.refused(refused.rejection());
         }

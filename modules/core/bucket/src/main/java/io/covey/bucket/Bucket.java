@@ -10,6 +10,7 @@ import io.covey.bucket.batch.ReorderBuffer;
 import io.covey.bucket.batch.ReplicaPosition;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
+import io.covey.bucket.batch.RouteDelta;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.command.Command;
@@ -45,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * {@link BucketLimits#bucketBytesMax}.
  */
 public final class Bucket {
+    /** A bucket that has had only {@linkplain Batch#isRoutine routine} batches for this long is quiet. */
+    public static final int QUIET_MILLIS = 60_000;
+
     private static final int WRITTEN_BYTES_MIN = 4 << 10;
 
     /** A subscription, retained or delayed message takes this much more heap than snapshot, and a session twice that. */
@@ -65,6 +69,9 @@ public final class Bucket {
     private List<Chunk> chunks = List.of();
 
     private long confirmedNumber;
+
+    /** Local to this replica, and not part of its snapshots. */
+    private long lastWorkMillis;
 
     /** True while a batch is being applied. Stays true if the batch throws, which marks the replica as corrupt. */
     private boolean mutating;
@@ -137,6 +144,9 @@ public final class Bucket {
         if (rejection != null) {
             return new BatchOutcome.Rejected(rejection);
         }
+        if (batch.isRead()) {
+            return read(batch);
+        }
         BatchRetryCache.LastBatch last = senders.last(batch.sender());
         if (last != null && last.sequence() == batch.sequence()) {
             return new BatchOutcome.Applied(resultOfRetry(batch, last.result()), last.step());
@@ -170,7 +180,25 @@ public final class Bucket {
         BatchOutcome.Applied applied = mutate(batch, step);
         state.memoryAccount().drops().stop();
         state.memoryAccount().setObserver(null); // only the owner reports trace events
+        if (!batch.isRoutine() || step.spill() != null || step.owner() != step.ownerBefore()) {
+            lastWorkMillis = now;
+        }
         return applied;
+    }
+
+    /** Executes queries without a new version. Their results may show batches that a failover will discard. */
+    private BatchOutcome read(Batch batch) {
+        if (senders.hasDeparted(batch.sender().node())) {
+            return new BatchOutcome.Rejected(BatchRejection.SEQUENCE_GAP);
+        }
+        List<Result> results = new ArrayList<>(batch.commands().size());
+        for (Command command : batch.commands()) {
+            if (!command.isQuery() && !(command instanceof Command.DescribeSession)) {
+                throw new IllegalArgumentException("a read contains the command " + command.type());
+            }
+            results.add(state.apply(command, timeMillis()));
+        }
+        return new BatchOutcome.Read(new BatchResult(results, RouteDelta.NONE, List.of()));
     }
 
     /**
@@ -467,7 +495,12 @@ public final class Bucket {
      * {@link io.covey.protocol.Message#NEVER} if nothing is scheduled. Later batches can move it earlier.
      */
     public long tickDueMillis() {
-        return state.tickDueMillis();
+        return state.tickDueMillis(timeMillis() - lastWorkMillis >= QUIET_MILLIS && lastWorkMillis != 0);
+    }
+
+    /** Returns the time at which this replica, as the owner, last applied a batch that was not routine, or 0. */
+    public long lastWorkMillis() {
+        return lastWorkMillis;
     }
 
     /** Returns this replica's statistics for metrics. They are maintained incrementally, so the call is cheap. */

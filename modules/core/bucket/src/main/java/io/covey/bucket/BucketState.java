@@ -330,9 +330,11 @@ public final class BucketState {
     /**
      * Returns the time at which the next Tick has work. A Tick is always due while there are outbox entries to list, or
      * Shared Subscription groups, which repeat lost notifications.
+     *
+     * @param quiet whether the bucket has had no work for long, so that empty groups have nothing left to repeat
      */
-    public long tickDueMillis() {
-        if (!outbox.entries().isEmpty() || !groups.isEmpty()) {
+    long tickDueMillis(boolean quiet) {
+        if (!outbox.entries().isEmpty() || !(groups.isEmpty() || (quiet && groups.isIdle()))) {
             return 0;
         }
         long origins = Math.min(appendOrigins.dropDueMillis(), retainOrigins.dropDueMillis());

@@ -25,6 +25,11 @@ public interface BucketCommands {
     /** Returns the cluster time at which the bucket next needs a {@link Command.Tick}; 0 if immediately or unknown. */
     long tickDueMillis(int partition);
 
+    /** Returns the latest {@code Bucket.lastWorkMillis} of this node's buckets, or the maximum if it is unknown. */
+    default long lastWorkMillis() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Delivers an outbox entry to all its targets, which ignore duplicates. {@code done} runs once the bucket has
      * removed the entry.

@@ -1,5 +1,6 @@
 package io.covey.control;
 
+import io.covey.bucket.Bucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
@@ -47,7 +48,7 @@ final class BucketMaintenance {
     static final int UNKNOWN_NODE_TIMEOUT_MILLIS = 10_000;
 
     /**
-     * The maximum interval between ticks of an idle bucket. Between ticks, its time does not advance and a lagging
+     * The interval between ticks of an idle bucket, unless all are {@linkplain Bucket#QUIET_MILLIS quiet}. Between ticks, its time does not advance and a lagging
      * backup goes unnoticed.
      */
     static final int IDLE_TICK_MILLIS = 5_000;
@@ -147,7 +148,7 @@ final class BucketMaintenance {
 
     /** Submits the commands that are due. While the node is serving, call it at least once per tick interval. */
     void tick(long nowMillis, long clusterMillis) {
-        boolean isIdleTickDue = isIdleTickDue(nowMillis);
+        boolean isIdleTickDue = isIdleTickDue(nowMillis, clusterMillis);
         for (int i = 0; i < partitions.length; i++) {
             if (partitions[i].owned) {
                 notifyDepartures(i);
@@ -160,11 +161,14 @@ final class BucketMaintenance {
      * Returns whether an idle bucket is due for its periodic tick. All buckets are then ticked together, so that one
      * message per member carries all the ticks.
      */
-    private boolean isIdleTickDue(long nowMillis) {
+    private boolean isIdleTickDue(long nowMillis, long clusterMillis) {
+        // Each tick is logged and synced on every replica, which wears out the flash storage of an idle node.
+        boolean quiet = buckets.lastWorkMillis() <= clusterMillis - Bucket.QUIET_MILLIS;
+        long intervalMillis = quiet ? Bucket.QUIET_MILLIS : IDLE_TICK_MILLIS;
         return isSettled(nowMillis)
                 && Arrays.stream(partitions)
-                        .anyMatch(each ->
-                                each.owned && !each.ticking && nowMillis - each.tickedMillis >= IDLE_TICK_MILLIS);
+                        .anyMatch(
+                                each -> each.owned && !each.ticking && nowMillis - each.tickedMillis >= intervalMillis);
     }
 
     private boolean isSettled(long nowMillis) {

@@ -43,6 +43,11 @@ class TickerTest {
         }
 
         @Override
+        public long lastWorkMillis() {
+            return lastWork;
+        }
+
+        @Override
         public int partitionCount() {
             return 4;
         }
@@ -64,6 +69,33 @@ class TickerTest {
     });
     private long now = 10_000;
     private long tickDue;
+    private long lastWork = Long.MAX_VALUE;
+
+    /** Confirms each tick for some seconds, and returns their number. */
+    private int countTicks(int seconds) {
+        int count = 0;
+        for (int i = 0; i < seconds; i++) {
+            later(1_000);
+            count += ticks().size();
+            answerTicks();
+        }
+        return count;
+    }
+
+    @Test
+    void aQuietNodeTicksOnceAMinuteUnlessWorkIsDue() {
+        lastWork = CLOCKS_APART + now;
+        tickDue = Message.NEVER;
+        ticker.owned(new int[] {0}, now);
+        countTicks(120);
+        assertThat(countTicks(600)).isEqualTo(10);
+
+        tickDue = 0;
+        assertThat(countTicks(2)).isPositive();
+        tickDue = Message.NEVER;
+        lastWork = CLOCKS_APART + now;
+        assertThat(countTicks(50)).isBetween(9, 10);
+    }
 
     private void later(int millis) {
         for (int i = 0; i < millis; i += 20) {

@@ -136,6 +136,8 @@ public final class ModelCluster {
                 owner.schedule(LATENCY_MICROS, () -> {
                     if (outcome instanceof BatchOutcome.Applied applied) {
                         answer.confirmed(applied.result());
+                    } else if (outcome instanceof BatchOutcome.Read read) {
+                        answer.confirmed(read.result());
                     } else {
                         answer.refused(((BatchOutcome.Rejected) outcome).rejection());
                     }

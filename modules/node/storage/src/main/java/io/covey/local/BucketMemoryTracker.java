@@ -52,6 +52,7 @@ public final class BucketMemoryTracker {
     private final ObjIntConsumer<DropReason> dropped;
     private final LongConsumer expired;
     private final AtomicReferenceArray<@Nullable ReplicaUsage> replicas;
+    private volatile long lastWorkMillis;
     private final SharedPayloads payloads;
     private final DeliveryMemory delivery;
     private final StateSizes state;
@@ -364,6 +365,10 @@ public final class BucketMemoryTracker {
     /** Updates the statistics after this node has applied a batch as the owner. Call it on the partition's thread. */
     public void applied(int partition, Bucket bucket) {
         observe(partition, bucket);
+        // Every partition thread writes this field, so it is kept to the second.
+        if (bucket.lastWorkMillis() - lastWorkMillis >= 1_000) {
+            lastWorkMillis = bucket.lastWorkMillis();
+        }
         OfflineDropCounts losses = bucket.takeEvictionCounts();
         if (losses.messages() > 0) {
             eviction.evicted.accept(losses);
@@ -515,6 +520,11 @@ public final class BucketMemoryTracker {
     public boolean exceedsLimits(int partition) {
         ReplicaUsage replica = replicas.get(partition);
         return replica != null && replica.owned && replica.overLimits;
+    }
+
+    /** Returns the latest {@link Bucket#lastWorkMillis} of the buckets that this node has owned. Thread-safe. */
+    public long lastWorkMillis() {
+        return lastWorkMillis;
     }
 
     /** Returns the last {@link Bucket#tickDueMillis} of an owned bucket, or 0 if it is unknown. */

@@ -35,6 +35,8 @@ final class LocalBucketGateway implements BucketGateway {
         void deliver(boolean written) {
             if (outcome instanceof BatchOutcome.Rejected refused) {
                 answer.refused(refused.rejection());
+            } else if (outcome instanceof BatchOutcome.Read read) {
+                answer.confirmed(read.result());
             } else if (written && outcome instanceof BatchOutcome.Applied applied) {
                 answer.confirmed(applied.result());
             } else {
@@ -66,6 +68,11 @@ final class LocalBucketGateway implements BucketGateway {
     @Override
     public long tickDueMillis(int partition) {
         return buckets.load().tickDueMillis(partition);
+    }
+
+    @Override
+    public long lastWorkMillis() {
+        return buckets.load().lastWorkMillis();
     }
 
     @Override

@@ -275,7 +275,9 @@ public final class LocalBuckets implements AutoCloseable {
     }
 
     private void work(List<ApplyTask> turn) {
+        boolean onlyReads = true;
         for (ApplyTask work : turn) {
+            onlyReads &= work.batch.isRead();
             @Nullable BatchOutcome outcome;
             try {
                 outcome = apply(work);
@@ -297,7 +299,11 @@ public final class LocalBuckets implements AutoCloseable {
                 deliveries.add(delivery);
             }
         }
-        journal.whenDurable(durable -> deliveries.forEach(delivery -> delivery.accept(written && durable)));
+        if (onlyReads) {
+            deliveries.forEach(delivery -> delivery.accept(written));
+        } else {
+            journal.whenDurable(durable -> deliveries.forEach(delivery -> delivery.accept(written && durable)));
+        }
     }
 
     /** Applies a batch. Returns null if the journal cannot store it, in which case its lane must retry. */
@@ -324,6 +330,9 @@ public final class LocalBuckets implements AutoCloseable {
                 load.limits(work.partition),
                 load.delivery().budget(work.partition),
                 format);
+        if (work.batch.isRead()) {
+            return bucket.apply(work.batch, context);
+        }
         BatchOutcome outcome = bucket.apply(work.batch, spill.withSpill(context, work.partition, bucket, work.batch));
         load.applied(work.partition, bucket);
         boolean stored = !(outcome instanceof BatchOutcome.Applied applied)

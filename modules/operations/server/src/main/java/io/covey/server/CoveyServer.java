@@ -5,6 +5,7 @@ import io.covey.auth.AuthenticatorChain;
 import io.covey.broker.Node;
 import io.covey.broker.spi.Authenticator;
 import io.covey.broker.tenant.TenantReport;
+import io.covey.bucket.Bucket;
 import io.covey.config.MqttKeys;
 import io.covey.config.TenantKeys;
 import io.covey.deadletter.DeadLetterQueue;
@@ -159,6 +160,8 @@ final class CoveyServer {
         node.health.watch(opened);
         if (node.environment.hasManagementPort()) { // an embedded node may be paused at a breakpoint
             node.work.start(node.health.loops(), node.metrics);
+            node.readinessProbe.slowDownWhile(() -> !node.work.isWorkWaiting()
+                    && node.running.clusterMillis() - node.load.lastWorkMillis() >= Bucket.QUIET_MILLIS);
             node.managementVertx.setPeriodic(REPEATED_LOG_MILLIS, timer -> node.findings.logChanges());
         }
         node.statistics.startPublishing(vertx);

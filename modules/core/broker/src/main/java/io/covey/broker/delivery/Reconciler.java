@@ -79,10 +79,7 @@ public final class Reconciler {
             reconcile(partition, registry.ofPartition(partition));
         } else if (!registry.ofPartition(partition).isEmpty()) {
             lanes.lane(partition)
-                    .submit(
-                            new MaintenanceCommand.ListPendingSessions(self),
-                            false,
-                            result -> listed(partition, result));
+                    .poll(new MaintenanceCommand.ListPendingSessions(self), false, result -> listed(partition, result));
         }
     }
 

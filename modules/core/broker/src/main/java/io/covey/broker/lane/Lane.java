@@ -10,6 +10,7 @@ import io.covey.bucket.batch.BatchRejection;
 import io.covey.bucket.batch.BatchResult;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.EventLoop;
 import io.covey.protocol.pacing.Backoff;
 import io.covey.routing.ShardAddress;
@@ -86,6 +87,10 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
     private long silentSinceMicros = NEVER;
 
     private long lastSequence;
+
+    /** How many of the queued commands are polls. */
+    private int polls;
+
     private boolean answering;
     private boolean closed;
 
@@ -138,6 +143,22 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         waitingBytes += bytes;
         budget.addWaiting(command, bytes);
         arrived(urgent);
+    }
+
+    /**
+     * Queues a query that is repeated regularly and tolerates an unconfirmed result. A batch of only such queries is
+     * neither replicated nor logged, so that an idle node writes nothing.
+     */
+    public void poll(Command query, boolean urgent, Consumer<? super Result> handler) {
+        polls++;
+        submit(query, urgent, new PollHandler(handler));
+    }
+
+    private record PollHandler(Consumer<? super Result> handler) implements Consumer<Result> {
+        @Override
+        public void accept(Result result) {
+            handler.accept(result);
+        }
     }
 
     /**
@@ -272,8 +293,17 @@ public final class Lane implements BucketGateway.BatchCallback, BackPressureSour
         urgentDueMicros = commands.isEmpty() ? NEVER : sentAtMicros;
         lazyDueMicros = acknowledgements.isEmpty() ? NEVER : sentAtMicros;
         attempts = 0;
-        lastSequence++;
-        attempt(new Batch(self, lastSequence, loop.clusterMillis(), Collections.unmodifiableList(taken)));
+        long sequence = polls > 0 && tookOnlyPolls() ? Batch.READ : ++lastSequence;
+        attempt(new Batch(self, sequence, loop.clusterMillis(), Collections.unmodifiableList(taken)));
+    }
+
+    private boolean tookOnlyPolls() {
+        int taken = 0;
+        for (int i = 0; i < awaiting.size(); i++) {
+            taken += awaiting.get(i) instanceof PollHandler ? 1 : 0;
+        }
+        polls -= taken;
+        return taken == awaiting.size() && status.hasFormat(FormatVersion.OWNER_READS);
     }
 
     private void attempt(Batch batch) {

@@ -5,6 +5,7 @@ import io.covey.broker.spi.BrokerEvents;
 import io.covey.broker.spi.BucketGateway;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.CommandType;
 import io.covey.bucket.command.LoanGrant;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEntry;
@@ -14,7 +15,9 @@ import io.covey.bucket.model.QueueName;
 import io.covey.control.EventLoop;
 import io.covey.control.RouteAnnouncer;
 import io.covey.routing.ShardAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lanes {
 
     private final Lane[] lanes;
+    private final Map<QueryKey, RepeatedQuery> repeated = new HashMap<>();
     private final LaneBudget budget;
     private volatile String stuck = "";
     private volatile long oldestBatchMicros;
@@ -87,6 +91,38 @@ public final class Lanes {
                 ask(partition, command, answer);
             }
         });
+    }
+
+    /**
+     * Like {@link #ask}, for a query that is repeated regularly. While its result stays the same, only the owner is
+     * {@linkplain Lane#poll polled}. A result that differs is never passed on before the replicas have confirmed it.
+     */
+    public void askAgain(int partition, MaintenanceCommand query, Consumer<Result> answer) {
+        RepeatedQuery state =
+                repeated.computeIfAbsent(new QueryKey(partition, query.type()), first -> new RepeatedQuery());
+        Runnable confirm = () -> ask(partition, query, result -> {
+            state.stable = result.equals(state.confirmed);
+            state.confirmed = result;
+            answer.accept(result);
+        });
+        if (!state.stable) {
+            confirm.run();
+            return;
+        }
+        lane(partition).poll(query, true, result -> {
+            if (result.equals(state.confirmed)) {
+                answer.accept(result);
+            } else {
+                confirm.run();
+            }
+        });
+    }
+
+    private record QueryKey(int partition, CommandType type) {}
+
+    private static final class RepeatedQuery {
+        private @Nullable Result confirmed;
+        private boolean stable;
     }
 
     public int partitionOfClient(String clientId) {

@@ -120,6 +120,8 @@ public final class ClientSearch {
         loop.schedule(1_000L * MILLIS_MAX, () -> order.report(null));
         if (command instanceof MaintenanceCommand asked) {
             ask(partition, clientId, asked, order);
+        } else if (command instanceof Command.DescribeSession) {
+            lane.poll(command, true, order::report);
         } else {
             lane.submit(command, true, order::report);
         }

@@ -37,6 +37,11 @@ public interface BucketGateway {
         return 0;
     }
 
+    /** See {@link io.covey.control.BucketCommands#lastWorkMillis}. */
+    default long lastWorkMillis() {
+        return Long.MAX_VALUE;
+    }
+
     /** Receives the response to a batch. */
     interface BatchCallback {
         /** The owner and every configured backup have the batch, as durably as configured. */

@@ -59,6 +59,19 @@ class ReconcilerTest {
         assertThat(records()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {FormatVersion.OWNER_READS - 1, FormatVersion.OWNER_READS})
+    void pollsAreNotReplicatedOnceAllNodesKnowReads(int format) {
+        connect(cluster.atFormat(format).start(1, 1), 10);
+        cluster.time.pass(3 * ROUND_MILLIS);
+
+        assertThat(cluster.buckets.submissions)
+                .filteredOn(each -> each.batch().commands().stream()
+                        .allMatch(MaintenanceCommand.ListPendingSessions.class::isInstance))
+                .isNotEmpty()
+                .allMatch(each -> each.batch().isRead() == (format >= FormatVersion.OWNER_READS));
+    }
+
     @Test
     void morePendingSessionsThanAResultListsAreAllReconciled() {
         List<TestClient> clients = connect(cluster.start(1, 1), MaintenanceCommand.ListPendingSessions.MAX + 10);

@@ -1,6 +1,6 @@
 package io.covey.bucket.batch;
 
-/** The outcome of submitting a batch to a bucket's owner: applied or rejected. */
+/** The outcome of submitting a batch to a bucket's owner: applied, read or rejected. */
 public sealed interface BatchOutcome {
     /**
      * The owner applied the batch, now or on an earlier attempt. Either way it must replicate the batch to the backups.
@@ -9,6 +9,9 @@ public sealed interface BatchOutcome {
      * @param step how the owner applied the batch on the first attempt
      */
     record Applied(BatchResult result, ReplicationStep step) implements BatchOutcome {}
+
+    /** The owner executed a {@linkplain Batch#isRead read}, which changed nothing. */
+    record Read(BatchResult result) implements BatchOutcome {}
 
     /** The owner did not apply the batch, and nothing changed. */
     record Rejected(BatchRejection rejection) implements BatchOutcome {}

@@ -10,6 +10,9 @@ import java.util.List;
  * @param changed whether this batch changed the routes
  */
 public record RouteDelta(long version, boolean changed, List<String> added, List<String> removed) {
+    /** The delta of a read, which states no version. */
+    public static final RouteDelta NONE = new RouteDelta(0, false, List.of(), List.of());
+
     /** The route of a bucket with a subscription that queues QoS 0 messages. No client can name it [MQTT-1.5.4-2]. */
     public static final String QOS_0_MARKER = "$\u0000qos0";
 }

@@ -62,6 +62,11 @@ public final class GroupTable {
         return legacy.homes().isEmpty() && current.isEmpty();
     }
 
+    /** Returns whether no group has a message or is spread. */
+    public boolean isIdle() {
+        return legacy.homes().isEmpty() && current.isIdle();
+    }
+
     public List<GroupHome> homes() {
         return Stream.<GroupHome>concat(legacy.homes().stream(), current.homes().stream())
                 .toList();

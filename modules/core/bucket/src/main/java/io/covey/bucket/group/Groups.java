@@ -73,6 +73,12 @@ public final class Groups {
         return homes.isEmpty() && parts.isEmpty();
     }
 
+    boolean isIdle() {
+        return parts.isEmpty()
+                && homes.values().stream().allMatch(group -> group.spread == null && group.queue.loans.count() == 0)
+                && backlogs().allMatch(each -> each.backlog().isEmpty());
+    }
+
     /** Returns the groups whose home is this bucket, oldest first. */
     public Collection<? extends GroupHome> homes() {
         return homes.values();

@@ -6,6 +6,9 @@ package io.covey.bucket.model;
  */
 public final class SelfTestClient {
 
+    /** The prefix of their topics. No client's Topic Filter can match it, since it contains U+0000 and begins with a dollar sign. */
+    public static final String TOPIC = "$\0/";
+
     private SelfTestClient() {}
 
     /** Returns the client id of the test client with this name. */

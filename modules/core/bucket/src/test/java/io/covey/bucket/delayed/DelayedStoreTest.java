@@ -68,7 +68,7 @@ class DelayedStoreTest {
     @Test
     void messagesAreReleasedByDueTimeAndThenByArrival() {
         bucket.batch(store("p", "late", 6), store("p", "first", 5), store("p", "second", 5));
-        assertThat(bucket.owner.state().tickDueMillis()).isEqualTo(bucket.nowMillis + 5_000);
+        assertThat(bucket.owner.tickDueMillis()).isEqualTo(bucket.nowMillis + 5_000);
         assertThat(bucket.owner.statistics().delayed()).isEqualTo(3);
         bucket.restart();
         bucket.nowMillis += 4_999;

@@ -130,14 +130,19 @@ public final class HazelcastBucketGateway implements BucketGateway {
     }
 
     @Override
+    public long lastWorkMillis() {
+        return buckets.load().lastWorkMillis();
+    }
+
+    @Override
     public void submit(int partition, Batch batch, BatchCallback answer) {
         Attempt attempt = new Attempt(partition, batch, answer);
         attempt.largePayloads.forEach(PayloadPool::register);
         inFlight[partition] = attempt;
-        if (sequences[partition] != batch.sequence()) {
+        if (sequences[partition] != batch.sequence() || batch.isRead()) {
             sequences[partition] = batch.sequence();
             unconfirmedSinceMicros[partition] = 0;
-            sentAlone[partition] = false;
+            sentAlone[partition] &= batch.isRead();
         }
         PartitionLocator.ThreadLocation place = buckets.owner(partition);
         if (place == null) {
@@ -318,7 +323,7 @@ public final class HazelcastBucketGateway implements BucketGateway {
 
     private void completed(Attempt attempt, BatchResponse onResponse) {
         if (onResponse instanceof BatchResponse.Applied applied) {
-            if (buckets.isSynced()) {
+            if (buckets.isSynced() && !attempt.batch.isRead()) {
                 syncs.await(
                         applied.replicas(), buckets.addresses(), synced -> synced(attempt, applied.result(), synced));
             } else {

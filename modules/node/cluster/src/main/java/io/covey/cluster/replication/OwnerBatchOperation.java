@@ -6,6 +6,7 @@ import com.hazelcast.spi.exception.RetryableHazelcastException;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.BatchOutcome;
 import io.covey.cluster.BucketHolder;
+import io.covey.cluster.ReplicaSyncs;
 import io.covey.cluster.TypeIds;
 import io.covey.grid.MemberOperation;
 import io.covey.protocol.PayloadReader;
@@ -100,6 +101,8 @@ public final class OwnerBatchOperation extends MemberOperation {
                 return;
             }
             replication.applied(index, part, applied, assignmentVersion);
+        } else if (outcome instanceof BatchOutcome.Read read) {
+            replication.onResponse(index, new BatchResponse.Applied(read.result(), ReplicaSyncs.ALL_MEMBERS));
         } else {
             replication.onResponse(index, new BatchResponse.Refused(((BatchOutcome.Rejected) outcome).rejection()));
         }

@@ -269,7 +269,7 @@ public final class PartitionHost {
                 load.limits(partition),
                 load.delivery().budget(partition),
                 format.version());
-        return spill.withSpill(context, partition, bucket, batch);
+        return batch.isRead() ? context : spill.withSpill(context, partition, bucket, batch);
     }
 
     /** Returns the codec for whole buckets. */
@@ -305,7 +305,9 @@ public final class PartitionHost {
         }
         try {
             BatchOutcome outcome = bucket.apply(batch, applyContext(hazelcast, partition, bucket, batch));
-            load.applied(partition, bucket);
+            if (!batch.isRead()) {
+                load.applied(partition, bucket);
+            }
             if (outcome instanceof BatchOutcome.Applied applied) {
                 carried.at(applied.step().timeOf(batch));
             }

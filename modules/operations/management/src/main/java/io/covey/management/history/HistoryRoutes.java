@@ -3,6 +3,7 @@ package io.covey.management.history;
 import io.covey.api.ClusterApi;
 import io.covey.api.ClusterApi.History;
 import io.covey.api.ClusterApi.HistoryQuery;
+import io.covey.management.history.LoadHistory.Series;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
@@ -33,6 +34,9 @@ public final class HistoryRoutes implements Routes {
     private static final long COPY_MILLIS = 15_000;
     private static final long SAVE_MILLIS = 60_000;
 
+    /** A node without messages saves only every so many times, to spare flash storage. */
+    private static final int IDLE_SAVES = 30;
+
     /** A response ends this long ago, so that its last point has the samples of all nodes. */
     private static final int SETTLE_SECONDS = 1;
 
@@ -53,6 +57,8 @@ public final class HistoryRoutes implements Routes {
     private final Set<String> copied = new HashSet<>();
 
     private long copiedAtNanos = System.nanoTime();
+    private boolean hadMessages = true;
+    private int skippedSaves;
 
     /** @param backfillFrom the nodes that must send all points; only then is {@code running} set */
     private record PointsRequest(long seconds, List<String> backfillFrom, List<String> running) {}
@@ -86,7 +92,15 @@ public final class HistoryRoutes implements Routes {
         }
         scheduleSample();
         vertx.setPeriodic(COPY_MILLIS, timer -> copy(responses -> {}));
-        vertx.setPeriodic(SAVE_MILLIS, timer -> inBackground(this::save));
+        vertx.setPeriodic(SAVE_MILLIS, timer -> saveUnlessIdle());
+    }
+
+    private void saveUnlessIdle() {
+        if (hadMessages || ++skippedSaves == IDLE_SAVES) {
+            hadMessages = false;
+            skippedSaves = 0;
+            inBackground(this::save);
+        }
     }
 
     private void inBackground(Runnable task) {
@@ -116,6 +130,7 @@ public final class HistoryRoutes implements Routes {
         vertx.setTimer(dueMillis - millis, timer -> {
             scheduleSample();
             float[] sample = load.sample();
+            hadMessages |= sample[Series.RECEIVED.ordinal()] > 0 || sample[Series.SENT.ordinal()] > 0;
             if (hasStarted.getAsBoolean()) { // a node that is still reading its disk would show empty queues
                 store.add(clusterRpc.nodeName(), TimeUnit.MILLISECONDS.toSeconds(dueMillis), sample);
             }

@@ -6,6 +6,7 @@ import io.covey.observability.Health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that this node really serves clients [end-to-end readiness]. Every few seconds it connects and publishes to
+ * Checks that this node really serves clients [end-to-end readiness]. Every few seconds, or once a minute while idle, it connects and publishes to
  * itself, rotating through the event loops and partitions.
  *
  * <p>The node stays ready as long as some probes succeed. An unresponsive partition affects its clients on every node;
@@ -34,6 +35,9 @@ public final class ReadinessProbe {
 
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** A probe is written to disk, so an idle node runs fewer. */
+    private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(60);
+
     /** The interval between probes while one is outstanding. */
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -49,6 +53,7 @@ public final class ReadinessProbe {
     private final List<SelfTest> open = new ArrayList<>();
     private @Nullable LongFunction<SelfTest> node;
     private Supplier<List<String>> stuckLanes = List::of;
+    private BooleanSupplier idle = () -> false;
     private String stuck = "";
     private long number;
     private long polledNanos;
@@ -59,6 +64,11 @@ public final class ReadinessProbe {
 
     public ReadinessProbe(LongSupplier nanos) {
         this.nanos = nanos;
+    }
+
+    /** Sets the test for whether the node has long had no work, and none is waiting. */
+    public synchronized void slowDownWhile(BooleanSupplier isIdle) {
+        idle = isIdle;
     }
 
     /** Starts probing this incarnation of the node, or stops probing if it is null. All methods are thread-safe. */
@@ -96,7 +106,8 @@ public final class ReadinessProbe {
             silentNanos += passed;
             logSilence();
         }
-        if (sinceProbeNanos >= (open.isEmpty() ? PROBE_INTERVAL_NANOS : RETRY_INTERVAL_NANOS)) {
+        long intervalNanos = answered && idle.getAsBoolean() ? IDLE_INTERVAL_NANOS : PROBE_INTERVAL_NANOS;
+        if (sinceProbeNanos >= (open.isEmpty() ? intervalNanos : RETRY_INTERVAL_NANOS)) {
             sinceProbeNanos = 0;
             open.removeIf(SelfTest::isOver);
             if (open.size() == OUTSTANDING_MAX) {

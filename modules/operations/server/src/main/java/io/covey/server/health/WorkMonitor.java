@@ -114,6 +114,11 @@ public final class WorkMonitor implements AutoCloseable {
         }
     }
 
+    /** Returns whether a task or a batch has been waiting for a second. */
+    public boolean isWorkWaiting() {
+        return Math.max(taskMillis, batchMillis()) >= UNRESPONSIVE_MILLIS;
+    }
+
     private ThreadProbe probe(EventLoop loop, int shard) {
         return new ThreadProbe(task -> loop.submit(() -> {
             task.run();

@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
@@ -129,6 +130,19 @@ class AnswersTest {
             seconds++;
             readinessProbe.poll();
         }
+    }
+
+    @Test
+    void anIdleNodeIsProbedOnceAMinuteAndImmediatelyWhenWorkWaits() throws Exception {
+        AtomicBoolean idle = new AtomicBoolean(true);
+        readinessProbe.slowDownWhile(idle::get);
+        silent = partition -> true;
+        pass(59);
+        assertThat(readinessProbe.silentSeconds()).isZero();
+
+        idle.set(false);
+        pass(ReadinessProbe.TIMEOUT_SECONDS + 1);
+        assertThat(readinessProbe.condition().met()).isFalse();
     }
 
     @Test

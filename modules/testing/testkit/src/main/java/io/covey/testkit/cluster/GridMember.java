@@ -44,6 +44,9 @@ final class GridMember {
     /** The time until which this member is a slow backup. */
     long slowUntilMicros;
 
+    /** When a bucket of this member last had other work than routine. */
+    long lastWorkMillis;
+
     /** The fault with which this member's disk takes no batches, or null. */
     @Nullable
     Degradation diskFault;

@@ -131,6 +131,13 @@ final class SimulatedGateway implements BucketGateway {
             }
         }
 
+        void read(BatchResult read) {
+            if (!ended) {
+                end(true);
+                answer.confirmed(read);
+            }
+        }
+
         void refuse(BatchRejection refusal) {
             if (!ended) {
                 end(false);
@@ -155,6 +162,11 @@ final class SimulatedGateway implements BucketGateway {
     public long tickDueMillis(int partition) {
         Bucket bucket = self.table().owner(partition) == self.id() ? self.replicas.get(partition) : null;
         return bucket == null ? 0 : bucket.tickDueMillis();
+    }
+
+    @Override
+    public long lastWorkMillis() {
+        return self.lastWorkMillis;
     }
 
     @Override
@@ -204,10 +216,14 @@ final class SimulatedGateway implements BucketGateway {
                         .withFormat(owner.format()));
         if (outcome instanceof BatchOutcome.Rejected refused) {
             reply(owner, () -> call.refuse(refused.rejection()));
+        } else if (outcome instanceof BatchOutcome.Read read) {
+            BatchResult result = copy(read.result());
+            reply(owner, () -> call.read(result));
         } else if (outcome instanceof BatchOutcome.Applied applied) {
             ReplicationStep step = applied.step();
             owner.copies.applied(partition, batch, step);
             if (!bucket.version().equals(before)) {
+                owner.lastWorkMillis = Math.max(owner.lastWorkMillis, bucket.lastWorkMillis());
                 grid.lineage().applied(partition, batch, step);
                 grid.releases().applied(step.format());
                 grid.countLogged(applied.result());
