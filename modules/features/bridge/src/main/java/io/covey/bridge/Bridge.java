@@ -301,10 +301,10 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         if (settings.retained().compared()) {
             relayState.syncState().afterConnect(answer.sessionPresent() && !sessionUncertain);
         }
-        if (!reconnectPolicy.address().equals(lastAddress)) {
-            lastAddress = reconnectPolicy.address();
-            relayState.sessionLost(); // the addresses may be independent brokers
+        if (!answer.sessionPresent() || !reconnectPolicy.address().equals(lastAddress)) {
+            relayState.sessionLost(); // two addresses may be independent brokers
         }
+        lastAddress = reconnectPolicy.address();
         if (sessionUncertain) {
             relayState.connAckMissed(Objects.requireNonNull(local));
         }
@@ -345,10 +345,8 @@ public final class Bridge implements LocalSession.Listener, RemoteSession.Listen
         if (outcome.rejectedLocally()) {
             reconnectPolicy.limitBackoff();
         }
-        long pauseMicros =
-                reconnectPolicy.pauseMicros(connected, outcome.progressed() || lastedMillis >= STABLE_MILLIS);
-        // The backoff limits the rate of connections, so the time that this one has lasted counts towards it.
-        pauseMicros = Math.max(pauseMicros - lastedMillis * 1_000, Math.min(pauseMicros, reconnectPolicy.minMicros()));
+        boolean useful = outcome.progressed() || lastedMillis >= STABLE_MILLIS;
+        long pauseMicros = reconnectPolicy.pauseMicros(connected, useful, lastedMillis);
         connectNotBeforeMicros =
                 loop.monotonicMicros() + (outcome.poisonFound() ? reconnectPolicy.backoffMicros(1) : pauseMicros);
         if (connected) {

@@ -108,17 +108,18 @@ final class ReconnectPolicy {
      *
      * @param connected whether the remote broker had accepted the connection
      * @param useful whether the connection made progress; only that resets the backoff
+     * @param lastedMillis how long it was connected, which counts towards the backoff
      */
-    long pauseMicros(boolean connected, boolean useful) {
+    long pauseMicros(boolean connected, boolean useful, long lastedMillis) {
         address = connected && !remote.roundRobin()
                 ? 0
                 : (address + 1) % remote.addresses().size();
         failures = useful ? 1 : failures + 1;
-        return address != 0 && !connected ? 0 : backoffMicros(failures); // the other addresses are tried immediately
-    }
-
-    long minMicros() {
-        return remote.retrySecondsMin() * MICROS_PER_SECOND;
+        if (address != 0 && !connected) {
+            return 0; // the other addresses are tried immediately
+        }
+        long micros = backoffMicros(failures);
+        return Math.max(micros - lastedMillis * 1_000, Math.min(micros, backoff.first()));
     }
 
     /** Returns an exponential backoff with jitter, which spares a restarting remote broker a reconnect storm. */

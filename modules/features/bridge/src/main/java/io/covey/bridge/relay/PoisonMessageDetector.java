@@ -23,9 +23,6 @@ final class PoisonMessageDetector {
      */
     static final int SUSPECTS_MAX = 16;
 
-    /** How often a message that is sent alone may fail. */
-    static final int FAILURES_MAX = RejectionTrial.FAILURES_MAX;
-
     private static final int POISON_MAX = 10_000;
 
     private Map<String, Map<Long, Suspect>> byTopic = new HashMap<>();

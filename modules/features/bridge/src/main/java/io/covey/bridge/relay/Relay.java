@@ -106,9 +106,6 @@ public final class Relay {
         // Before the SUBACK: this cluster does not read from a session that is not writable, and the SUBACK may be
         // behind a backlog.
         local.startForwarding(outgoing, incoming);
-        if (!sessionPresent) {
-            relayState.sessionLost();
-        }
         incoming.verifyPacketIds(sessionPresent, this::subscribe);
     }
 

@@ -154,7 +154,7 @@ class RejectedMessagesTest {
 
         assertThat(remote.payloads()).isEqualTo(withoutBad(numbers));
         assertThat(model.deadLetters()).containsExactly("5");
-        assertThat(remote.connectMillis).hasSize(2 + PoisonMessageDetector.FAILURES_MAX);
+        assertThat(remote.connectMillis).hasSize(2 + RejectionTrial.FAILURES_MAX);
         assertThat(model.dropped).isEqualTo(Map.of(BridgeEvents.Drop.UNACKNOWLEDGED, 1));
     }
 
