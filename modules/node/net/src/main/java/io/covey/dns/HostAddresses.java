@@ -75,19 +75,25 @@ public final class HostAddresses {
      * are in constant use, neither a slow nor a failed lookup affects the caller.
      */
     public synchronized CompletableFuture<List<InetAddress>> resolve() {
-        CompletableFuture<List<InetAddress>> running = lookup;
         long ageNanos = System.nanoTime() - resolvedNanos;
         working &= ageNanos < STALE_NANOS;
-        if (working && (running != null || ageNanos < FRESH_NANOS)) {
-            return CompletableFuture.completedFuture(addresses);
+        if (!working) {
+            return startLookup();
         }
-        if (running == null) {
+        if (ageNanos >= FRESH_NANOS) {
+            var unused = startLookup();
+        }
+        return CompletableFuture.completedFuture(addresses);
+    }
+
+    /** Starts a lookup, unless one is running, and returns it. */
+    private synchronized CompletableFuture<List<InetAddress>> startLookup() {
+        if (lookup == null) {
             CompletableFuture<List<InetAddress>> started = new CompletableFuture<>();
             LOOKUPS.execute(() -> lookUp(started));
             lookup = started;
-            running = started;
         }
-        return working ? CompletableFuture.completedFuture(addresses) : running;
+        return lookup;
     }
 
     private void lookUp(CompletableFuture<List<InetAddress>> result) {

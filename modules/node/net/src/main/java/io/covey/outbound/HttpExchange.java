@@ -100,12 +100,11 @@ final class HttpExchange {
         active = null;
         phase = "connecting to " + url;
         try {
-            HttpUrl target = url;
-            ProxyOptions proxy = settings.proxyFor(target);
+            ProxyOptions proxy = settings.proxyFor(url);
             ConnectRace.run(
                             Objects.requireNonNull(Vertx.currentContext()),
                             proxy == null
-                                    ? HostAddresses.of(target.host(), target.port())
+                                    ? HostAddresses.of(url.host(), url.port())
                                     : HostAddresses.of(proxy.getHost(), proxy.getPort()),
                             Math.min(NEXT_ADDRESS_MILLIS_MAX, settings.timeoutMillis / 4),
                             address -> ended
