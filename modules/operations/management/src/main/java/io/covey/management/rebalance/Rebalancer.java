@@ -2,8 +2,8 @@ package io.covey.management.rebalance;
 
 import io.covey.api.RebalanceApi.RebalanceRun;
 import io.covey.api.RebalanceApi.RebalanceStatus;
-import io.covey.management.query.ClusterTime;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -39,7 +39,7 @@ final class Rebalancer {
         final RebalancePlan plan;
         final List<Long> members = self.members();
         final long startedAtMillis = self.clusterMillis();
-        final Instant startedAt = ClusterTime.toInstant(startedAtMillis, startedAtMillis);
+        final Instant startedAt = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         long lastStepMillis = startedAtMillis;
         long closed;
         boolean awaitsResponses;
