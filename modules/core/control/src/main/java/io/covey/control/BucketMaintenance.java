@@ -48,8 +48,8 @@ final class BucketMaintenance {
     static final int UNKNOWN_NODE_TIMEOUT_MILLIS = 10_000;
 
     /**
-     * The interval between ticks of an idle bucket, unless all are {@linkplain Bucket#QUIET_MILLIS quiet}. Between ticks, its time does not advance and a lagging
-     * backup goes unnoticed.
+     * The interval between ticks of an idle bucket, unless all are {@linkplain Bucket#QUIET_MILLIS quiet}. Between
+     * ticks, its time does not advance and a lagging backup goes unnoticed.
      */
     static final int IDLE_TICK_MILLIS = 5_000;
 

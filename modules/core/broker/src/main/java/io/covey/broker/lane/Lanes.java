@@ -97,13 +97,13 @@ public final class Lanes {
      * Like {@link #ask}, for a query that is repeated regularly. While its result stays the same, only the owner is
      * {@linkplain Lane#poll polled}. A result that differs is never passed on before the replicas have confirmed it.
      */
-    public void askAgain(int partition, MaintenanceCommand query, Consumer<Result> answer) {
+    public void poll(int partition, MaintenanceCommand query, Consumer<Result> handler) {
         RepeatedQuery state =
                 repeated.computeIfAbsent(new QueryKey(partition, query.type()), first -> new RepeatedQuery());
         Runnable confirm = () -> ask(partition, query, result -> {
             state.stable = result.equals(state.confirmed);
             state.confirmed = result;
-            answer.accept(result);
+            handler.accept(result);
         });
         if (!state.stable) {
             confirm.run();
@@ -111,7 +111,7 @@ public final class Lanes {
         }
         lane(partition).poll(query, true, result -> {
             if (result.equals(state.confirmed)) {
-                answer.accept(result);
+                handler.accept(result);
             } else {
                 confirm.run();
             }

@@ -42,7 +42,7 @@ public final class AdminPort {
     public void read(int partition, long afterVersion, Consumer<Optional<Result.AdminChanges>> done) {
         loop.submit(() -> {
             if (isAvailable(partition)) {
-                lanes.askAgain(
+                lanes.poll(
                         partition,
                         new MaintenanceCommand.ReadAdminChanges(afterVersion),
                         result -> done.accept(Optional.of((Result.AdminChanges) result)));

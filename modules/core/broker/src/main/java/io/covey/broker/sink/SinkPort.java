@@ -114,7 +114,7 @@ public final class SinkPort {
 
     /** Lists the sink queues of one partition. */
     public void listQueues(int partition, Consumer<List<Result.SinkQueueList.Queue>> listed) {
-        lanes.askAgain(
+        lanes.poll(
                 partition,
                 new MaintenanceCommand.ListSinkQueues(),
                 result -> listed.accept(((Result.SinkQueueList) result).queues()));

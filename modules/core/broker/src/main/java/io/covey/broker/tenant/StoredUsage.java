@@ -43,7 +43,7 @@ final class StoredUsage {
             int partition = i;
             if (!reading[partition]) {
                 reading[partition] = true;
-                lanes.askAgain(
+                lanes.poll(
                         partition,
                         new MaintenanceCommand.ReadTenants(
                                 partitions.get(partition).digest()),

@@ -10,8 +10,8 @@ import java.util.List;
  * A list of commands from one shard to one bucket. The owner and each backup apply them atomically and in order.
  *
  * @param sender the sending shard, which has at most one batch in flight per partition
- * @param sequence numbers the sender's batches to this partition from 1, without gaps, or is {@link #READ}. A retry has the same number and
- *     the same commands
+ * @param sequence numbers the sender's batches to this partition from 1, without gaps, or is {@link #READ}. A
+ *     retry has the same number and the same commands
  * @param timeMillis the cluster time at the sender; in the write-ahead log, the time at which the owner applied the
  *     batch ({@link ReplicationStep#timeOf})
  * @param commands at least one; immutable

@@ -47,7 +47,7 @@ final class RejectionTrial {
     /**
      * A packet to send.
      *
-     * @param headerBytes the bytes from which a broker can tell that the packet is too large
+     * @param headerBytes the bytes from which a broker can detect that the packet is too large
      */
     record Packet(long bytes, long headerBytes, Runnable send) {}
 

@@ -159,9 +159,8 @@ public final class Relay {
         } else if (watchdog.check(outgoing.oldestOutstanding(), nowMillis)) {
             timedOut("a message");
         } else if (resumed && !relayState.downloads().isSpent(nowMillis)) {
-            // A broker that has restarted from an outdated file may lack them. Only at the start of a connection can
-            // the
-            // retained messages that a SUBSCRIBE brings be told from changes.
+            // A broker that has restarted from an outdated file may lack the subscriptions. The bridge distinguishes
+            // resent retained messages from changes only at the start of a connection.
             close.accept("the bridge reconnects to renew its subscriptions", Rejections.DisconnectCause.NOT_A_MESSAGE);
         } else if (sync.isDue(outgoing.messages() + incoming.messages(), nowMillis)) {
             sync.begin(subscriptions.granted(), this::reconciled);
