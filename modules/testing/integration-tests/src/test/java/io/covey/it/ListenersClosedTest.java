@@ -24,8 +24,10 @@ class ListenersClosedTest {
             Wire session =
                     probe.accepted(probe.connect("kept").persistent(), false).subscribe(probe.topic("#"), 1);
             session.disconnect();
-            cluster.node(2).kill();
+            // In this order: a kill can leave a batch on only one backup, which would not vote after its restart
+            // until the batch has all its replicas (ADR 0014). With two nodes, no more batches are applied.
             cluster.node(1).terminate();
+            cluster.node(2).kill();
 
             cluster.launch(1);
             NodeProcess joining = cluster.node(1);
