@@ -2,7 +2,12 @@ package io.covey.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bridge.runtime.BridgeEvents;
+import io.covey.bridge.settings.BridgeSettings;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.ProtocolVersion;
+import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.Subscribe;
 import io.covey.testkit.SeedSearch;
@@ -108,13 +113,36 @@ class BadLinkTest {
         remote.bytesUntilReset = () -> resetAtByte;
         model.start("out/# out 1");
         model.device.publish("out/a", "picture " + "x".repeat(200_000), 1, false);
-        model.time.pass(3_600);
+        Set<String> problems = new HashSet<>();
+        for (int second = 0; second < 3_600; second++) {
+            model.time.pass(1);
+            problems.add(model.bridge.state().problem());
+        }
         assertThat(model.log()).contains("WARN bridge lost its connection again while resending a message");
+        assertThat(problems).anyMatch(problem -> problem.contains("keep closing while it sends 200008 bytes to out/a"));
         remote.bytesUntilReset = () -> Long.MAX_VALUE;
         model.time.pass(600);
 
         assertThat(model.deadLetters()).isEmpty();
         assertThat(names(remote.payloads())).containsExactly("picture");
+        assertThat(model.bridge.state().problem()).isEmpty();
+    }
+
+    @ParameterizedTest // [MQTT-4.3.3-7]
+    @CsvSource({"1, 1, false", "2, 1, false", "2, 2, true"})
+    void anExpiredMessageIsResentOnlyAtQos2(int qos, int remoteQosMax, boolean resent) {
+        Properties expiry =
+                Properties.builder().add(Property.MESSAGE_EXPIRY_INTERVAL, 10).build();
+        model.limits = new BridgeSettings.Limits(0, QoS.of(remoteQosMax), 0, 0, 30);
+        model.start("out/# out 2").time.pass(1);
+        remote.silence();
+        model.device.publish("out/a", "stale", qos, false, expiry);
+        model.device.publish("out/a", "alarm", qos, false);
+        model.time.pass(200);
+
+        assertThat(remote.payloads()).isEqualTo(resent ? List.of("stale", "alarm") : List.of("alarm"));
+        assertThat(model.dropped.getOrDefault(BridgeEvents.Drop.EXPIRED, 0)).isEqualTo(resent ? 0 : 1);
+        assertThat(model.cluster.queue(BridgeModel.SESSION)).isEmpty();
     }
 
     @Test

@@ -67,17 +67,15 @@ public final class ModelClient implements ClientConnection {
     }
 
     public void publish(String topic, String payload, int qos, boolean retain) {
+        publish(topic, payload, qos, retain, Properties.EMPTY);
+    }
+
+    void publish(String topic, String payload, int qos, boolean retain, Properties properties) {
         if (qos > 0) {
             inFlight.put(++packetId, payload);
         }
         reply(new Publish(
-                false,
-                QoS.of(qos),
-                retain,
-                topic,
-                qos == 0 ? 0 : packetId,
-                Properties.EMPTY,
-                ModelRemote.bytes(payload)));
+                false, QoS.of(qos), retain, topic, qos == 0 ? 0 : packetId, properties, ModelRemote.bytes(payload)));
     }
 
     private void reply(ControlPacket packet) {

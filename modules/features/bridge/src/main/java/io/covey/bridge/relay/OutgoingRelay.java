@@ -206,7 +206,8 @@ final class OutgoingRelay implements RepairSender {
     private OutgoingConverter.@Nullable DropCause prepare(OutgoingMessage transfer) {
         Message message = transfer.message();
         // A QoS 2 message that may have arrived has to be completed [MQTT-4.3.3-7].
-        if (message.expiresAtMillis() != Message.NEVER && !transfer.dup && message.isExpired(loop.clusterMillis())) {
+        boolean begun = transfer.dup && transfer.original.qos().min(link.limits.qosMax()) == QoS.EXACTLY_ONCE;
+        if (message.expiresAtMillis() != Message.NEVER && !begun && message.isExpired(loop.clusterMillis())) {
             return new OutgoingConverter.DropCause(BridgeEvents.Drop.EXPIRED, "its Message Expiry Interval has passed");
         }
         if (transfer.copy != null) {
@@ -517,6 +518,7 @@ final class OutgoingRelay implements RepairSender {
         if (alone != null && poison) {
             suspects.foundPoison(alone.message());
         } else if (alone != null && blame == Rejections.DisconnectCause.CLOSED) {
+            suspects.interrupted(alone.message());
             context.log.warn(
                     "bridge lost its connection again while resending a message",
                     1,
@@ -565,6 +567,12 @@ final class OutgoingRelay implements RepairSender {
         return started
                 && (newestSentMillis >= publishedAtMillis
                         || (held.isEmpty() && retries.isEmpty() && inFlight.isEmpty() && isolated == null));
+    }
+
+    /** Returns the message that blocks the queue because connections keep closing during it, or null. */
+    @Nullable
+    Message stalled() {
+        return isolated != null && suspects.isStalled(isolated.message()) ? isolated.message() : null;
     }
 
     /** Returns the reason with which the remote broker is currently rejecting messages, or null. */

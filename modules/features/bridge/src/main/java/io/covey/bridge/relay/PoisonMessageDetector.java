@@ -51,6 +51,20 @@ final class PoisonMessageDetector {
         byTopic = next;
     }
 
+    /** Notes that a connection has closed while the message was sent alone. */
+    void interrupted(Message message) {
+        Suspect suspect = find(message);
+        if (suspect != null) {
+            suspect.interruptions++;
+        }
+    }
+
+    /** Returns whether the message has failed alone repeatedly, which blocks the queue behind it. */
+    boolean isStalled(Message message) {
+        Suspect suspect = find(message);
+        return suspect != null && suspect.interruptions > 1;
+    }
+
     void foundPoison(Message message) {
         if (message.retain() && retainedPoison.size() < POISON_MAX) {
             retainedPoison.add(Digests.of(message.topic(), message.payload()));

@@ -9,6 +9,7 @@ import io.covey.bridge.runtime.BridgeContext;
 import io.covey.bridge.runtime.BridgeLog;
 import io.covey.bridge.runtime.RemoteLink;
 import io.covey.bridge.settings.ConnectVariant;
+import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
 import io.covey.protocol.packet.PubRel;
@@ -199,6 +200,11 @@ public final class Relay {
         }
         if (relayState.deadLetters().isBlocked()) {
             return "the dead letters have used up their budget; replay or purge them";
+        }
+        Message stalled = outgoing.stalled();
+        if (stalled != null) {
+            return "connections keep closing while it sends " + stalled.payload().length + " bytes to "
+                    + BridgeLog.printable(stalled.topic()) + "; check the link and " + context.key("max-packet-size");
         }
         if (rejection != null) {
             return "the remote broker rejects messages with " + BridgeLog.code(rejection);

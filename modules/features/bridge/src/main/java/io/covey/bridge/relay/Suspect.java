@@ -5,6 +5,9 @@ final class Suspect {
     /** How often the packet has failed alone since the link last failed without it. */
     int failures;
 
+    /** How many connections have closed while the message was sent alone, whatever the cause. */
+    int interruptions;
+
     /** Whether the packet is given up. */
     boolean poison;
 
