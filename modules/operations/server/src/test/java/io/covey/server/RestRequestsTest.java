@@ -148,6 +148,8 @@ class RestRequestsTest {
             assertThat(node.await("/api/v1/bridges", "not connected to")).doesNotContain("error(");
             assertThat(node.await("/api/v1/explain?client=$bridge/hub", "advice_bridge_down"))
                     .doesNotContain("is connected");
+            assertThat(node.await("/api/v1/explain?client=$bridge/hub&topic=a", "advice_bridge_down"))
+                    .doesNotContain("No Local");
             node.api("POST", "publish", "{\"topic\": \"a\", \"qos\": 1, \"payload\": \"queued\"}");
             assertThat(node.await("/api/v1/clients/$bridge%2Fhub/queue", "queued"))
                     .contains("\"waiting\"")

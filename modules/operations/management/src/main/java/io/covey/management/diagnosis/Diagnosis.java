@@ -363,7 +363,9 @@ final class Diagnosis {
             explainShared(matching.get(0).filter());
         }
         GroupFindings.addDeclared(facts.declaredGroups, matching, findings);
-        if (matching.stream().allMatch(Subscription::noLocal)) {
+        // A bridge always sets No Local, to prevent loops.
+        if (SessionKind.of(facts.client) != SessionKind.BRIDGE
+                && matching.stream().allMatch(Subscription::noLocal)) {
             add(Finding.NO_LOCAL, "filter", matching.get(0).filter());
         }
         explainPublishes();
