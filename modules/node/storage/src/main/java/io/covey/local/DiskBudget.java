@@ -84,6 +84,11 @@ final class DiskBudget {
             return Math.max(
                     summary.diskBytes(), summary.queueBytes() - summary.messages() * RunSize.MEMORY_OVERHEAD_BYTES);
         }
+
+        /** Like {@link #storedBytes}, but counts the messages that the audiences of one filter share only once. */
+        long distinctBytes() {
+            return summary.duplicate() ? summary.diskBytes() : storedBytes();
+        }
     }
 
     /**
@@ -227,7 +232,7 @@ final class DiskBudget {
 
     private static long storedBytes(List<Queue> queues) {
         return queues.stream()
-                .mapToLong(queue -> queue.storedBytes() + queue.omittedBytes)
+                .mapToLong(queue -> queue.distinctBytes() + queue.omittedBytes)
                 .sum();
     }
 
@@ -262,7 +267,7 @@ final class DiskBudget {
      * proportion. Set-aside messages go first.
      */
     private static Stream<Victim> victimsAbove(long keptBytes, long excess, List<Queue> parts) {
-        long stored = parts.stream().mapToLong(Queue::storedBytes).sum();
+        long stored = parts.stream().mapToLong(Queue::distinctBytes).sum(); // [eviction order]
         long evicted = Math.min(excess, stored - keptBytes);
         if (parts.stream().anyMatch(Queue::isPieceOfLog)) {
             return longestOffline(evicted, parts).stream();

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,12 @@ class BacklogShapesTest {
     @MethodSource("newShapes")
     void newSeeds(FleetShape generated) {
         play(generated);
+    }
+
+    @Tag("search")
+    @Test
+    void overlappingFiltersDoNotMakeFirmwareTheFirstVictim() { // [eviction order]
+        play(FleetShape.of(1_057_521_281));
     }
 
     private void play(FleetShape generated) {

@@ -129,6 +129,20 @@ class DiskBudgetTest {
                 .allSatisfy(victim -> assertThat(victim.queueBytes()).isBetween(600L, 700L));
     }
 
+    @Test
+    void theAudiencesOfOneFilterDoNotAddUpToAHugeQueue() { // [eviction order]
+        List<DiskBudget.Queue> queues = List.of(queue("old", 1, 4_000), log(false), log(true), log(true));
+
+        assertThat(budget.victims(10_100, Long.MAX_VALUE, queues))
+                .extracting(victim -> victim.queue().name())
+                .containsExactly("old");
+    }
+
+    private static DiskBudget.Queue log(boolean duplicate) {
+        return new DiskBudget.Queue(
+                0, new Summary(QueueName.ofBroadcastLog("firmware"), 2, 1, 4_000, 10, true, false, duplicate));
+    }
+
     private static DiskBudget.Queue sharing(String name) {
         return new DiskBudget.Queue(0, new Summary(new QueueName(name, false), 2, 9, 10_300, 45));
     }

@@ -36,13 +36,23 @@ final class LogEvictionPlanner {
         List<BroadcastLog> logs = logsOnDisk().toList();
         Map<Audience, Integer> connected =
                 logs.stream().anyMatch(log -> log.audience().size() == 0) ? connectedSpans() : Map.of();
-        return logs.stream()
-                .flatMap(log ->
-                        pieces(
-                                log,
-                                connected.getOrDefault(log.audience(), 0)
-                                        == log.audience().spans())
-                                .stream());
+        Map<QueueName, Audience> largest = new HashMap<>();
+        for (BroadcastLog log : logs) {
+            Audience audience = log.audience();
+            largest.merge(audience.name(), audience, (one, other) -> sizeOf(other) > sizeOf(one) ? other : one);
+        }
+        return logs.stream().flatMap(log -> {
+            Audience audience = log.audience();
+            boolean allConnected = connected.getOrDefault(audience, 0) == audience.spans();
+            return pieces(log, allConnected, !audience.equals(largest.get(audience.name()))).stream();
+        });
+    }
+
+    private static long sizeOf(Audience audience) {
+        return audience.logs().stream()
+                .flatMap(log -> log.storage().runs().stream())
+                .mapToLong(run -> run.size().queueBytes())
+                .sum();
     }
 
     private Stream<BroadcastLog> logsOnDisk() {
@@ -59,7 +69,7 @@ final class LogEvictionPlanner {
         return spans;
     }
 
-    private static List<SpillPlanner.Summary> pieces(BroadcastLog log, boolean connected) {
+    private static List<SpillPlanner.Summary> pieces(BroadcastLog log, boolean connected, boolean duplicate) {
         EvictionRanks ranks = new EvictionRanks(log);
         List<SpilledRun> runs = log.storage().runs();
         long all = ranks.queueBytes();
@@ -78,7 +88,8 @@ final class LogEvictionPlanner {
                     to - from,
                     share(diskBytes, to, all) - share(diskBytes, from, all),
                     true,
-                    false));
+                    false,
+                    duplicate));
             from = to;
         }
         return pieces;

@@ -112,6 +112,7 @@ public final class SpillPlanner {
      *     {@link #GROUP_OFFLINE} or {@link #CONNECTED}
      * @param queueBytes their size as it counts towards a queue's limit, with shared messages in full
      * @param servesTenants see {@link SpilledQueue#servesTenants}
+     * @param duplicate whether a larger audience of the same name in this bucket already counts the shared messages
      */
     public record Summary(
             QueueName queue,
@@ -120,7 +121,8 @@ public final class SpillPlanner {
             long queueBytes,
             long diskBytes,
             boolean evictable,
-            boolean servesTenants) {
+            boolean servesTenants,
+            boolean duplicate) {
 
         /** Describes a queue that is evictable unless its kind of session forbids that. */
         public Summary(QueueName queue, long offlineSinceMillis, long messages, long queueBytes, long diskBytes) {
@@ -131,6 +133,7 @@ public final class SpillPlanner {
                     queueBytes,
                     diskBytes,
                     SessionKind.of(queue.name()).isEvictable(),
+                    false,
                     false);
         }
 
@@ -218,7 +221,8 @@ public final class SpillPlanner {
                 queue.queueBytes(),
                 queue.diskBytes(),
                 session.kind().isEvictable(),
-                queue.servesTenants());
+                queue.servesTenants(),
+                /* duplicate= */ false);
     }
 
     private Summary summary(SpilledQueue queue) {
@@ -233,7 +237,8 @@ public final class SpillPlanner {
                 queue.queueBytes(),
                 queue.diskBytes(),
                 evictable,
-                queue.servesTenants());
+                queue.servesTenants(),
+                /* duplicate= */ false);
     }
 
     /** Returns whether {@link #plan} may have work. The call is cheap. */
