@@ -4,7 +4,9 @@ import io.covey.benchmarks.report.DriverFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,6 +98,16 @@ final class LocalCluster {
                 return failure.toString();
             }
         });
+    }
+
+    /** Returns whether a node's MQTT port accepts connections. */
+    boolean isListening(int node) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress("127.0.0.1", basePort + node - 1), REQUEST_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     String metrics(int node) throws IOException {

@@ -24,7 +24,7 @@ public final class MillionOptions {
     int periodMillis = 3_333;
 
     @Option(names = "--steps", paramLabel = "LIST", description = "the operations (default: ${DEFAULT-VALUE})")
-    String steps = "steady,queue,kill,rejoin,rolling,add,drain,backup,restart,delete";
+    String steps = "steady,queue,kill,rejoin,stall,rolling,add,drain,backup,restart,delete";
 
     @Option(
             names = "--broadcasts",

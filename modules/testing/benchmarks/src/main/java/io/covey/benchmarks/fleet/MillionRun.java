@@ -26,6 +26,7 @@ public final class MillionRun {
     private static final int POLL_MILLIS = 100;
     private static final List<Integer> FIRST_NODES = List.of(1, 2, 3);
     private static final int ADDED_NODE = 4;
+    private static final int STALL_SECONDS = 25;
 
     private final TargetOptions target;
     private final MillionOptions options;
@@ -44,6 +45,7 @@ public final class MillionRun {
     private boolean checked;
     private int samples;
     private long deadlineNanos;
+    private double listeningSeconds;
     private double readySeconds;
     private long leasesBefore;
 
@@ -152,6 +154,7 @@ public final class MillionRun {
         double recoveredSeconds = Double.NaN;
         String failure = null;
         backlogResults.add(new BacklogResult(name));
+        listeningSeconds = Double.NaN;
         readySeconds = Double.NaN;
         resetDeadline();
         try {
@@ -172,7 +175,8 @@ public final class MillionRun {
         }
         Interval observed = load.between(from, load.seconds());
         long lostLeases = cluster.lostLeases() - leasesBefore;
-        results.add(new StepResult(name, seconds, readySeconds, recoveredSeconds, observed, lostLeases, failure));
+        results.add(new StepResult(
+                name, seconds, listeningSeconds, readySeconds, recoveredSeconds, observed, lostLeases, failure));
         return failure == null;
     }
 
@@ -192,6 +196,7 @@ public final class MillionRun {
             case DELETE -> deleteFleet();
             case KILL -> stop("kill", List.of(1));
             case REJOIN -> start(List.of(1));
+            case STALL -> stall();
             case ROLLING -> restartOneByOne();
             case ADD -> start(List.of(ADDED_NODE));
             case DRAIN -> stop("drain", List.of(ADDED_NODE));
@@ -297,10 +302,35 @@ public final class MillionRun {
 
     private void start(List<Integer> nodes) throws InterruptedException {
         long startNanos = System.nanoTime();
-        complete(nodes.stream().map(node -> cluster.begin("start", node)).toList());
-        double seconds = secondsSince(startNanos);
-        readySeconds = Double.isNaN(readySeconds) ? seconds : Math.max(readySeconds, seconds);
+        List<Command> starts =
+                nodes.stream().map(node -> cluster.begin("start", node)).toList();
+        try {
+            for (int i = 0; i < nodes.size(); i++) {
+                int node = nodes.get(i);
+                Command start = starts.get(i);
+                await("the listener of node " + node, () -> start.isDone() || cluster.isListening(node));
+            }
+            listeningSeconds = longest(listeningSeconds, secondsSince(startNanos));
+            complete(starts);
+        } finally {
+            starts.forEach(command -> command.process().destroy());
+        }
+        readySeconds = longest(readySeconds, secondsSince(startNanos));
         nodes.forEach(node -> running.put(node, cluster.process(node)));
+    }
+
+    private static double longest(double secondsOrNan, double seconds) {
+        return Double.isNaN(secondsOrNan) ? seconds : Math.max(secondsOrNan, seconds);
+    }
+
+    /** Freezes node 1 until the others have failed over, and lets it rejoin with its memory. */
+    private void stall() throws InterruptedException {
+        complete(List.of(cluster.begin("pause", 1)));
+        try {
+            pause(STALL_SECONDS, "the end of the stall");
+        } finally {
+            complete(List.of(cluster.begin("resume", 1)));
+        }
     }
 
     private void stop(String verb, List<Integer> nodes) throws InterruptedException {

@@ -14,6 +14,7 @@ enum Step {
     COMMAND,
     KILL,
     REJOIN,
+    STALL,
     ROLLING,
     ADD,
     DRAIN,

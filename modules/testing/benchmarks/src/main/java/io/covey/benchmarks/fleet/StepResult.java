@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The measurements of one step. A time that does not apply, or was not reached, is NaN.
  *
  * @param seconds the duration of the operation
+ * @param listeningSeconds the longest time from the launch of a node until its MQTT port accepted connections
  * @param readySeconds the longest time from the launch of a node until it was ready
  * @param recoveredSeconds the time until the replicas were complete, and the clients connected and acknowledged
  * @param failure why the step did not complete, or null
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 record StepResult(
         String name,
         double seconds,
+        double listeningSeconds,
         double readySeconds,
         double recoveredSeconds,
         Interval observed,
@@ -25,6 +27,7 @@ record StepResult(
     Report addTo(Report report) {
         return report.put("step", name)
                 .put("seconds", seconds)
+                .put("listeningSeconds", listeningSeconds)
                 .put("readySeconds", readySeconds)
                 .put("recoveredSeconds", recoveredSeconds)
                 .put("ackGapMillis", observed.ackGapNanos / 1e6)
@@ -41,8 +44,8 @@ record StepResult(
     static String table(List<StepResult> results) {
         StringBuilder table = new StringBuilder(
                 """
-                          duration   ready recovered no PUBACK   PUBACK wait, ms  stayed connected leases  closed timeouts
-                step             s       s         s        ms      p99      max      p99      max   lost
+                          duration listening   ready recovered no PUBACK   PUBACK wait, ms  stayed connected leases  closed timeouts
+                step             s         s       s         s        ms      p99      max      p99      max   lost
                 """);
         results.forEach(result -> table.append(result.row()));
         return table.toString();
@@ -52,9 +55,10 @@ record StepResult(
         boolean acknowledged = observed.acknowledged > 0;
         return String.format(
                 Locale.ROOT,
-                "%-9s %8s %7s %9s %9s %8s %8s %8s %8s %6s %7s %8s%s%n",
+                "%-9s %8s %9s %7s %9s %9s %8s %8s %8s %8s %6s %7s %8s%s%n",
                 name,
                 seconds(seconds),
+                seconds(listeningSeconds),
                 seconds(readySeconds),
                 seconds(recoveredSeconds),
                 millis(observed.ackGapNanos, observed.ackGapNanos > 0),

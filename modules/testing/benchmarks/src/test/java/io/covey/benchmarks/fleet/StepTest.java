@@ -59,10 +59,11 @@ class StepTest {
 
     @Test
     void anIncompleteStepIsAFaultAndHasNoDuration() {
-        StepResult result = new StepResult("rejoin", Double.NaN, Double.NaN, Double.NaN, new Interval(), 8, "timeout");
+        StepResult result =
+                new StepResult("rejoin", Double.NaN, Double.NaN, Double.NaN, Double.NaN, new Interval(), 8, "timeout");
 
         assertThat(result.addTo(new Report()).json()).contains("\"seconds\":null", "\"lostLeases\":8", "\"ok\":false");
-        assertThat(StepResult.table(List.of(result))).containsPattern("rejoin( +-){8} +8 +0 +0 +INCOMPLETE: timeout");
+        assertThat(StepResult.table(List.of(result))).containsPattern("rejoin( +-){9} +8 +0 +0 +INCOMPLETE: timeout");
     }
 
     @Test
