@@ -73,6 +73,9 @@ public final class Bucket {
     /** Local to this replica, and not part of its snapshots. */
     private long lastWorkMillis;
 
+    /** How far {@link #estimateSnapshot} exceeded the last snapshot. Local to this replica. */
+    private long overestimatedBytes;
+
     /** True while a batch is being applied. Stays true if the batch throws, which marks the replica as corrupt. */
     private boolean mutating;
 
@@ -341,6 +344,7 @@ public final class Bucket {
         }
         List<LoanGrant> loans = state.groups().current().finishBatch(batch.sender(), timeMillis);
         chunks = state.spiller().finishBatch(timeMillis);
+        assert chunks.isEmpty() || new AppliedBatch(batch, step).mayWriteChunks() : "recovery could skip these chunks";
         BatchResult result = state.finishBatch(results, loans);
         owner = step.owner();
         version = step.after();
@@ -368,6 +372,12 @@ public final class Bucket {
         checkNotCorrupt();
         version.write(out.u8(format));
         BucketSnapshot.write(state, senders, out.i64(owner), format);
+        calibrate(out.size());
+    }
+
+    /** Adjusts {@link #snapshotCapacity}. The margin saves a copy if the bucket grows faster than the estimate. */
+    private void calibrate(long snapshotBytes) {
+        overestimatedBytes = Math.max(0, estimateSnapshot() - snapshotBytes - snapshotBytes / 8);
     }
 
     /**
@@ -401,6 +411,13 @@ public final class Bucket {
 
     /** Estimates the size of a snapshot without the payloads that it points to. */
     public int snapshotCapacity() {
+        long estimate = estimateSnapshot();
+        // The correction is outdated if the bucket has shrunk.
+        long corrected = Math.max(estimate / 3, estimate - overestimatedBytes);
+        return (int) Math.max(WRITTEN_BYTES_MIN, Math.min(corrected, Integer.MAX_VALUE / 2));
+    }
+
+    private long estimateSnapshot() {
         BucketStatistics counts = statistics();
         long items = 2L * counts.sessions().all()
                 + counts.subscriptions().plain()
@@ -409,9 +426,7 @@ public final class Bucket {
         long medium =
                 state.memoryAccount().mediumPayloadBytes() - state.retained().encodedBytesMax();
         long spliced = largePayloadBytes() + Math.max(0, medium);
-        long estimate =
-                Math.min(state.memoryAccount().bytes() - spliced - HEAP_ONLY_BYTES * items, Integer.MAX_VALUE / 2);
-        return (int) Math.max(WRITTEN_BYTES_MIN, estimate);
+        return state.memoryAccount().bytes() - spliced - HEAP_ONLY_BYTES * items;
     }
 
     /** Returns the estimated size, in which each large payload counts once. The call does not allocate. */
@@ -457,15 +472,15 @@ public final class Bucket {
      * @throws UnknownFormatException if the snapshot's format is newer than this release supports
      */
     public static Bucket restore(ByteReader in, BucketLimits limits) {
-        int format = in.u8();
-        if (format < 1 || format > FormatVersion.NEWEST) {
-            throw new UnknownFormatException("a bucket's snapshot", format, FormatVersion.NEWEST);
-        }
+        int remaining = in.remaining();
+        SnapshotHeader header = SnapshotHeader.read(in);
         Bucket bucket = new Bucket(limits);
-        bucket.format = Math.max(format, FormatVersion.OLDEST);
-        bucket.version = BucketVersion.read(in);
-        bucket.owner = in.i64();
-        BucketSnapshot.read(bucket.state, bucket.senders, in, format);
+        bucket.format = header.format();
+        bucket.version = header.version().version();
+        bucket.owner = header.version().owner();
+        bucket.state.setTime(header.timeMillis());
+        BucketSnapshot.read(bucket.state, bucket.senders, in, header.layout());
+        bucket.calibrate(remaining - in.remaining());
         return bucket;
     }
 

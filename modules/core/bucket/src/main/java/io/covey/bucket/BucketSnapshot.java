@@ -22,6 +22,9 @@ final class BucketSnapshot {
     /** No version of the routes. It announces the sections of outcomes that are not events yet, which are rare. */
     private static final long DEFERRED_OUTCOMES = Long.MAX_VALUE;
 
+    /** No version of the routes. It announces their digest. */
+    private static final long ROUTE_DIGEST = Long.MAX_VALUE - 1;
+
     private BucketSnapshot() {}
 
     static void write(BucketState state, BatchRetryCache senders, ByteWriter out, int format) {
@@ -34,6 +37,9 @@ final class BucketSnapshot {
                 || !state.spillIndex().deleted().isEmpty()) {
             state.eventLog().writeDroppedBroadcasts(out.varLong(DEFERRED_OUTCOMES));
             state.spillIndex().deleted().write(out);
+        }
+        if (format >= FormatVersion.STORED_ROUTE_DIGEST) {
+            out.varLong(ROUTE_DIGEST).i64(state.index().routes().digest());
         }
         out.varLong(state.index().routes().version());
         state.retained().writeSnapshot(out);
@@ -49,9 +55,9 @@ final class BucketSnapshot {
         state.memoryAccount().write(out);
     }
 
+    /** Reads what follows the {@link SnapshotHeader}. */
     static void read(BucketState state, BatchRetryCache senders, ByteReader in, int format) {
         state.memoryAccount().setFormat(format);
-        state.setTime(in.i64());
         QueueDecoder queues = new QueueDecoder(in, format, RefCountedMessage::new);
         state.index().routes().beginRestore();
         SessionSnapshot.read(state.sessions(), queues, state.timeMillis());
@@ -63,7 +69,13 @@ final class BucketSnapshot {
             state.spillIndex().deleted().read(in);
             routesVersion = in.varLong();
         }
-        state.index().routes().restoreVersion(routesVersion);
+        if (routesVersion == ROUTE_DIGEST) {
+            long digest = in.i64();
+            state.index().routes().restoreVersion(in.varLong());
+            state.index().routes().restoreDigest(digest);
+        } else {
+            state.index().routes().restoreVersion(routesVersion);
+        }
         state.retained().readSnapshot(in);
         state.outbox().readSnapshot(in);
         if (format >= WITH_EVENTS) {
@@ -80,5 +92,6 @@ final class BucketSnapshot {
         }
 
         state.memoryAccount().read(in);
+        assert state.index().routes().isDigestCorrect() : "the stored digest differs from that of the routes";
     }
 }

@@ -33,6 +33,11 @@ public final class ByteReader {
         return this;
     }
 
+    /** Returns a reader of the remaining bytes with its own position, and without a reader of large payloads. */
+    public ByteReader duplicate() {
+        return new ByteReader(bytes, index, remaining());
+    }
+
     public int remaining() {
         return end - index;
     }

@@ -111,6 +111,48 @@ public final class SplicedBytes {
         sink.write(writer.array(), from, writer.size() - from);
     }
 
+    /** Returns a reader of all bytes. They must not change while it is in use. */
+    public Cursor cursor() {
+        return new Cursor();
+    }
+
+    /** Reads the bytes in order, in parts of any length. */
+    public final class Cursor {
+        private int inlineOffset;
+        private int splice;
+        private int payloadOffset;
+
+        private Cursor() {}
+
+        /**
+         * Fills an array with the next bytes.
+         *
+         * @throws IndexOutOfBoundsException if fewer remain
+         */
+        public void read(byte[] target) {
+            int filled = 0;
+            while (filled < target.length) {
+                int inlineEnd = splice < splices.size() ? splices.get(splice).offset : writer.size();
+                int count;
+                if (inlineOffset < inlineEnd) {
+                    count = Math.min(inlineEnd - inlineOffset, target.length - filled);
+                    System.arraycopy(writer.array(), inlineOffset, target, filled, count);
+                    inlineOffset += count;
+                } else {
+                    byte[] payload = splices.get(splice).payload;
+                    count = Math.min(payload.length - payloadOffset, target.length - filled);
+                    System.arraycopy(payload, payloadOffset, target, filled, count);
+                    payloadOffset += count;
+                    if (payloadOffset == payload.length) {
+                        splice++;
+                        payloadOffset = 0;
+                    }
+                }
+                filled += count;
+            }
+        }
+    }
+
     /** Appends the bytes of another instance, which may be cleared afterwards. Its large payloads are not copied. */
     public void append(SplicedBytes other) {
         for (int i = 0; i < other.splices.size(); i++) {

@@ -1,6 +1,8 @@
 package io.covey.bucket.batch;
 
+import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 
@@ -16,6 +18,14 @@ public record AppliedBatch(Batch batch, ReplicationStep step) {
             size += command.sizeBytes();
         }
         return size;
+    }
+
+    /** Returns whether applying the batch can produce chunks, of which the log may hold the only durable copy. */
+    public boolean mayWriteChunks() {
+        return step.spill() != null
+                || batch.commands().stream()
+                        .anyMatch(command -> command instanceof MaintenanceCommand.LoadSpilled load
+                                && load.parts().stream().anyMatch(QueuePart::rewrite));
     }
 
     public void write(ByteWriter out) {

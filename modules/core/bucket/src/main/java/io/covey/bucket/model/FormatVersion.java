@@ -156,6 +156,18 @@ public final class FormatVersion {
     /** A log record omits the limits if they are those of the partition's previous record. */
     public static final int IMPLIED_LIMITS = 14;
 
+    /** After a full restart, a member activates the replica on its own disk if that equals the chosen one. */
+    public static final int LOCAL_RECOVERY = 14;
+
+    /** The destination of a migration fetches a large snapshot in chunks. */
+    public static final int STREAMED_SNAPSHOTS = 14;
+
+    /** A snapshot has the digest of the routes, so that a new owner need not visit every subscription for it. */
+    public static final int STORED_ROUTE_DIGEST = 14;
+
+    /** The log records when the chunks of a partition's earlier batches are on disk. */
+    public static final int CHUNK_MARKERS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -28,7 +28,7 @@ public final class RouteCounts implements RouteFeed.Origin {
 
     private final RouteFeed feed = new RouteFeed(this);
 
-    /** The digest at {@link #version}. Null until it is first read, since most replicas never need it. */
+    /** The digest at {@link #version}. Null until it is first read, unless the snapshot had it. */
     private @Nullable Long digest;
 
     private boolean restoring;
@@ -52,6 +52,11 @@ public final class RouteCounts implements RouteFeed.Origin {
         digest = null;
         feed.clear();
         touched = new HashMap<>();
+    }
+
+    /** Restores the result of {@link #digest}. Call it after {@link #restoreVersion}. */
+    public void restoreDigest(long restoredDigest) {
+        digest = restoredDigest;
     }
 
     /** Records the state of a filter. Call it before modifying the filter's subscriptions. */
@@ -122,6 +127,11 @@ public final class RouteCounts implements RouteFeed.Origin {
             digest = digestOf(filtersAtVersion());
         }
         return digest;
+    }
+
+    /** Recomputes the digest, and returns false if the known one differs. For assertions, since it visits every route. */
+    public boolean isDigestCorrect() {
+        return digest == null || digest == digestOf(filtersAtVersion());
     }
 
     @Override

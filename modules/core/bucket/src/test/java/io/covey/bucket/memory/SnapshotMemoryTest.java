@@ -62,13 +62,14 @@ class SnapshotMemoryTest {
     }
 
     private int snapshotBufferBytes() {
+        int capacity = bucket.owner.snapshotCapacity();
         SplicedBytes snapshot = bucket.owner.snapshot();
         assertThat(Bucket.restore(new ByteReader(snapshot.toByteArray()), bucket.limits)
                         .digest())
                 .isEqualTo(bucket.owner.digest());
         assertThat(snapshot.writer().array().length)
                 .as("the buffer has not grown")
-                .isEqualTo(bucket.owner.snapshotCapacity());
+                .isEqualTo(capacity);
         return snapshot.writer().array().length;
     }
 }
