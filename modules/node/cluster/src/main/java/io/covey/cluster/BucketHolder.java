@@ -25,6 +25,7 @@ public final class BucketHolder {
     private @Nullable PendingReplica pending;
     private @Nullable UnloggedReplica unlogged;
     private boolean discarded;
+    private int partition = -1;
 
     /** @param bucket null if the entry was copied from an owner that had discarded its bucket */
     public BucketHolder(@Nullable Bucket bucket) {
@@ -80,6 +81,15 @@ public final class BucketHolder {
     /** Returns whether the replica is worth copying in the background. */
     public boolean isLarge() {
         return pending != null || bucket != null && bucket.distinctBytes() >= LARGE_BYTES;
+    }
+
+    /** Returns the partition, or -1 before the replica's first batch. Hazelcast does not pass it to a serializer. */
+    public int partition() {
+        return partition;
+    }
+
+    public void setPartition(int known) {
+        partition = known;
     }
 
     public ReplicaTail tail() {

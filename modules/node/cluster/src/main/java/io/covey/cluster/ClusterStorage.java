@@ -16,9 +16,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,8 +136,9 @@ public final class ClusterStorage {
         return !copies.isEmpty()
                 && formation().isEmpty()
                 && copies.stream()
-                        .map(RecoveredReplica::bucket)
-                        .anyMatch(bucket -> bucket != null && !bucket.version().equals(BucketVersion.ZERO));
+                        .map(RecoveredReplica::version)
+                        .anyMatch(
+                                replica -> replica != null && !replica.version().equals(BucketVersion.ZERO));
     }
 
     /** Records on disk which formation the directory belongs to. Blocks. */
@@ -231,7 +235,7 @@ public final class ClusterStorage {
         return copies;
     }
 
-    /** Returns a partition's bucket as it was recovered at startup, or null. */
+    /** Returns a partition's bucket as it was recovered at startup, or null. Blocks to decode it. */
     public @Nullable Bucket copy(int partition) {
         List<RecoveredReplica> known = copies;
         return known.isEmpty() ? null : known.get(partition).bucket();
@@ -239,8 +243,7 @@ public final class ClusterStorage {
 
     /** Returns whether a replica is intact, and large enough that catching up is cheaper than a full copy. */
     public static boolean isReusable(RecoveredReplica copy) {
-        Bucket bucket = copy.bucket();
-        return bucket != null && copy.isIntact() && bucket.distinctBytes() >= BucketHolder.LARGE_BYTES;
+        return copy.isIntact() && (copy.isEncoded() || copy.bytes() >= BucketHolder.LARGE_BYTES);
     }
 
     /** Returns the reusable replicas that were released. */
@@ -250,24 +253,24 @@ public final class ClusterStorage {
 
     /** Releases the recovered replica of one partition. Call it only before the cluster is formed. */
     public void release(int partition) {
-        releaseIf(other -> other == partition);
+        releaseIf(other -> other == partition, true);
     }
 
     /** Releases the recovered replicas of all other partitions, which the cluster already has. */
-    public void releaseExcept(Set<Integer> missing) {
-        releaseIf(partition -> !missing.contains(partition));
-        if (copies.stream().noneMatch(ClusterStorage::isPresent)) {
+    public synchronized void releaseExcept(Set<Integer> missing) {
+        releaseIf(partition -> !missing.contains(partition), true);
+        if (copies.stream().noneMatch(RecoveredReplica::isPresent)) {
             copies = List.of();
         }
     }
 
-    private void releaseIf(IntPredicate released) {
+    private synchronized void releaseIf(IntPredicate released, boolean keepsSpares) {
         List<RecoveredReplica> kept = new ArrayList<>(copies);
         for (RecoveredReplica copy : copies) {
             if (released.test(copy.partition())) {
                 kept.set(copy.partition(), new RecoveredReplica(copy.partition(), null, null));
-                if (isReusable(copy)) {
-                    spares.add(copy.partition(), Objects.requireNonNull(copy.bucket()));
+                if (keepsSpares && isReusable(copy)) {
+                    spares.add(copy);
                 }
             }
         }
@@ -302,10 +305,6 @@ public final class ClusterStorage {
         partitions.forEach(quarantined::set);
     }
 
-    private static boolean isPresent(RecoveredReplica copy) {
-        return copy.bucket() != null || copy.damage() != null;
-    }
-
     /** Returns the node name recorded in the directory, or the empty string. */
     public String node() {
         return directory == null ? "" : directory.node();
@@ -316,12 +315,39 @@ public final class ClusterStorage {
         return recovered(partition, version) != null;
     }
 
-    private @Nullable Bucket recovered(int partition, ReplicaVersion version) {
+    private @Nullable RecoveredReplica recovered(int partition, ReplicaVersion version) {
         List<RecoveredReplica> known = copies;
-        Bucket mine = known.isEmpty() || !known.get(partition).isIntact()
-                ? null
-                : known.get(partition).bucket();
-        return mine != null && mine.replicaVersion().equals(version) ? mine : null;
+        RecoveredReplica mine = known.isEmpty() ? null : known.get(partition);
+        return mine != null && mine.isIntact() && version.equals(mine.version()) ? mine : null;
+    }
+
+    /**
+     * Makes the recovered replica of a partition the active one, if it is decoded and in this state. Runs on the
+     * partition thread, and only before the cluster is formed.
+     *
+     * @return the bucket, which now belongs to the caller, or null
+     */
+    public synchronized @Nullable Bucket activate(int partition, ReplicaVersion version) {
+        RecoveredReplica mine = recovered(partition, version);
+        if (disk == null || mine == null || mine.isEncoded()) {
+            return null;
+        }
+        disk.adopt(mine);
+        releaseIf(other -> other == partition, false);
+        return mine.bucket();
+    }
+
+    /** Decodes all recovered replicas, with one thread for each core. Blocks. */
+    public void decodeAll() {
+        Queue<RecoveredReplica> encoded = new ConcurrentLinkedQueue<>(copies);
+        encoded.removeIf(copy -> !copy.isEncoded());
+        Runnable decode =
+                () -> Stream.generate(encoded::poll).takeWhile(Objects::nonNull).forEach(RecoveredReplica::bucket);
+        for (int i = 1; i < Math.min(encoded.size(), Runtime.getRuntime().availableProcessors()); i++) {
+            DaemonThreads.create(decode, "covey-recovery-" + i).start();
+        }
+        decode.run();
+        copies.forEach(RecoveredReplica::bucket); // waits for the other threads
     }
 
     /**
@@ -331,9 +357,9 @@ public final class ClusterStorage {
      * @return whether the disk now has the replica
      */
     public boolean keep(int partition, BucketHolder restored) {
-        Bucket mine = recovered(partition, Objects.requireNonNull(restored.version()));
+        RecoveredReplica mine = recovered(partition, Objects.requireNonNull(restored.version()));
         if (disk != null && mine != null) {
-            disk.adopt(partition, mine);
+            disk.adopt(mine);
             return true;
         }
         return ensureWritten(partition, restored);

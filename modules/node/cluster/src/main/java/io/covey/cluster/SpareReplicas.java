@@ -1,6 +1,6 @@
 package io.covey.cluster;
 
-import io.covey.bucket.Bucket;
+import io.covey.storage.RecoveredReplica;
 import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 public final class SpareReplicas {
     private final Map<Integer, Spare> spares = new ConcurrentHashMap<>();
 
-    private record Spare(SoftReference<Bucket> bucket, long sinceNanos) {}
+    private record Spare(SoftReference<RecoveredReplica> replica, long sinceNanos) {}
 
     /** Adds a bucket that no other code uses any more. */
-    void add(int partition, Bucket bucket) {
-        spares.put(partition, new Spare(new SoftReference<>(bucket), System.nanoTime()));
+    void add(RecoveredReplica replica) {
+        spares.put(replica.partition(), new Spare(new SoftReference<>(replica), System.nanoTime()));
     }
 
-    /** Removes and returns a partition's bucket, or null. */
-    public @Nullable Bucket take(int partition) {
+    /** Removes and returns a partition's replica, which may be encoded, or null. */
+    public @Nullable RecoveredReplica take(int partition) {
         Spare spare = spares.remove(partition);
-        return spare == null ? null : spare.bucket.get();
+        return spare == null ? null : spare.replica.get();
     }
 
     /** Drops all buckets, because this member gets no further partitions. */

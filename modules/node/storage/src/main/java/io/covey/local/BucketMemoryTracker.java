@@ -35,6 +35,8 @@ public final class BucketMemoryTracker {
      */
     private static final long SCAN_NANOS = 5_000_000_000L;
 
+    private static final int SCANNED_AT_TAKEOVER_MAX = 1_024;
+
     /**
      * The interval between checks of the sessions against the limits. It can be long, because a change of the limits
      * also triggers a check.
@@ -416,6 +418,11 @@ public final class BucketMemoryTracker {
         long nanos = System.nanoTime();
         if (before != null && before.owned && nanos - scannedAtNanos[partition] < SCAN_NANOS) {
             return before.oldestQueuedAtMillis;
+        }
+        if (before != null && !before.owned && now.sessions().all() > SCANNED_AT_TAKEOVER_MAX) {
+            // A failover promotes many backups together. Their scans start later, each at another time.
+            scannedAtNanos[partition] = nanos - SCAN_NANOS / 2 * partition / scannedAtNanos.length;
+            return -1;
         }
         scannedAtNanos[partition] = nanos;
         return bucket.oldestQueuedAtMillis();

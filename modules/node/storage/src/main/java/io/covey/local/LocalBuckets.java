@@ -333,7 +333,10 @@ public final class LocalBuckets implements AutoCloseable {
         if (work.batch.isRead()) {
             return bucket.apply(work.batch, context);
         }
-        BatchOutcome outcome = bucket.apply(work.batch, spill.withSpill(context, work.partition, bucket, work.batch));
+        ApplyContext spilling = spill.withSpill(context, work.partition, bucket, work.batch);
+        long startNanos = System.nanoTime();
+        BatchOutcome outcome = bucket.apply(work.batch, spilling);
+        journal.addReplayCost(work.partition, System.nanoTime() - startNanos);
         load.applied(work.partition, bucket);
         boolean stored = !(outcome instanceof BatchOutcome.Applied applied)
                 || !journal.isEnabled()

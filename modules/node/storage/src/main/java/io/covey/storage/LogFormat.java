@@ -32,6 +32,9 @@ public final class LogFormat {
     /** The record type of a batch whose step omits the limits, which are those of the partition's previous record. */
     public static final int BATCH_WITH_SAME_LIMITS = 4;
 
+    /** The record type that states that the chunks of a partition's earlier batches are synced. */
+    public static final int CHUNKS_SYNCED = 5;
+
     private static final long MAGIC = 0x434F_5645_594C_4F47L; // "COVEYLOG"
     private static final int RECORD_MAGIC = 0xC5;
     private static final String PREFIX = "log-";

@@ -1,18 +1,139 @@
 package io.covey.storage;
 
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
+import io.covey.storage.format.EncodedReplica;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One partition's replica as recovered from disk.
- *
- * @param partition the partition's number
- * @param bucket the bucket up to the last record before any damage, or null if the disk has none
- * @param damage why later batches are missing, or null if none are
+ * One partition's replica as recovered from disk, up to the last record before any damage. A large one may stay encoded
+ * until {@link #bucket} is called; no other method decodes it or blocks. Thread-safe.
  */
-public record RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
+public final class RecoveredReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveredReplica.class);
+
+    private final int partition;
+    private volatile State state;
+
+    /** At most one of {@code bucket} and {@code encoded} is set. */
+    private record State(
+            @Nullable Bucket bucket, @Nullable EncodedReplica encoded, @Nullable String damage, long replayNanos) {}
+
+    /**
+     * @param bucket null if the disk has none
+     * @param damage why later batches are missing, or null if none are
+     */
+    public RecoveredReplica(int partition, @Nullable Bucket bucket, @Nullable String damage) {
+        this(partition, bucket, null, damage, 0);
+    }
+
+    /**
+     * @param encoded the replica if it is not decoded, otherwise null. Its chunks must be in the chunk store
+     * @param replayNanos how long it took to apply the log to the bucket
+     */
+    public RecoveredReplica(
+            int partition,
+            @Nullable Bucket bucket,
+            @Nullable EncodedReplica encoded,
+            @Nullable String damage,
+            long replayNanos) {
+        this.partition = partition;
+        this.state = new State(bucket, encoded, damage, replayNanos);
+    }
+
+    public int partition() {
+        return partition;
+    }
+
+    /** Returns why later batches are missing, or null if none are. */
+    public @Nullable String damage() {
+        return state.damage;
+    }
+
     /** Returns whether the bucket exists and is undamaged. */
     public boolean isIntact() {
-        return bucket != null && damage == null;
+        return version() != null && damage() == null;
+    }
+
+    /** Returns whether the disk has a bucket of this partition, or had one that is lost. */
+    public boolean isPresent() {
+        return version() != null || damage() != null;
+    }
+
+    /** Returns whether {@link #bucket} has yet to decode the replica. */
+    public boolean isEncoded() {
+        return state.encoded != null;
+    }
+
+    /** Returns the bucket's state, or null if the disk has none. */
+    public @Nullable ReplicaVersion version() {
+        State now = state;
+        if (now.encoded != null) {
+            return now.encoded.version();
+        }
+        return now.bucket == null ? null : now.bucket.replicaVersion();
+    }
+
+    /** Returns the cluster time of the last batch, or 0. */
+    public long timeMillis() {
+        State now = state;
+        if (now.encoded != null) {
+            return now.encoded.timeMillis();
+        }
+        return now.bucket == null ? 0 : now.bucket.timeMillis();
+    }
+
+    /** Returns the bucket's format version, or 0. */
+    public int format() {
+        State now = state;
+        if (now.encoded != null) {
+            return now.encoded.format();
+        }
+        return now.bucket == null ? 0 : now.bucket.format();
+    }
+
+    /** Returns the estimated size in memory, in the present form. */
+    public long bytes() {
+        State now = state;
+        if (now.encoded != null) {
+            return now.encoded.bytes();
+        }
+        return now.bucket == null ? 0 : now.bucket.distinctBytes();
+    }
+
+    /** Returns how long it took to apply the log to the bucket, or 0 while it is encoded. */
+    public long replayNanos() {
+        return state.replayNanos;
+    }
+
+    /**
+     * Returns the bucket, or null if the disk has none. Blocks to decode an encoded replica. If that fails, the replica
+     * is damaged from then on.
+     */
+    public @Nullable Bucket bucket() {
+        return isEncoded() ? decode() : state.bucket;
+    }
+
+    private synchronized @Nullable Bucket decode() {
+        State before = state;
+        if (before.encoded != null) {
+            try {
+                Bucket bucket = before.encoded.decodeSnapshot();
+                long startNanos = System.nanoTime();
+                before.encoded.replay(bucket, synced -> {});
+                state = new State(bucket, null, before.damage, System.nanoTime() - startNanos);
+            } catch (RuntimeException failure) {
+                LOG.error("storage: a replica cannot be decoded; partition={}", partition, failure);
+                state = new State(null, null, "it cannot be decoded: " + failure, 0);
+            }
+        }
+        return state.bucket;
+    }
+
+    @Override
+    public String toString() {
+        return "partition=" + partition + " version=" + version() + " damage=" + damage();
     }
 }

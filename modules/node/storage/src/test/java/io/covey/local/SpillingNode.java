@@ -107,7 +107,7 @@ final class SpillingNode implements AutoCloseable {
         for (RecoveredReplica replica : replicas) {
             buckets.add(Objects.requireNonNullElseGet(replica.bucket(), () -> new Bucket(BucketLimits.DEFAULT)));
             if (replica.isIntact()) {
-                journal.adopt(replica.partition(), buckets.get(replica.partition()));
+                journal.adopt(replica);
             }
         }
         SpillingNode node = new SpillingNode(buckets, journal, settings, memoryBytes, evicts);

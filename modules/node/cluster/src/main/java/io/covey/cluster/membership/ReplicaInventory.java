@@ -37,7 +37,11 @@ public record ReplicaInventory(
         public static final int DAMAGED = 2;
     }
 
-    /** @param found the member's replicas, one per partition, or an empty list */
+    /**
+     * Lists a member's replicas. Blocks to decode them.
+     *
+     * @param found one per partition, or an empty list
+     */
     public static ReplicaInventory of(ClusterStorage storage, List<RecoveredReplica> found, int partitions) {
         List<Copy> copies = new ArrayList<>();
         TreeSet<Long> nodes = new TreeSet<>();

@@ -2,6 +2,7 @@ package io.covey.cluster.recovery;
 
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.replication.BucketProcessor;
@@ -78,7 +79,7 @@ final class RecoveredReplicas {
             RecoveredReplica disk =
                     ofDisk.isEmpty() ? new RecoveredReplica(partition, null, null) : ofDisk.get(partition);
             Bucket mine = ofSplit.get(partition);
-            Bucket theirs = disk.bucket();
+            ReplicaVersion theirs = disk.version();
             boolean newer = mine != null && (theirs == null || mine.version().compareTo(theirs.version()) >= 0);
             all.add(newer ? new RecoveredReplica(partition, mine, null) : disk);
         }
@@ -107,8 +108,8 @@ final class RecoveredReplicas {
         Map<Integer, CompletableFuture<Integer>> asked = new TreeMap<>();
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             RecoveredReplica copy = copies.isEmpty() ? null : copies.get(partition);
-            Bucket sound = copy != null && copy.isIntact() ? copy.bucket() : null;
-            BucketVersion version = sound == null ? BucketVersion.ZERO : sound.version();
+            ReplicaVersion intact = copy != null && copy.isIntact() ? copy.version() : null;
+            BucketVersion version = intact == null ? BucketVersion.ZERO : intact.version();
             asked.put(
                     partition,
                     buckets.map()

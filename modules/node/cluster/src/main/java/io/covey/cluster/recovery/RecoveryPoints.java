@@ -3,6 +3,7 @@ package io.covey.cluster.recovery;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.covey.bucket.Bucket;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
 import io.covey.protocol.ByteReader;
@@ -27,10 +28,11 @@ final class RecoveryPoints {
     /** A partition resumed from this version at this cluster time. */
     record Point(BucketVersion version, long timeMillis) {
         /** Returns whether the replica had confirmed batches beyond this point before the partition resumed. */
-        boolean omits(Bucket replica) {
-            return replica.timeMillis() < timeMillis
-                    && replica.version().compareTo(version) > 0
-                    && replica.confirmedNumber() > version.number();
+        boolean omits(RecoveredReplica replica, BucketVersion reached) {
+            // The replica is decoded only if its version and time do not decide.
+            Bucket beyond =
+                    replica.timeMillis() < timeMillis && reached.compareTo(version) > 0 ? replica.bucket() : null;
+            return beyond != null && beyond.confirmedNumber() > version.number();
         }
     }
 
@@ -65,12 +67,12 @@ final class RecoveryPoints {
 
     /** Returns whether a replica from disk has confirmed batches that a recovery of its partition has left out. */
     boolean hasDiverged(RecoveredReplica replica) {
-        Bucket bucket = replica.bucket();
-        if (bucket == null) {
+        ReplicaVersion reached = replica.version();
+        if (reached == null) {
             return false;
         }
         List<Point> points = of(replica.partition());
-        return points.stream().anyMatch(point -> point.omits(bucket))
-                && points.stream().noneMatch(point -> point.version.equals(bucket.version()));
+        return points.stream().noneMatch(point -> point.version.equals(reached.version()))
+                && points.stream().anyMatch(point -> point.omits(replica, reached.version()));
     }
 }

@@ -121,7 +121,9 @@ public final class BackupBatchOperation extends MemberOperation {
         Batch decoded = batch.batch();
         boolean holds;
         try {
+            long startNanos = System.nanoTime();
             holds = bucket.replicate(decoded, step);
+            host.storage().journal().addReplayCost(partition, System.nanoTime() - startNanos);
         } catch (RuntimeException | Error defect) {
             LOG.error("backup replica failed to apply a batch and was discarded; partition={}", partition, defect);
             holder.discard();

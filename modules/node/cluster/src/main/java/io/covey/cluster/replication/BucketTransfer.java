@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Encodes and decodes whole buckets for other members. Hazelcast holds about five copies of whatever it sends, so a bucket with many bytes of large payloads
@@ -50,6 +51,11 @@ public final class BucketTransfer {
          * does not respond.
          */
         byte[] fetch(String member, String digest, int offset);
+
+        /** Starts a {@link #fetch}, so that several can be in flight. The result blocks and throws like it. */
+        default Supplier<byte[]> start(String member, String digest, int offset) {
+            return () -> fetch(member, digest, offset);
+        }
     }
 
     /** @param inlineBytesMax a bucket with up to this many bytes of large payloads contains them */

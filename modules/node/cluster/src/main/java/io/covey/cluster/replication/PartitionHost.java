@@ -95,15 +95,14 @@ public final class PartitionHost {
         this.format = new ClusterFormat(storage, settings.formatLimit());
         this.backupsRequired = settings.buckets().backupsRequired();
         this.limits = settings.buckets().limits();
-        this.transfer = new BucketTransfer(
-                limits,
-                Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE,
-                new PayloadPeers(() -> member));
+        PayloadPeers peers = new PayloadPeers(() -> member);
+        this.transfer =
+                new BucketTransfer(limits, Runtime.getRuntime().maxMemory() / HEAP_PER_INLINE_PAYLOAD_BYTE, peers);
         this.haltSwitch = haltSwitch;
         this.incarnation = incarnation;
         this.partitionCount = settings.buckets().partitionCount();
-        this.replicas =
-                new ReplicaTransfers(this, partitionCount, Runtime.getRuntime().maxMemory());
+        this.replicas = new ReplicaTransfers(
+                this, peers, partitionCount, Runtime.getRuntime().maxMemory());
         this.missingLogs = Stream.generate(() -> new LogThrottle(MISSING_REPORT_NANOS))
                 .limit(partitionCount)
                 .toList();
@@ -304,8 +303,11 @@ public final class PartitionHost {
             return new BatchOutcome.Rejected(BatchRejection.DISK_UNWRITABLE);
         }
         try {
-            BatchOutcome outcome = bucket.apply(batch, applyContext(hazelcast, partition, bucket, batch));
+            ApplyContext context = applyContext(hazelcast, partition, bucket, batch);
+            long startNanos = System.nanoTime();
+            BatchOutcome outcome = bucket.apply(batch, context);
             if (!batch.isRead()) {
+                storage.journal().addReplayCost(partition, System.nanoTime() - startNanos);
                 load.applied(partition, bucket);
             }
             if (outcome instanceof BatchOutcome.Applied applied) {

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import io.covey.grid.GridMember;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -28,15 +29,24 @@ final class PayloadPeers implements BucketTransfer.PayloadSource {
 
     @Override
     public byte[] fetch(String name, String digest, int offset) {
+        return start(name, digest, offset).get();
+    }
+
+    @Override
+    public Supplier<byte[]> start(String name, String digest, int offset) {
         GridMember here = joined();
         Member sender = here.original().getCluster().getMembers().stream()
                 .filter(each -> each.getAddress().toString().equals(name))
                 .findAny()
                 .orElseThrow(() ->
                         new HazelcastException("bucket migration failed: the sender left the cluster; member=" + name));
+        Future<Object> response = here.invokeOnce(sender.getAddress(), new PayloadQuery(digest, offset));
+        return () -> await(response, name);
+    }
+
+    private byte[] await(Future<Object> response, String name) {
         try {
-            return (byte[]) here.toObject(here.invokeOnce(sender.getAddress(), new PayloadQuery(digest, offset))
-                    .get(CHUNK_SECONDS_MAX, TimeUnit.SECONDS));
+            return (byte[]) joined().toObject(response.get(CHUNK_SECONDS_MAX, TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException failure) {
             throw new HazelcastException("a payload could not be fetched; member=" + name, failure);
         } catch (InterruptedException ending) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Requests one chunk of a payload that a member has referenced in a bucket ({@link BucketTransfer}). The response is
- * empty if the member no longer has it.
+ * Requests one chunk of a payload that a member has referenced in a bucket ({@link BucketTransfer}), or of a
+ * snapshot ({@link StreamedSnapshots}). The response is empty if the member no longer has it.
  */
 public final class PayloadQuery extends MemberQuery {
     static final int CHUNK_BYTES = 1 << 20;
@@ -29,7 +29,11 @@ public final class PayloadQuery extends MemberQuery {
 
     @Override
     protected void begin() {
-        respond(PartitionHost.of(localMember()).transfer().chunk(digest, offset));
+        PartitionHost host = PartitionHost.of(localMember());
+        respond(
+                StreamedSnapshots.isId(digest)
+                        ? host.replicas().streamed().chunk(digest, offset)
+                        : host.transfer().chunk(digest, offset));
     }
 
     @Override

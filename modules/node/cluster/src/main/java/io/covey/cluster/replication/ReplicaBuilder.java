@@ -1,11 +1,11 @@
 package io.covey.cluster.replication;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.covey.bucket.Bucket;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.DaemonThreads;
 import io.covey.cluster.PendingReplica;
 import io.covey.grid.GridMember;
+import io.covey.storage.RecoveredReplica;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,6 +25,12 @@ final class ReplicaBuilder {
     /** Backups are not built while partitions wait for their repair, which needs the CPU, for at most this long. */
     private static final long YIELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    /** After the repair, the CPU first serves the batches that have waited for it. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A backup is built without delay beyond this fraction of the batches that would block its partition thread. */
+    private static final int URGENT_DIVISOR = 4;
+
     private static final long POLL_MILLIS = 20;
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.cluster.ReplicaBuilder");
 
@@ -35,6 +41,9 @@ final class ReplicaBuilder {
     private final AtomicBoolean searchDue = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, task -> DaemonThreads.create(task, "covey-replica-build"));
+
+    /** When a partition last lacked a replica while jobs were waiting. Confined to the builder's thread. */
+    private long repairedNanos = System.nanoTime() - CATCH_UP_NANOS;
 
     private record Job(int partition, BucketHolder holder, PendingReplica replica, long sinceNanos) {}
 
@@ -114,12 +123,16 @@ final class ReplicaBuilder {
 
     /** Builds a replica on the calling thread, from the bucket that this member has recovered if that is the same. */
     void build(int partition, PendingReplica replica) {
-        Bucket spare = host.storage().spares().take(partition);
-        replica.build(spare != null && spare.replicaVersion().equals(replica.base()) ? spare : null);
+        RecoveredReplica spare = host.storage().spares().take(partition);
+        // Decoding the received snapshot is cheaper than decoding an older one and replaying the log.
+        boolean saves = spare != null && !spare.isEncoded() && replica.base().equals(spare.version());
+        replica.build(spare != null && saves ? spare.bucket() : null);
     }
 
     private @Nullable Job next(GridMember member) {
         boolean repairing = !host.areAllReplicasPresent(member.original());
+        long now = System.nanoTime();
+        repairedNanos = repairing ? now : repairedNanos;
         Job backup = null;
         for (Job job : jobs.values()) {
             // During a recovery, the same bucket becomes a spare before this node gets its lease.
@@ -129,7 +142,9 @@ final class ReplicaBuilder {
             if (member.isOwner(job.partition) || member.isMigrating(job.partition) && !repairing) {
                 return job;
             }
-            if (!repairing || System.nanoTime() - job.sinceNanos >= YIELD_NANOS_MAX) {
+            if (now - repairedNanos >= CATCH_UP_NANOS
+                    || now - job.sinceNanos >= YIELD_NANOS_MAX + CATCH_UP_NANOS
+                    || job.replica.unappliedBytes() > host.replicas().unappliedBytesMax() / URGENT_DIVISOR) {
                 backup = job;
             }
         }

@@ -11,6 +11,7 @@ import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
 import io.covey.cluster.UnloggedReplica;
 import io.covey.grid.GridMember;
+import io.covey.storage.RecoveredReplica;
 import io.covey.storage.format.EncodedSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,9 +152,13 @@ final class ReplicaPrefetcher {
 
     /** Returns a recent copy, or null if the owner sends the bucket with the migration. */
     private @Nullable Fetched first(Session session) throws ExecutionException, InterruptedException, TimeoutException {
-        Bucket spare = host.storage().spares().take(session.partition);
-        byte[] bytes = session.query(ReplicaQuery.Kind.FETCH, spare == null ? null : spare.replicaVersion());
-        if (spare != null && ReplicaCodec.isTail(bytes)) {
+        RecoveredReplica onDisk = host.storage().spares().take(session.partition);
+        byte[] bytes = transfers
+                .streamed()
+                .resolve(session.query(ReplicaQuery.Kind.FETCH, onDisk == null ? null : onDisk.version()));
+        // A replica that the owner cannot bring up to date is never decoded.
+        Bucket spare = onDisk != null && ReplicaCodec.isTail(bytes) ? onDisk.bucket() : null;
+        if (spare != null) {
             apply(spare, ReplicaCodec.readTail(bytes));
             transfers.count(ReplicaTransfers.Kind.OWN_DISK);
             EncodedSnapshot snapshot = new EncodedSnapshot(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>tail</td><td>in a planned migration, if the destination has {@linkplain ReplicaPrefetcher prefetched} a
  * copy</td></tr>
  * <tr><td>snapshot with position</td><td>for any other large bucket; {@linkplain ReplicaBuilder built} in the
- * background</td></tr>
+ * background, and {@linkplain StreamedSnapshots streamed} in a migration</td></tr>
  * <tr><td>{@link BucketTransfer}</td><td>for a small bucket, or one with many large payloads; decoded on arrival</td></tr>
  * </table>
  */
@@ -46,6 +46,7 @@ public final class ReplicaTransfers {
     private final PartitionHost host;
     private final ReplicaBuilder builder;
     private final ReplicaPrefetcher prefetcher;
+    private final StreamedSnapshots streamed;
     private final ReplicaTail.Budget budget;
     private final long payloadBytesMax;
     private final AtomicLongArray counts = new AtomicLongArray(Kind.values().length);
@@ -64,7 +65,8 @@ public final class ReplicaTransfers {
         TAIL
     }
 
-    ReplicaTransfers(PartitionHost host, int partitions, long heapBytes) {
+    ReplicaTransfers(PartitionHost host, BucketTransfer.PayloadSource peers, int partitions, long heapBytes) {
+        this.streamed = new StreamedSnapshots(peers, System::nanoTime);
         this.host = host;
         this.builder = new ReplicaBuilder(host, partitions);
         this.prefetcher = new ReplicaPrefetcher(host, this);
@@ -79,6 +81,15 @@ public final class ReplicaTransfers {
 
     ReplicaPrefetcher prefetcher() {
         return prefetcher;
+    }
+
+    StreamedSnapshots streamed() {
+        return streamed;
+    }
+
+    /** Drops the snapshots of failed transfers. Call it periodically. */
+    public void expire() {
+        streamed.expire();
     }
 
     /** Returns the size of the batches that a pending replica may confirm before it must be built. */
@@ -108,6 +119,7 @@ public final class ReplicaTransfers {
     /** Adds a batch that the replica has to its tail. Runs on the partition thread. */
     void recordInTail(int partition, BucketHolder holder, Batch batch, ReplicationStep step) {
         PartitionLocator locator = host.locator();
+        holder.setPartition(partition);
         if (locator != null && holder.isLarge() && isEnabled()) {
             holder.tail().add(batch, step, locator.member().assignmentVersion(partition), budget);
         } else {
@@ -131,7 +143,19 @@ public final class ReplicaTransfers {
                         && offer.destination().equals(locator.member().migrationDestination(offer.partition()))
                 ? tail(offer.partition(), holder, bucket, offer.copy())
                 : null;
-        return tail == null ? encode(bucket) : tail;
+        if (tail != null) {
+            return tail;
+        }
+        // A migration has one receiver, which reads the bytes once. A split-brain merge does not.
+        boolean migrating = locator != null
+                && holder.partition() >= 0
+                && locator.member().migrationDestination(holder.partition()) != null;
+        return migrating && hasPosition(bucket) ? positionedForOneReceiver(bucket) : encode(bucket);
+    }
+
+    private SplicedBytes positionedForOneReceiver(Bucket bucket) {
+        SplicedBytes snapshot = ReplicaCodec.positioned(bucket);
+        return host.format().version() >= FormatVersion.STREAMED_SNAPSHOTS ? streamed.offer(snapshot) : snapshot;
     }
 
     private static @Nullable SplicedBytes tail(int partition, BucketHolder holder, Bucket bucket, ReplicaVersion from) {
@@ -142,7 +166,8 @@ public final class ReplicaTransfers {
     }
 
     /** Returns the replica that a result of {@link #encode} describes. */
-    BucketHolder decode(byte[] bytes) {
+    BucketHolder decode(byte[] received) {
+        byte[] bytes = streamed.resolve(received);
         if (ReplicaCodec.isTail(bytes)) {
             BucketHolder replica = prefetcher.complete(ReplicaCodec.readTail(bytes));
             count(Kind.TAIL);
@@ -174,7 +199,7 @@ public final class ReplicaTransfers {
             }
             holder.tail().expectMigration();
             SplicedBytes tail = copy == null ? null : tail(partition, holder, bucket, copy);
-            return (tail == null ? ReplicaCodec.positioned(bucket) : tail).toByteArray();
+            return (tail == null ? positionedForOneReceiver(bucket) : tail).toByteArray();
         });
     }
 

@@ -61,6 +61,7 @@ public final class StaleFileCleaner {
     /** Checks every partition once. */
     public void runOnce() {
         host.storage().spares().expire();
+        host.replicas().expire();
         for (int partition = 0; partition < buckets.partitionCount() && !loop.isStopped(); partition++) {
             if (isStale(partition) && host.storage().mayHold(partition)) {
                 dropBucket(partition);

@@ -149,6 +149,9 @@ public interface BucketJournal {
      */
     default void onSnapshotNeeded(IntConsumer listener) {}
 
+    /** Records how long a logged batch took to apply. A recovery would spend that time again, until the next snapshot. */
+    default void addReplayCost(int partition, long nanos) {}
+
     /** Serializes the bucket if log compaction is waiting for it. */
     default void offerSnapshot(int partition, Bucket bucket) {}
 

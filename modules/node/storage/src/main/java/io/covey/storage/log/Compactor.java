@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Compacts the log and monitors free disk space on a background thread. When the log outgrows the snapshots, it writes
  * a new snapshot of each bucket and deletes the older segments. This keeps the directory below about three times the
- * size of the buckets.
+ * size of the buckets. It also writes the snapshots that the {@link SnapshotSchedule} selects.
  *
  * <p>Only a partition's thread may read its bucket, so that thread serializes the bucket on request
  * ({@link #offer}), and the compactor writes and syncs the result.
@@ -64,6 +64,7 @@ final class Compactor {
     private final StorageEvents events;
     private final PartitionFiles[] filesOf;
     private final ManifestWriter manifest;
+    private final SnapshotSchedule schedule;
     private final Thread thread = new Thread(this::run, "covey-snapshots");
     private final Object lock = new Object();
     private final Object reserveLock = new Object();
@@ -108,6 +109,7 @@ final class Compactor {
         this.events = events;
         this.filesOf = filesOf;
         this.manifest = new ManifestWriter(disk, reserve, log, filesOf);
+        this.schedule = new SnapshotSchedule(filesOf);
         this.writtenAtNanos = new long[filesOf.length];
         Arrays.fill(writtenAtNanos, System.nanoTime());
         thread.setDaemon(true);
@@ -264,7 +266,21 @@ final class Compactor {
             wanted = false;
             compact();
         }
+        schedule.writeDue(!full && !reserve.isTight(usableBytes), this::shortenReplay);
         reportedCompactionFailure = false;
+    }
+
+    private void shortenReplay(int partition) throws IOException {
+        if (!closed) {
+            snapshot(partition);
+            checkFreeSpace();
+            manifest.update();
+        }
+    }
+
+    /** See {@link DiskJournal#checkpoint}. */
+    boolean checkpoint(long millisMax) throws InterruptedException {
+        return schedule.checkpoint(millisMax, this::wake);
     }
 
     private void pause(long millisMax) {

@@ -10,6 +10,7 @@ import io.covey.protocol.ByteWriter;
 import io.covey.protocol.SplicedBytes;
 import io.covey.storage.Durability;
 import io.covey.storage.LogFormat;
+import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.StorageStatistics;
@@ -121,10 +122,30 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
      * Records that the node uses the bucket recovered from this partition's files, so that later batches can be
      * appended to them. Call it before the first batch, or on the partition's thread.
      */
-    public void adopt(int partition, Bucket recovered) {
-        if (!filesOf[partition].needsSnapshot()) {
-            filesOf[partition].advanceTo(recovered.version(), recovered.owner());
+    public void adopt(RecoveredReplica recovered) {
+        PartitionFiles files = filesOf[recovered.partition()];
+        ReplicaVersion version = recovered.version();
+        if (version != null && !files.needsSnapshot()) {
+            files.advanceTo(version.version(), version.owner());
+            files.replayCost().add(recovered.replayNanos());
+            files.setUnmarkedChunks(true);
         }
+    }
+
+    @Override
+    public void addReplayCost(int partition, long nanos) {
+        filesOf[partition].replayCost().add(nanos);
+    }
+
+    /**
+     * Writes the snapshots that shorten the next start, the most valuable first. Call it before a graceful stop, while
+     * the partitions' threads still run. Blocks for up to {@code millisMax}.
+     *
+     * @return whether all of them were written in time
+     * @throws InterruptedException when interrupted
+     */
+    public boolean checkpoint(long millisMax) throws InterruptedException {
+        return compactor.checkpoint(millisMax);
     }
 
     @Override
@@ -155,7 +176,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean appendBatch(int partition, Bucket bucket, ReplicationStep step, byte[] batch, int length) {
-        track(partition, bucket);
+        track(partition, bucket, step);
         PartitionFiles files = filesOf[partition];
         if (!files.endAt(bucket.version(), bucket.owner())) {
             if (continues(files, bucket, step)) {
@@ -171,7 +192,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
 
     @Override
     public boolean appendLargeBatch(int partition, Bucket bucket, ReplicationStep step, SplicedBytes batch) {
-        track(partition, bucket);
+        track(partition, bucket, step);
         PartitionFiles files = filesOf[partition];
         boolean written;
         if (files.endAt(bucket.version(), bucket.owner())) {
@@ -190,11 +211,29 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
     }
 
     /** Records the bucket's size after a batch, and takes over the chunks that it has spilled. */
-    private void track(int partition, Bucket bucket) {
-        filesOf[partition].recordSize(bucket);
+    private void track(int partition, Bucket bucket, ReplicationStep step) {
+        PartitionFiles files = filesOf[partition];
+        files.recordSize(bucket);
+        if (files.hasUnmarkedChunks()) {
+            markChunksIfSynced(partition, bucket, step);
+        }
         List<Chunk> spilled = bucket.takeChunks();
         if (!spilled.isEmpty()) {
             chunks.of(partition).add(spilled);
+        }
+        if (!spilled.isEmpty() || step.spill() != null) {
+            files.setUnmarkedChunks(true);
+        }
+    }
+
+    /** Lets a recovery skip the earlier batches. The bucket has applied all of them, so the store has their chunks. */
+    private void markChunksIfSynced(int partition, Bucket bucket, ReplicationStep step) {
+        PartitionFiles files = filesOf[partition];
+        if (step.format() >= FormatVersion.CHUNK_MARKERS
+                && continues(files, bucket, step)
+                && chunks.of(partition).isSpillWritten()) {
+            log.append(LogFormat.CHUNKS_SYNCED, partition, files.head().clear().varInt(partition), new byte[0], 0);
+            files.setUnmarkedChunks(false);
         }
     }
 
@@ -262,6 +301,7 @@ public final class DiskJournal implements BucketJournal, AutoCloseable {
         }
         append(partition, step, batch, length);
         filesOf[partition].advanceTo(step.after(), step.owner());
+        filesOf[partition].setUnmarkedChunks(true);
         return true;
     }
 

@@ -28,6 +28,9 @@ public final class PartitionFiles {
 
     private boolean snapshotRequired;
 
+    /** Whether the log may have batches with chunks that no later record states to be synced. */
+    private boolean hasUnmarkedChunks;
+
     /** The log position of the last snapshot that was taken, even if it is not written yet, or -1. */
     private long takenPosition = -1;
 
@@ -47,11 +50,25 @@ public final class PartitionFiles {
 
     private volatile long bucketBytesWhenTaken;
 
+    private final ReplayCost replayCost = new ReplayCost();
+
+    ReplayCost replayCost() {
+        return replayCost;
+    }
+
     /** Notes the limits of the next record; returns whether a record since the last snapshot has stated the same. */
     boolean repeatsLimits(BucketLimits limits) {
         BucketLimits before = loggedLimits;
         loggedLimits = limits;
         return limits.equals(before);
+    }
+
+    boolean hasUnmarkedChunks() {
+        return hasUnmarkedChunks;
+    }
+
+    void setUnmarkedChunks(boolean now) {
+        hasUnmarkedChunks = now;
     }
 
     ByteWriter head() {
@@ -87,15 +104,17 @@ public final class PartitionFiles {
 
     void markTaken(long position) {
         takenPosition = position;
+        replayCost.clear();
         loggedLimits = null; // recovery may start here
         bucketBytesWhenTaken = bucketBytes;
     }
 
-    public void recordSize(Bucket bucket) {
+    void recordSize(Bucket bucket) {
         recordSize(bucket.distinctBytes());
     }
 
-    void recordSize(long bytes) {
+    /** Records the bucket's estimated size in memory. */
+    public void recordSize(long bytes) {
         bucketBytes = bytes;
     }
 

@@ -59,7 +59,8 @@ public final class OfflineDirectory implements AutoCloseable {
     /** Reads the snapshots and the log. */
     public Recovery recover() {
         try {
-            Recovery recovery = new Recovery(disk, chunks, BucketLimits.DEFAULT, StorageEvents.NONE);
+            Recovery recovery =
+                    new Recovery(disk, chunks, BucketLimits.DEFAULT, DeferredDecoding.none(), StorageEvents.NONE);
             recovery.run();
             return recovery;
         } catch (IOException failure) {

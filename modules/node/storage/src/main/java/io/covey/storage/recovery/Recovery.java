@@ -1,8 +1,9 @@
 package io.covey.storage.recovery;
 
 import io.covey.bucket.Bucket;
-import io.covey.bucket.batch.Batch;
+import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.BatchCodec;
+import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.batch.ReplicationStep;
 import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.model.BucketLimits;
@@ -17,6 +18,7 @@ import io.covey.storage.StorageException;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.disk.PageCacheState;
+import io.covey.storage.format.EncodedReplica;
 import io.covey.storage.format.FileManifest;
 import io.covey.storage.format.PayloadPool;
 import io.covey.storage.format.SnapshotFile;
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * thread reads the files, and {@link RecoveryThreads} apply the records to the buckets. Chunks that the
  * records spill again are added to the {@link ChunkStore}, which may have lost them in a crash.
  *
+ * <p>{@link DeferredDecoding} may leave a replica encoded, unless the log is the only copy of some of its chunks.
+ *
  * <p>If records of a partition are missing, its bucket stops before the gap and is marked as damaged, since an
  * acknowledged message may be lost.
  */
@@ -51,6 +55,7 @@ public final class Recovery implements LogReader.Visitor {
     private final Disk disk;
     private final ChunkStore chunks;
     private final BucketLimits limits;
+    private final DeferredDecoding deferred;
     private final LogReader log;
     private final PartitionState[] partitions;
 
@@ -76,6 +81,11 @@ public final class Recovery implements LogReader.Visitor {
     /** The recovery state of one partition. */
     private static final class PartitionState {
         private @Nullable Bucket bucket;
+
+        /** Takes the place of the bucket while its decoding is deferred. */
+        private @Nullable EncodedReplica encoded;
+
+        private long replayNanos;
         private @Nullable SnapshotFile snapshot;
         private long snapshotBytes;
 
@@ -92,9 +102,19 @@ public final class Recovery implements LogReader.Visitor {
 
         /** Why records may be missing. Reset to null if a later record proves that none are. */
         private @Nullable String suspectedDamage;
+
+        @Nullable
+        ReplicaVersion version() {
+            if (encoded != null) {
+                return encoded.version();
+            }
+            return bucket == null ? null : bucket.replicaVersion();
+        }
     }
 
-    Recovery(Disk disk, ChunkStore chunks, BucketLimits limits, StorageEvents events) throws IOException {
+    Recovery(Disk disk, ChunkStore chunks, BucketLimits limits, DeferredDecoding deferred, StorageEvents events)
+            throws IOException {
+        this.deferred = deferred;
         int partitionCount = chunks.partitionCount();
         this.chunks = chunks;
         this.disk = disk;
@@ -132,12 +152,14 @@ public final class Recovery implements LogReader.Visitor {
             }
             running.await();
             for (int i = 0; i < partitions.length; i++) {
-                loadedAt[i] = partitions[i].bucket == null ? snapshotPosition(i) : -1;
+                loadedAt[i] = partitions[i].version() == null ? snapshotPosition(i) : -1;
             }
             log.replay(this);
             applyLossIfDue(Long.MAX_VALUE);
             for (int i = 0; i < partitions.length; i++) {
-                loadIfDue(i, Long.MAX_VALUE);
+                int number = i;
+                loadIfDue(number, Long.MAX_VALUE);
+                running.submit(number, 0, () -> recoverChunks(number));
             }
             running.await();
         } catch (UncheckedIOException failure) {
@@ -201,8 +223,7 @@ public final class Recovery implements LogReader.Visitor {
     FileManifest nextManifest(long unused) {
         long base = Math.max(Math.max(unused, lostBefore), lastSnapshotPosition());
         List<Integer> expected = IntStream.range(0, partitions.length)
-                .filter(partition ->
-                        copy(partition).bucket() != null || copy(partition).damage() != null)
+                .filter(partition -> copy(partition).isPresent())
                 .boxed()
                 .toList();
         long synced = log.segments().isEmpty() ? 0 : Math.min(log.synced(), log.end());
@@ -240,7 +261,9 @@ public final class Recovery implements LogReader.Visitor {
                 ByteReader bytes = file.read(disk);
                 partition.snapshot = file;
                 partition.snapshotBytes = bytes.remaining();
-                if (bytes.remaining() <= LOADED_EARLY_BYTES_MAX) {
+                if (deferred.tryReserveSnapshot(bytes.remaining())) {
+                    partition.encoded = new EncodedReplica(bytes, limits);
+                } else if (bytes.remaining() <= LOADED_EARLY_BYTES_MAX) {
                     partition.bucket = Bucket.restore(bytes, limits);
                 }
                 return;
@@ -288,7 +311,10 @@ public final class Recovery implements LogReader.Visitor {
 
     @Override
     public void record(int kind, long position, SegmentLog.Segment segment, ByteReader body) {
-        if (kind != LogFormat.BATCH && kind != LogFormat.BATCH_WITH_SAME_LIMITS && kind != LogFormat.DROPPED) {
+        if (kind != LogFormat.BATCH
+                && kind != LogFormat.BATCH_WITH_SAME_LIMITS
+                && kind != LogFormat.DROPPED
+                && kind != LogFormat.CHUNKS_SYNCED) {
             return;
         }
         int number = body.varInt();
@@ -318,6 +344,10 @@ public final class Recovery implements LogReader.Visitor {
         }
         if (kind == LogFormat.DROPPED) {
             partitions[number] = new PartitionState();
+        } else if (kind == LogFormat.CHUNKS_SYNCED) {
+            if (partition.encoded != null && partition.damage == null && position < partition.lostAt) {
+                partition.encoded.markChunksSynced();
+            }
         } else if (position < partition.lostAt) {
             apply(number, partition, kind == LogFormat.BATCH_WITH_SAME_LIMITS, body);
         } else if (position < log.synced()) {
@@ -326,42 +356,85 @@ public final class Recovery implements LogReader.Visitor {
     }
 
     private void apply(int number, PartitionState partition, boolean sameLimits, ByteReader body) {
-        Bucket bucket = partition.bucket;
-        if (bucket == null) {
+        ReplicaVersion reached = partition.version();
+        if (reached == null) {
             partition.damage = "it has records but no snapshot";
             return;
         }
         if (sameLimits && partition.loggedLimits == null) {
             if (partition.damage == null) {
-                partition.damage = "records after " + bucket.version() + " are missing";
+                partition.damage = "records after " + reached.version() + " are missing";
             }
             return;
         }
         ReplicationStep step = ReplicationStep.read(body, sameLimits ? partition.loggedLimits : null);
         partition.loggedLimits = step.limits();
-        if (bucket.version().equals(step.after()) && bucket.owner() == step.owner()) {
+        if (reached.equals(ReplicaVersion.after(step))) {
             return;
         }
-        Batch batch = BatchCodec.readBatch(body.with(PayloadPool.payloadReader()));
-        if (!bucket.version().equals(step.before()) || !bucket.replicate(batch, step)) {
-            if (partition.damage == null) {
-                partition.damage = "records between " + bucket.version() + " and " + step.before() + " are missing";
-            }
-            return;
+        AppliedBatch next = new AppliedBatch(BatchCodec.readBatch(body.with(PayloadPool.payloadReader())), step);
+        boolean follows = reached.precedes(step) && (defer(partition, next) || replay(number, partition, next));
+        if (partition.damage == null && follows) {
+            partition.suspectedDamage = null;
+        } else if (partition.damage == null) {
+            partition.damage = "records between " + reached.version() + " and " + step.before() + " are missing";
         }
-        List<Chunk> spilled = bucket.takeChunks();
+    }
+
+    /** Adds a batch to an encoded replica, or returns false if it must be applied now. */
+    private boolean defer(PartitionState partition, AppliedBatch next) {
+        EncodedReplica encoded = partition.encoded;
+        if (encoded == null || !deferred.tryReserve(next.sizeBytes())) {
+            return false;
+        }
+        encoded.add(next);
+        return true;
+    }
+
+    /** Applies a batch, after decoding the replica if necessary. Returns false if the bucket rejects it. */
+    private boolean replay(int number, PartitionState partition, AppliedBatch next) {
+        decode(number, partition);
+        Bucket bucket = Objects.requireNonNull(partition.bucket);
+        long startNanos = System.nanoTime();
+        if (!bucket.replicate(next.batch(), next.step())) {
+            return false;
+        }
+        partition.replayNanos += System.nanoTime() - startNanos;
+        addReplayed(number, bucket.takeChunks());
+        return true;
+    }
+
+    /** Replays an encoded replica whose last chunks the crash may have lost. Other nodes may need them. */
+    private void recoverChunks(int number) {
+        PartitionState partition = partitions[number];
+        if (partition.encoded != null && partition.encoded.holdsChunks()) {
+            decode(number, partition);
+        }
+    }
+
+    private void decode(int number, PartitionState partition) {
+        EncodedReplica encoded = partition.encoded;
+        if (encoded != null) {
+            Bucket bucket = encoded.decodeSnapshot();
+            long startNanos = System.nanoTime();
+            encoded.replay(bucket, spilled -> addReplayed(number, spilled));
+            partition.replayNanos += System.nanoTime() - startNanos;
+            partition.bucket = bucket;
+            partition.encoded = null;
+            deferred.release(encoded.bytes());
+        }
+    }
+
+    private void addReplayed(int number, List<Chunk> spilled) {
         if (!spilled.isEmpty()) {
             chunks.addReplayed(number, spilled);
-        }
-        if (partition.damage == null) {
-            partition.suspectedDamage = null;
         }
     }
 
     public RecoveredReplica copy(int partition) {
         PartitionState recovered = partitions[partition];
-        return new RecoveredReplica(
-                partition, recovered.bucket, recovered.damage == null ? recovered.suspectedDamage : recovered.damage);
+        String damage = recovered.damage == null ? recovered.suspectedDamage : recovered.damage;
+        return new RecoveredReplica(partition, recovered.bucket, recovered.encoded, damage, recovered.replayNanos);
     }
 
     List<StorageDamage> faults() {
@@ -425,6 +498,7 @@ public final class Recovery implements LogReader.Visitor {
     void releaseBuckets() {
         for (PartitionState partition : partitions) {
             partition.bucket = null;
+            partition.encoded = null;
         }
     }
 }

@@ -152,12 +152,12 @@ public final class StorageDirectory {
      * @param events receives progress reports
      * @return the recovered replica of each partition
      */
-    public List<RecoveredReplica> recover(BucketLimits limits, StorageEvents events) {
+    public List<RecoveredReplica> recover(BucketLimits limits, DeferredDecoding deferred, StorageEvents events) {
         try {
             long before = System.nanoTime();
             ChunkStore store = ChunkStore.open(disk.chunkDatabases(), identity.partitions(), false, events);
             chunks = store;
-            Recovery running = new Recovery(disk, store, limits, events);
+            Recovery running = new Recovery(disk, store, limits, deferred, events);
             running.run();
             recovery = running;
             for (StorageDamage fault : running.faults()) {
@@ -179,11 +179,8 @@ public final class StorageDirectory {
                 copies.add(running.copy(partition));
                 reportIncomplete(running.copy(partition), store);
             }
-            recoveredFormat = copies.stream()
-                    .map(RecoveredReplica::bucket)
-                    .mapToInt(bucket -> bucket == null ? 0 : bucket.format())
-                    .max()
-                    .orElse(0);
+            recoveredFormat =
+                    copies.stream().mapToInt(RecoveredReplica::format).max().orElse(0);
             return copies;
         } catch (UnknownFormatException newer) {
             throw StorageException.newerRelease(disk.toString(), newer);
@@ -194,7 +191,7 @@ public final class StorageDirectory {
     }
 
     private static void reportIncomplete(RecoveredReplica replica, ChunkStore store) {
-        Bucket bucket = replica.bucket();
+        Bucket bucket = replica.isEncoded() ? null : replica.bucket();
         if (replica.damage() != null) {
             LOG.error("storage: a replica is damaged; partition={} cause={}", replica.partition(), replica.damage());
         } else if (bucket != null) {
@@ -281,9 +278,9 @@ public final class StorageDirectory {
         return Quarantine.list(disk.path());
     }
 
-    /** Reads the buckets without reporting progress. */
+    /** Decodes all buckets without reporting progress. */
     public List<RecoveredReplica> recover(BucketLimits limits) {
-        return recover(limits, StorageEvents.NONE);
+        return recover(limits, DeferredDecoding.none(), StorageEvents.NONE);
     }
 
     /** Returns the damage that {@link #recover} has found. */
@@ -383,10 +380,8 @@ public final class StorageDirectory {
                 files.requireSnapshot();
             }
             RecoveredReplica copy = running.copy(partition);
-            if (copy.bucket() != null) {
-                files.recordSize(copy.bucket());
-            }
-            if (copy.bucket() != null || copy.damage() != null) {
+            files.recordSize(copy.bytes());
+            if (copy.isPresent()) {
                 files.markLeftOver();
             } else {
                 journal.resumeForget(partition);

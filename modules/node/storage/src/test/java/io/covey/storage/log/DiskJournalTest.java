@@ -9,6 +9,7 @@ import io.covey.storage.MemoryDisk;
 import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.StorageStatistics;
+import io.covey.storage.recovery.DeferredDecoding;
 import io.covey.storage.recovery.StorageDirectory;
 import io.covey.storage.recovery.TestNode;
 import io.covey.testkit.TimeBounds;
@@ -427,13 +428,14 @@ class DiskJournalTest {
         List<Long> read = new CopyOnWriteArrayList<>();
         long[] all = new long[1];
 
-        StorageDirectory.open(disk, TestNode.NAME, "", 3).recover(TestNode.LIMITS, new StorageEvents() {
-            @Override
-            public void recovering(long readBytes, long allBytes) {
-                read.add(readBytes);
-                all[0] = allBytes;
-            }
-        });
+        StorageDirectory.open(disk, TestNode.NAME, "", 3)
+                .recover(TestNode.LIMITS, DeferredDecoding.none(), new StorageEvents() {
+                    @Override
+                    public void recovering(long readBytes, long allBytes) {
+                        read.add(readBytes);
+                        all[0] = allBytes;
+                    }
+                });
 
         assertThat(read).hasSizeGreaterThan(3).isSorted().last().isEqualTo(all[0]);
         assertThat(all[0]).isGreaterThan(disk.totalBytes());

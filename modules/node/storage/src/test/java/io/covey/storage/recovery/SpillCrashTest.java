@@ -10,6 +10,7 @@ import io.covey.storage.ExpectedChunks;
 import io.covey.storage.MemoryDatabases;
 import io.covey.storage.MemoryDatabases.Fault;
 import io.covey.storage.MemoryDisk;
+import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,6 +128,37 @@ class SpillCrashTest {
             node.collectGarbage(partition);
         } catch (MemoryDatabases.ClosedException reopened) {
             node.assertReadable(partition); // the node scans for unused shared chunks again in its next round
+        }
+    }
+
+    @Test
+    void aReplicaStaysEncodedOnlyIfTheLogStatesThatItsChunksAreSynced() {
+        MemoryDisk disk = new MemoryDisk();
+        try (SpillNode node = new SpillNode(disk, 1, StorageSettings.of(Durability.OS), 1, new ExpectedChunks())) {
+            node.subscribe(0);
+            node.publish(0, SpillNode.ALL, 20, 200, SPILL);
+            assertThat(staysEncoded(disk)).isFalse();
+
+            node.awaitWritten(0);
+            node.publish(0, SpillNode.ALL, 1, 200, null);
+            assertThat(staysEncoded(disk)).isTrue();
+
+            disk.databases.inject(Fault.FAILING);
+            node.publish(0, SpillNode.ALL, 20, 200, SPILL);
+            node.publish(0, SpillNode.ALL, 1, 200, null);
+            assertThat(staysEncoded(disk)).isFalse();
+        }
+    }
+
+    private static boolean staysEncoded(MemoryDisk disk) {
+        StorageDirectory directory = StorageDirectory.open(disk.afterKill(), TestNode.NAME, "", 1);
+        try {
+            return directory
+                    .recover(TestNode.LIMITS, new DeferredDecoding(0, Long.MAX_VALUE), StorageEvents.NONE)
+                    .get(0)
+                    .isEncoded();
+        } finally {
+            directory.close();
         }
     }
 

@@ -67,7 +67,7 @@ public final class SpillNode implements AutoCloseable {
 
     public SpillNode(Disk disk, int partitions, StorageSettings settings, long incarnation, ExpectedChunks expected) {
         StorageDirectory directory = StorageDirectory.open(disk, TestNode.NAME, "", partitions);
-        recovered = directory.recover(TestNode.LIMITS);
+        recovered = directory.recover(TestNode.LIMITS, new DeferredDecoding(0, Long.MAX_VALUE), StorageEvents.NONE);
         journal = directory.begin(settings, StorageEvents.NONE);
         this.expected = expected;
         sequences = new long[partitions];
@@ -76,7 +76,7 @@ public final class SpillNode implements AutoCloseable {
         for (RecoveredReplica replica : recovered) {
             Bucket bucket = Objects.requireNonNullElseGet(replica.bucket(), () -> new Bucket(TestNode.LIMITS));
             if (replica.isIntact()) {
-                journal.adopt(replica.partition(), bucket);
+                journal.adopt(replica);
             }
             buckets.add(bucket);
             backups.add(Bucket.restore(new ByteReader(bucket.serialize().toByteArray()), TestNode.LIMITS));

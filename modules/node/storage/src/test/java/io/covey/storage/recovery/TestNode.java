@@ -77,7 +77,7 @@ public final class TestNode {
             buckets[i] = found == null ? new Bucket(LIMITS) : found;
             confirmed[i] = buckets[i].version();
             if (found != null && copies.get(i).isIntact()) {
-                journal.adopt(i, found);
+                journal.adopt(copies.get(i));
             }
         }
     }

@@ -23,6 +23,7 @@ import io.covey.storage.StorageEvents;
 import io.covey.storage.StorageException;
 import io.covey.storage.StorageSettings;
 import io.covey.storage.log.DiskJournal;
+import io.covey.storage.recovery.DeferredDecoding;
 import io.covey.storage.recovery.StorageDirectory;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -75,7 +76,9 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
             if (LimitReader.spills(settings.configuration())) {
                 directory.loadQueueLibrary();
             }
-            replicas = directory.recover(settings.buckets(), this);
+            DeferredDecoding deferred =
+                    settings.cluster() == null ? DeferredDecoding.none() : DeferredDecoding.ofLargeReplicas();
+            replicas = directory.recover(settings.buckets(), deferred, this);
             checkFormatLimit();
             if (salvages(settings)) {
                 directory.prepareSalvage();
@@ -96,9 +99,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
         this.metrics.recovered(
                 replicas.stream().filter(RecoveredReplica::isIntact).count(),
                 replicas.stream().filter(copy -> copy.damage() != null).count(),
-                replicas.stream()
-                        .filter(copy -> copy.bucket() == null && copy.damage() == null)
-                        .count());
+                replicas.stream().filter(copy -> !copy.isPresent()).count());
     }
 
     /**
@@ -108,8 +109,18 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
     private void logContents(Path path) {
         BucketStatistics held = BucketStatistics.NONE;
         for (RecoveredReplica copy : replicas) {
-            Bucket bucket = copy.bucket();
+            Bucket bucket = copy.isEncoded() ? null : copy.bucket();
             held = bucket == null ? held : held.plus(bucket.statistics());
+        }
+        long encoded = replicas.stream().filter(RecoveredReplica::isEncoded).count();
+        if (encoded > 0) {
+            LOG.info(
+                    "data directory found, large replicas are decoded when the cluster needs them; path={} replicas={}"
+                            + " bytes={}",
+                    path.toAbsolutePath().normalize(),
+                    replicas.stream().filter(RecoveredReplica::isPresent).count(),
+                    replicas.stream().mapToLong(RecoveredReplica::bytes).sum());
+            return;
         }
         LOG.info(
                 "data directory {}; path={} sessions={} queuedMessages={} retainedMessages={}",
@@ -147,11 +158,8 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
 
     /** Initializes the process clock from the recovered data, before any component uses it. */
     private void initializeClock() {
-        long storedMillis = replicas.stream()
-                .map(RecoveredReplica::bucket)
-                .mapToLong(bucket -> bucket == null ? 0 : bucket.timeMillis())
-                .max()
-                .orElse(0);
+        long storedMillis =
+                replicas.stream().mapToLong(RecoveredReplica::timeMillis).max().orElse(0);
         ProcessClock.time()
                 .set(ClockSkewMonitor.startMillis(System.currentTimeMillis(), directory.clockAhead(), storedMillis));
         // A member of a cluster has the events of other nodes too, and their time continued while it was down.
@@ -221,7 +229,7 @@ public final class NodeStorage implements StorageEvents, AutoCloseable {
                 checkQueueFiles(copy.partition(), bucket);
             }
             if (copy.isIntact() && bucket != null) {
-                journal.adopt(copy.partition(), bucket);
+                journal.adopt(copy);
             }
             buckets.add(bucket == null ? new Bucket(settings.buckets()) : bucket);
         }
