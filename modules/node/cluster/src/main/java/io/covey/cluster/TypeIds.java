@@ -20,6 +20,7 @@ public final class TypeIds {
     public static final int FRAME = 18;
     public static final int SNAPSHOT_QUERY = 19;
     public static final int REPLICA_QUERY = 20;
+    public static final int ACTIVATE_PROCESSOR = 21;
 
     private TypeIds() {}
 }

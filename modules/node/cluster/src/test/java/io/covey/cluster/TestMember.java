@@ -12,6 +12,10 @@ import io.covey.control.NodeMessage;
 import io.covey.exclusion.Vitals;
 import io.covey.local.BucketMemoryTracker;
 import io.covey.routing.ShardAddress;
+import io.covey.storage.RecoveredReplica;
+import io.covey.storage.StorageEvents;
+import io.covey.storage.recovery.DeferredDecoding;
+import io.covey.storage.recovery.StorageDirectory;
 import io.covey.testkit.GatewayResponse;
 import io.covey.testkit.LoopbackPorts;
 import io.covey.testkit.TestLoop;
@@ -432,5 +436,10 @@ public final class TestMember implements ClusterListener, AutoCloseable {
     @Override
     public void ended(String reason) {
         restarts.add("ended: " + reason);
+    }
+
+    /** Reads a directory as if all its replicas were large enough to stay encoded. */
+    public static List<RecoveredReplica> recover(StorageDirectory directory) {
+        return directory.recover(BucketLimits.DEFAULT, new DeferredDecoding(0, Long.MAX_VALUE), StorageEvents.NONE);
     }
 }

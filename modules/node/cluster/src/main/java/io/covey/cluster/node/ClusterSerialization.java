@@ -5,6 +5,7 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.covey.cluster.HighestVersionMergePolicy;
 import io.covey.cluster.TypeIds;
 import io.covey.cluster.link.FrameOperation;
+import io.covey.cluster.recovery.ActivateReplicaProcessor;
 import io.covey.cluster.recovery.CompareReplicasProcessor;
 import io.covey.cluster.recovery.FormationProcessor;
 import io.covey.cluster.replication.BackupBatchOperation;
@@ -27,6 +28,7 @@ final class ClusterSerialization implements DataSerializableFactory {
             case TypeIds.FORMATION_BACKUP -> new FormationProcessor.Backup();
             case TypeIds.RESTORE_PROCESSOR, TypeIds.KEPT_PROCESSOR, TypeIds.CHUNKS_PROCESSOR ->
                 new EnsureReplicaProcessor(typeId);
+            case TypeIds.ACTIVATE_PROCESSOR -> new ActivateReplicaProcessor();
             case TypeIds.SYNC_OPERATION -> new SyncOperation();
             case TypeIds.MEMBER_BATCHES, TypeIds.MEMBER_BATCHES_WITH_LARGE_ANSWER -> new OwnerBatchOperation(typeId);
             case TypeIds.MEMBER_BACKUPS -> new BackupBatchOperation();

@@ -76,6 +76,7 @@ public final class Formation implements Runnable {
     private final ReplicaInventories inventories;
     private final RecoveryPoints points;
     private final DirectoryCheck directory;
+    private final LocalRecovery local;
     /** The disk's content at startup, once published. It still lists the replicas that were released from memory. */
     private volatile @Nullable ReplicaInventory inventory;
 
@@ -114,6 +115,7 @@ public final class Formation implements Runnable {
         this.directory = new DirectoryCheck(hazelcast, settings, storage, points);
         this.inventories = new ReplicaInventories(
                 hazelcast, INVENTORY_PREFIX, member -> String.valueOf(member.getAttribute(MemberAttributes.NODE_ID)));
+        this.local = new LocalRecovery(buckets, inventories);
     }
 
     /**
@@ -328,6 +330,8 @@ public final class Formation implements Runnable {
     private void publishInventory() {
         ReplicaInventory known = inventory;
         if (known == null) {
+            status = "recovery: decoding the replicas on this node's disk";
+            storage.decodeAll();
             known = ReplicaInventory.of(storage, storage.copies(), buckets.partitionCount());
             inventories.publish(nodeId, known);
             inventory = known;
@@ -357,6 +361,9 @@ public final class Formation implements Runnable {
         if (marks.get(ID) instanceof String formation) {
             adopt(formation);
         }
+        if (local.awaitsPlacement()) {
+            return false;
+        }
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             if (!nodeId.equals(plan.sources().get(partition))) {
                 continue;
@@ -367,6 +374,13 @@ public final class Formation implements Runnable {
                 continue;
             }
             points.record(partition, bucket.version());
+            if (local.tryActivate(partition, bucket.replicaVersion())) {
+                LOG.info("recovered a partition from equal disks, without a copy; partition={}", partition);
+                continue;
+            }
+            if (storage.copy(partition) == null) {
+                continue; // it is active here, and the owner resyncs a backup that has not confirmed
+            }
             if (!buckets.restore(partition, bucket)) {
                 return false; // its backups are not assigned yet, or a disk write failed
             }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.Batch;
 import io.covey.bucket.command.Command;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
@@ -80,7 +79,7 @@ class LostBucketsTest {
                 "n" + each.address().port(),
                 each.clusterName(),
                 TestMember.PARTITIONS);
-        var copies = directory.recover(BucketLimits.DEFAULT);
+        var copies = TestMember.recover(directory);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         ClusterStorage storage = new ClusterStorage(directory, journal, copies, Durability.OS, 0, false);
         return new TestMember(each, storage, journal::close);

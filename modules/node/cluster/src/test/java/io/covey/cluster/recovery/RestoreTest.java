@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.hazelcast.map.IMap;
 import io.covey.bucket.Bucket;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.cluster.ClusterMaps;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
@@ -51,7 +50,7 @@ class RestoreTest {
         ClusterSettings each = settings.get(index);
         StorageDirectory directory = StorageDirectory.open(
                 disks.resolve(directoryName), "n" + index, each.clusterName(), TestMember.PARTITIONS);
-        var copies = directory.recover(BucketLimits.DEFAULT);
+        var copies = TestMember.recover(directory);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         try {
             TestMember member = new TestMember(

@@ -66,7 +66,7 @@ class DurableClusterTest {
                 "n" + each.address().port(),
                 each.clusterName(),
                 TestMember.PARTITIONS);
-        var copies = directory.recover(BucketLimits.DEFAULT);
+        var copies = TestMember.recover(directory);
         if (copies.stream().anyMatch(copy -> copy.damage() != null)) {
             damaged.add(each);
         }

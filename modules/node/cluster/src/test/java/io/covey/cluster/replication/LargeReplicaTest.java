@@ -24,6 +24,7 @@ import io.covey.storage.log.DiskJournal;
 import io.covey.storage.recovery.StorageDirectory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +50,7 @@ class LargeReplicaTest {
     private final int[] appended = new int[TestMember.PARTITIONS];
     private final CompletableFuture<Void> mayBuild = new CompletableFuture<>();
     private TestMember sender;
+    private volatile List<RecoveredReplica> lastRecovered = List.of();
 
     @AfterEach
     void close() {
@@ -63,7 +65,8 @@ class LargeReplicaTest {
 
     private TestMember start(ClusterSettings each) {
         StorageDirectory directory = directory(each);
-        var copies = directory.recover(BucketLimits.DEFAULT);
+        var copies = TestMember.recover(directory);
+        lastRecovered = copies;
         assertThat(copies).allMatch(copy -> copy.damage() == null);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         return new TestMember(
@@ -179,6 +182,15 @@ class LargeReplicaTest {
                 .orElseThrow();
     }
 
+    /** Returns the ports of each partition's owner and backup. */
+    private List<Set<Integer>> holders() {
+        return IntStream.range(0, TestMember.PARTITIONS)
+                .mapToObj(partition -> Set.of(
+                        replica(partition, 0).settings.address().port(),
+                        replica(partition, 1).settings.address().port()))
+                .toList();
+    }
+
     private int partitionNotOwnedBySender() {
         return IntStream.range(0, TestMember.PARTITIONS)
                 .filter(partition -> !sender.owns(partition))
@@ -290,8 +302,37 @@ class LargeReplicaTest {
         underLoad(() -> {
             TestMember restarted = join(killed.settings);
             assertThat(restarted.node.replicasReceived(Kind.OWN_DISK)).isPositive();
+            assertThat(lastRecovered)
+                    .filteredOn(replica -> replica.isPresent() && !replica.isEncoded())
+                    .hasSize((int) restarted.node.replicasReceived(Kind.OWN_DISK));
         });
 
+        assertCompleteOnDisk();
+    }
+
+    @Test
+    void aRestartedMemberDoesNotDecodeReplicasThatNoTailContinues() {
+        startWithFleet();
+        TestMember killed = TestMember.byAge(members).get(2);
+        crash(killed);
+        TestMember.atRest(members);
+        appendToAll();
+        for (int partition = 0; partition < TestMember.PARTITIONS; partition++) {
+            for (TestMember member : members) {
+                Replicas.at(member, partition, holder -> {
+                    holder.tail().clear();
+                    return true;
+                });
+            }
+        }
+
+        TestMember restarted = join(killed.settings);
+
+        assertThat(restarted.node.replicasReceived(Kind.PREFETCH)).isPositive();
+        assertThat(lastRecovered)
+                .filteredOn(RecoveredReplica::isPresent)
+                .isNotEmpty()
+                .allMatch(RecoveredReplica::isEncoded);
         assertCompleteOnDisk();
     }
 
@@ -340,10 +381,23 @@ class LargeReplicaTest {
     @Test
     void allMembersRestartFromTheirDisks() {
         startWithFleet();
+        TestMember.atRest(members);
+        List<Set<Integer>> before = holders();
         assertCompleteOnDisk();
 
         startThree();
 
+        TestMember.atRest(members);
+        List<Set<Integer>> after = holders();
+        long moved = IntStream.range(0, TestMember.PARTITIONS)
+                .filter(partition -> !before.get(partition).equals(after.get(partition)))
+                .count();
+        assertThat(moved).isLessThan(TestMember.PARTITIONS);
+        assertThat(members.stream()
+                        .mapToLong(member -> member.node.replicasReceived(Kind.SNAPSHOT))
+                        .sum())
+                .as("only a partition with a new replica is copied, to its owner and its backup")
+                .isLessThanOrEqualTo(2 * moved);
         assertCompleteOnDisk();
     }
 }

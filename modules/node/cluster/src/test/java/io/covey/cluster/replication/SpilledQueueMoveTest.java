@@ -261,7 +261,7 @@ class SpilledQueueMoveTest {
         String name = "n" + each.address().port();
         StorageDirectory directory =
                 StorageDirectory.open(disks.resolve(name), name, each.clusterName(), TestMember.PARTITIONS);
-        var replicas = directory.recover(BucketLimits.DEFAULT);
+        var replicas = TestMember.recover(directory);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         return new TestMember(
                 each, new ClusterStorage(directory, journal, replicas, Durability.OS, 0, false, spill), journal::close);

@@ -3,7 +3,6 @@ package io.covey.cluster.scaling;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.bucket.model.BucketLimits;
 import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.Replicas;
@@ -49,7 +48,7 @@ class NodeRemovalTest {
         String name = nameOf(settings);
         StorageDirectory directory =
                 StorageDirectory.open(disks.resolve(name), name, settings.clusterName(), TestMember.PARTITIONS);
-        var replicas = directory.recover(BucketLimits.DEFAULT);
+        var replicas = TestMember.recover(directory);
         DiskJournal journal = directory.begin(StorageSettings.of(Durability.OS), StorageEvents.NONE);
         ClusterStorage storage = new ClusterStorage(directory, journal, replicas, Durability.OS, 0, false);
         try {
