@@ -94,7 +94,7 @@ final class CoveyServer {
         } catch (InterruptedException e) {
             LOG.info("shutdown requested during startup");
         } catch (RuntimeException | Error failure) {
-            failed = node.health.hasStarted() || !node.running.isStopping();
+            failed = node.health.hasListened() || !node.running.isStopping();
             if (failed) {
                 throw failure;
             }
@@ -299,7 +299,7 @@ final class CoveyServer {
         node.gracefulLeave.shortenDeadline(STOP_TIME);
         incarnations.requestStop();
         Thread main = runner;
-        if (!node.health.hasStarted() && main != null) {
+        if (!node.health.hasListened() && main != null) {
             main.interrupt(); // the server thread may be waiting for nodes that never start
         }
     }

@@ -27,8 +27,11 @@ interface Environment {
     /** Signals that the node has started waiting for the other cluster nodes. */
     void waitingForCluster();
 
+    /** Signals that clients can connect. Called once per incarnation. */
+    default void listening(ServerSettings settings, MqttListeners listeners) {}
+
     /**
-     * Signals that clients can connect. Called once per incarnation.
+     * Signals that clients can connect and the replicas are complete. Called at most once per incarnation.
      *
      * @param management the address of the management port
      * @param millis the time since startup began

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one incarnation of the node after another: opens the listeners when it is ready, and ends it after a lost lease,
+ * Runs one incarnation of the node after another: opens the listeners when it can serve, and ends it after a lost lease,
  * a drain or a shutdown. Runs on the server thread; other threads send it events through a queue.
  */
 final class IncarnationLoop implements Drain {
@@ -67,29 +67,21 @@ final class IncarnationLoop implements Drain {
     boolean run(long incarnation, Authenticator authenticator, VertxEventLoops loops) throws InterruptedException {
         MqttListeners listeners = null;
         Node current = attach(incarnation, authenticator, loops);
-        boolean mayOpen = false;
+        boolean starting = false;
         while (true) {
             long pollMillis = node.health.hasReplicas() ? PROBE_POLL_MILLIS : REPLICAS_POLL_MILLIS;
-            Event event = mayOpen ? events.poll(pollMillis, TimeUnit.MILLISECONDS) : events.take();
+            Event event = starting ? events.poll(pollMillis, TimeUnit.MILLISECONDS) : events.take();
             if (event == null || event == Event.SERVING) {
                 if (event != null) {
                     node.backend.clock().hold();
                     node.readinessProbe.probe(current);
                     node.administration.state().load();
                 }
-                boolean configured = node.administration.state().pending().isEmpty();
-                current.state().setConfigured(configured);
-                node.health.replicasBehind(node.backend.replicasBehind());
-                node.readinessProbe.poll();
-                boolean complete = node.health.hasReplicas()
-                        && node.readinessProbe.hasSucceeded()
-                        && configured
-                        && node.groups.isReady();
-                mayOpen =
-                        !complete && (!configured || node.gracefulLeave.acceptsClients()) && !node.running.isStopping();
-                if (complete && node.gracefulLeave.acceptsClients() && !node.running.isStopping()) {
+                if (listeners == null && canServe(current) && acceptsClients()) {
                     listeners = serve(current, loops);
                 }
+                starting = !tryReportReady(listeners)
+                        && (acceptsClients() || !isConfigured() && !node.running.isStopping());
             } else if (event == Event.DRAIN) {
                 drain(current, listeners);
             } else if (event == Event.STOP || !node.gracefulLeave.isDrained()) {
@@ -99,6 +91,33 @@ final class IncarnationLoop implements Drain {
                 return event == Event.RESTART && !node.running.isStopping();
             }
         }
+    }
+
+    /** Returns whether a client would get its session and its permissions. Its replicas may still be migrating here. */
+    private boolean canServe(Node current) {
+        boolean configured = isConfigured();
+        current.state().setConfigured(configured);
+        node.readinessProbe.poll();
+        return configured && node.readinessProbe.hasSucceeded() && node.groups.isReady();
+    }
+
+    private boolean isConfigured() {
+        return node.administration.state().pending().isEmpty();
+    }
+
+    private boolean acceptsClients() {
+        return node.gracefulLeave.acceptsClients() && !node.running.isStopping();
+    }
+
+    /** Reports readiness if the replicas are complete too, which a rolling restart must wait for. */
+    private boolean tryReportReady(@Nullable MqttListeners listeners) throws InterruptedException {
+        node.health.replicasBehind(node.backend.replicasBehind());
+        if (listeners == null || !node.health.hasReplicas() || !acceptsClients()) {
+            return false;
+        }
+        node.health.markStarted();
+        node.environment.ready(node.settings, listeners, node.management.address(), node.statistics.uptimeMillis());
+        return true;
     }
 
     private Node attach(long incarnation, Authenticator authenticator, VertxEventLoops loops) {
@@ -138,7 +157,7 @@ final class IncarnationLoop implements Drain {
                 node.environment.hasManagementPort()
                         ? MqttListeners.openAvailable(loops, node.settings.listeners(), acceptor, node.gate)
                         : MqttListeners.open(loops, node.settings.listeners(), acceptor, node.gate));
-        reportReady(listeners);
+        reportListening(listeners);
         return listeners;
     }
 
@@ -211,8 +230,8 @@ final class IncarnationLoop implements Drain {
                 });
     }
 
-    private void reportReady(MqttListeners listeners) {
-        if (!node.health.hasStarted()) {
+    private void reportListening(MqttListeners listeners) {
+        if (!node.health.hasListened()) {
             node.descriptors.watch(
                     node.managementVertx, node.settings.connections().connectionsMax());
         }
@@ -220,7 +239,7 @@ final class IncarnationLoop implements Drain {
         node.health.watch(listeners);
         node.health.listening(true);
         node.statistics.publish();
-        node.environment.ready(node.settings, listeners, node.management.address(), node.statistics.uptimeMillis());
+        node.environment.listening(node.settings, listeners);
     }
 
     /**
@@ -241,6 +260,7 @@ final class IncarnationLoop implements Drain {
         if (event == Event.STOP && !node.gracefulLeave.isDrained()) {
             node.environment.logProgress("stopping; node=" + node.settings.nodeName());
             node.gracefulLeave.disconnectClients(incarnation, listeners);
+            node.gracefulLeave.checkpoint();
             if (incarnation.state().serving()) {
                 String problem = node.gracefulLeave.migrateDataForRestart();
                 if (!problem.isEmpty()) {

@@ -208,7 +208,7 @@ public final class ServerProcess {
         boolean inTime = server.stop();
         if (!server.hasFailed()) {
             // After a signal the JVM would exit with 128 plus the signal number, but a graceful stop should return 0.
-            Runtime.getRuntime().halt(inTime || !server.health().hasStarted() ? 0 : UNCLEAN_EXIT);
+            Runtime.getRuntime().halt(inTime || !server.health().hasListened() ? 0 : UNCLEAN_EXIT);
         }
     }
 
@@ -252,24 +252,34 @@ public final class ServerProcess {
         }
 
         @Override
-        public void ready(ServerSettings settings, MqttListeners open, String management, long millis) {
-            List<String> addresses = new ArrayList<>();
-            Set<String> missing = open.missingAddresses().keySet();
+        public void listening(ServerSettings settings, MqttListeners open) {
             for (ListenerSettings listener : settings.listeners()) {
-                int port = open.port(listener.name());
-                List<String> hosts = listener.hosts().stream()
-                        .filter(host -> !missing.contains(listener.name() + "=" + host + ":" + port))
-                        .toList();
-                for (String host : hosts) {
+                for (String host : openHosts(listener, open)) {
                     LOG.info(
                             "listener open; name={} type={} host={} port={}",
                             listener.name(),
                             settings.configuration().get(ListenerKeys.TYPE.named(listener.name())),
                             host,
-                            port);
+                            open.port(listener.name()));
                 }
+            }
+        }
+
+        private static List<String> openHosts(ListenerSettings listener, MqttListeners open) {
+            Set<String> missing = open.missingAddresses().keySet();
+            return listener.hosts().stream()
+                    .filter(host -> !missing.contains(listener.name() + "=" + host + ":" + open.port(listener.name())))
+                    .toList();
+        }
+
+        @Override
+        public void ready(ServerSettings settings, MqttListeners open, String management, long millis) {
+            List<String> addresses = new ArrayList<>();
+            Set<String> missing = open.missingAddresses().keySet();
+            for (ListenerSettings listener : settings.listeners()) {
+                List<String> hosts = openHosts(listener, open);
                 if (!hosts.isEmpty()) {
-                    addresses.add(listener.name() + "=" + hosts.get(0) + ":" + port);
+                    addresses.add(listener.name() + "=" + hosts.get(0) + ":" + open.port(listener.name()));
                 }
             }
             if (!wasReady) {

@@ -99,20 +99,21 @@ class RebalanceTest {
             boolean lets = joining.acceptsConnections();
             Map<String, NodeProcess.Condition> conditions = joining.conditions();
             if (lets && !conditions.isEmpty()) {
-                assertThat(conditions.get("replicas").met()).as("" + conditions).isTrue();
                 assertThat(conditions.get("routes").met()).as("" + conditions).isTrue();
-            } else if (!conditions.isEmpty()
+            }
+            if (!conditions.isEmpty()
                     && conditions.get("routes").met()
                     && !conditions.get("replicas").met()) {
                 lags.add(conditions.get("replicas").detail());
             }
             return joining.isReady();
         });
+        assertThat(joining.conditions().get("replicas").met()).isTrue();
         System.out.printf(
                 "joined: ready %d ms after its start; before: %s%n",
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), lags);
         assertThat(lags)
-                .as("why the node had routes, but did not listen, where it was asked at such a moment")
+                .as("why the node had routes, but was not ready, where it was asked at such a moment")
                 .allMatch(lag -> lag.contains("no partition has migrated to this node yet")
                         || lag.contains("partitions do not have their 1 backups yet")
                         || lag.contains("not joined yet"));

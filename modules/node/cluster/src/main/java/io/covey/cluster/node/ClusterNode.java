@@ -66,6 +66,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -419,6 +420,14 @@ public final class ClusterNode {
                 startIfRecovered();
             }
         });
+    }
+
+    /** Makes a joining member take no partitions while its node loads the routes, unless it is needed as a backup. */
+    public void awaitRoutes(BooleanSupplier hasRoutes) {
+        promotion.deferWhile(() -> !hasRoutes.getAsBoolean()
+                && !recovery.hasNewerReplicas()
+                && recovery.lost() == 0
+                && host.areAllReplicasPresent(hazelcast));
     }
 
     /**

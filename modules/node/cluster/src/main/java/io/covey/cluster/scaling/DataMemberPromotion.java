@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Promotes this member from a Hazelcast lite member to a data member. A member joins as a lite member, because
  * partitions that migrated to it would be unavailable until its node holds a lease. Promotion waits for that lease,
- * unless no other member holds partitions or the cluster is not formed yet.
+ * unless no other member holds partitions or the cluster is not formed yet. It also waits for the node's routes, because
+ * a migration restarts the listing of its partition, and clients need the routes first.
  *
  * <p>Thread-safe; waits on its own thread.
  */
@@ -25,6 +26,9 @@ public final class DataMemberPromotion implements Runnable {
      */
     static final long UNLEASED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+    /** How long promotion waits for the routes, which stay incomplete while a partition is lost. */
+    private static final long ROUTES_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
     private static final long PAUSE_MILLIS = 50;
     private static final long DECISION_SECONDS_MAX = 30;
 
@@ -34,6 +38,7 @@ public final class DataMemberPromotion implements Runnable {
     private final BooleanSupplier mayOwn;
     private final Runnable alone;
     private final long begunNanos = System.nanoTime();
+    private volatile BooleanSupplier loadsRoutes = () -> false;
     private volatile boolean stopped;
 
     /**
@@ -79,6 +84,11 @@ public final class DataMemberPromotion implements Runnable {
                 "cannot determine whether the cluster is formed: its members do not respond", last);
     }
 
+    /** Sets the test for whether the node is loading routes, and can finish that without holding partitions. */
+    public void deferWhile(BooleanSupplier isLoadingRoutes) {
+        loadsRoutes = isLoadingRoutes;
+    }
+
     /** Waits for the node's lease, then promotes the member. */
     @Override
     public void run() {
@@ -96,7 +106,7 @@ public final class DataMemberPromotion implements Runnable {
 
     private boolean isDue() {
         if (mayOwn.getAsBoolean()) {
-            return true;
+            return !loadsRoutes.getAsBoolean() || System.nanoTime() - begunNanos > ROUTES_NANOS_MAX;
         }
         if (isOnlyOne()) {
             LOG.warn("all nodes that held partitions have left the cluster");

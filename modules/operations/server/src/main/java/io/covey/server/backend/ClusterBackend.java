@@ -220,6 +220,7 @@ public final class ClusterBackend implements Backend {
     public void attach(Node node) {
         NodeState state = node.state();
         member().spill().attach(node::load);
+        member().awaitRoutes(state::serving);
         member().attach(
                         departure -> state.bucketTerm(System.nanoTime() / 1_000_000, departure),
                         new EventForwarder(node));

@@ -3,6 +3,7 @@ package io.covey.server.backend;
 import io.covey.broker.Node;
 import io.covey.cluster.scaling.PartitionDrain;
 import io.covey.management.cluster.Drain;
+import io.covey.storage.log.DiskJournal;
 import io.covey.wire.MqttListeners;
 import java.time.Duration;
 import java.util.Locale;
@@ -49,6 +50,9 @@ public final class GracefulLeave {
 
     /** The time reserved for the steps that follow the migration. */
     private static final long RESERVE_MILLIS = 6_000;
+
+    /** The longest time for the snapshots that shorten the next start. The migration matters more. */
+    private static final long CHECKPOINT_MILLIS_MAX = 3_000;
 
     private static final long POLL_MILLIS = 100;
 
@@ -246,6 +250,17 @@ public final class GracefulLeave {
         }
         beginStep("waiting for the other nodes to confirm all replicas");
         return waitUntil(() -> partitionDrain.behind().isEmpty()) ? "" : partitionDrain.behind();
+    }
+
+    /** Writes snapshots of the buckets whose log would take long to replay. Call it before they migrate. */
+    public void checkpoint() throws InterruptedException {
+        DiskJournal journal = backend.journal();
+        long millis = Math.min(CHECKPOINT_MILLIS_MAX, millisLeft() / SPREAD_SHARE);
+        if (journal != null && !journal.checkpoint(millis)) {
+            LOG.info(
+                    "not all snapshots were written, so the next start replays more of the log; timeoutMillis={}",
+                    millis);
+        }
     }
 
     /** Like {@link #migrateData}, but keeps this node's files, from which it catches up when it returns. */

@@ -36,6 +36,7 @@ public final class NodeHealth implements Health {
     private volatile @Nullable MqttListeners listeners;
     private volatile String replicasBehind = NOT_JOINED;
     private volatile boolean listening;
+    private volatile boolean listened;
     private volatile boolean started;
 
     public NodeHealth(
@@ -86,8 +87,18 @@ public final class NodeHealth implements Health {
     public void listening(boolean now) {
         listening = now;
         if (now) {
-            started = true;
+            listened = true;
         }
+    }
+
+    /** Returns whether the listeners have ever been open, so that a shutdown may have clients to disconnect. */
+    public boolean hasListened() {
+        return listened;
+    }
+
+    /** Records that the node is ready: its listeners are open and its replicas are complete. */
+    public void markStarted() {
+        started = true;
     }
 
     /** Returns whether this node holds its lease, which it needs to serve clients. */
