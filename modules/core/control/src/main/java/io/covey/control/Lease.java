@@ -98,6 +98,11 @@ final class Lease {
     /** The latest possible expiry time of each lease that this node has granted, by node. */
     private final Map<Long, Long> grantedUntilMillis = new LinkedHashMap<>();
 
+    /** The cached result of {@link #leaseHolders}, which each route confirmation needs. */
+    private List<LeaseHolder> holders = List.of();
+
+    private long holdersValidUntilMillis = Long.MIN_VALUE;
+
     Lease(long self, MembershipSettings settings, long nowMillis) {
         this.self = self;
         this.settings = settings;
@@ -233,7 +238,9 @@ final class Lease {
         maxHeard = Math.max(maxHeard, heard.size());
         requestedSinceJoin.add(from);
         updateLargestView();
-        grantedUntilMillis.put(from, nowMillis + settings.leaseMillis());
+        if (grantedUntilMillis.put(from, nowMillis + settings.leaseMillis()) == null) {
+            holdersValidUntilMillis = Long.MIN_VALUE;
+        }
         return before;
     }
 
@@ -245,6 +252,7 @@ final class Lease {
     /** Removes a node from {@link #leaseHolders} because it has released its lease or its process has exited. */
     void released(long from) {
         grantedUntilMillis.remove(from);
+        holdersValidUntilMillis = Long.MIN_VALUE;
     }
 
     /**
@@ -325,10 +333,15 @@ final class Lease {
      * {@link #HOLDER_LINGER_MILLIS}.
      */
     List<LeaseHolder> leaseHolders(long nowMillis) {
+        if (nowMillis < holdersValidUntilMillis) {
+            return holders;
+        }
         grantedUntilMillis.values().removeIf(until -> until + HOLDER_LINGER_MILLIS <= nowMillis);
         List<LeaseHolder> leaseHolders = new ArrayList<>();
         grantedUntilMillis.forEach(
                 (node, until) -> leaseHolders.add(new LeaseHolder(node, (int) Math.max(0, nowMillis - until))));
-        return leaseHolders;
+        holders = List.copyOf(leaseHolders);
+        holdersValidUntilMillis = grantedUntilMillis.values().stream().reduce(Long.MAX_VALUE, Math::min);
+        return holders;
     }
 }
