@@ -5,6 +5,7 @@ import io.covey.routing.RouteRequest;
 import io.covey.routing.ShardAddress;
 import io.covey.routing.ShardRoute;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A control-plane message between nodes: lease protocol or route replication. */
 public sealed interface ControlMessage extends NodeMessage {
@@ -46,11 +47,21 @@ public sealed interface ControlMessage extends NodeMessage {
     /**
      * Confirms that the sender has every version in the {@link RouteBatch} with the given number.
      *
-     * @param witness whether {@code backed} is complete, including grants made by the sender's earlier incarnations
-     * @param leaseHolders the nodes whose lease from the sender may still be valid or has only just expired
+     * @param witness whether {@code leaseHolders} is complete, including grants made by the sender's earlier incarnations
+     * @param leaseHolders the nodes whose lease from the sender may still be valid or has only just expired; null if
+     *     the sender has already sent this version of the list
+     * @param listVersion grows with each change of the sender's list, or is {@link #UNVERSIONED}
      */
-    record RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders)
+    record RouteConfirm(
+            long from, long number, boolean witness, @Nullable List<LeaseHolder> leaseHolders, long listVersion)
             implements ControlMessage {
+        public static final long UNVERSIONED = 0;
+
+        /** Creates a confirmation that every format version can carry. */
+        public RouteConfirm(long from, long number, boolean witness, List<LeaseHolder> leaseHolders) {
+            this(from, number, witness, leaseHolders, UNVERSIONED);
+        }
+
         /**
          * A node to which the sender has granted a lease.
          *

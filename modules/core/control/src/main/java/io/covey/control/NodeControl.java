@@ -82,6 +82,7 @@ public final class NodeControl implements ControlPlane {
     private final PeerClock peerClock = new PeerClock();
     private final RouteReplication routes;
     private final RouteBroadcast broadcast;
+    private final RouteConfirmations confirmations;
     private final BucketMaintenance maintenance;
     private final QueueEvictor evictor;
     /** Nodes that have left the cluster and may still hold a lease that this or an earlier incarnation granted. */
@@ -114,6 +115,7 @@ public final class NodeControl implements ControlPlane {
         this.lease = new Lease(self, ports.membership(), loop.monotonicMillis());
         this.routes = new RouteReplication(ports, () -> view, new RouteListener());
         this.broadcast = new RouteBroadcast(self, lease, new BroadcastOutput());
+        this.confirmations = new RouteConfirmations(self, lease);
         this.maintenance = new BucketMaintenance(ports.tickMillis(), ports.buckets());
         this.evictor = new QueueEvictor(ports.buckets(), ports.sessionExpirySecondsMax());
     }
@@ -125,7 +127,7 @@ public final class NodeControl implements ControlPlane {
             if (to == self) {
                 broadcast.confirmedBySelf(number, now);
             } else {
-                send(to, new ControlMessage.RouteConfirm(self, number, lease.isWitness(now), lease.leaseHolders(now)));
+                send(to, confirmations.confirm(to, number, view.formatVersion(), now));
             }
         }
 

@@ -8,12 +8,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates route changes to the other nodes, and determines when a change is live: when no node can serve clients
@@ -36,6 +39,9 @@ import java.util.TreeMap;
  * <p>Proof sketch: let t be the send time of the oldest of those batches. A node that held a lease at t got it from a
  * quorum, so some witness lists it; witnesses keep a node listed for {@link Lease#HOLDER_LINGER_MILLIS} after its lease
  * expires. A node without a lease at t loads all routes after acquiring one, and so sees the change too.
+ *
+ * <p>A batch costs time linear in the number of nodes: only its last confirmation checks those conditions, and a list is
+ * read only when it or the view has changed.
  */
 final class RouteBroadcast {
     /**
@@ -101,7 +107,19 @@ final class RouteBroadcast {
         void live(int shard, Runnable live);
     }
 
-    private record SentBatch(ControlMessage.RouteBatch batch, int changes, long sentMillis) {
+    private static final class SentBatch {
+        private final ControlMessage.RouteBatch batch;
+        private final int changes;
+        private final long sentMillis;
+        /** The number of peers that have this batch among their unconfirmed ones. */
+        private int awaited;
+
+        private SentBatch(ControlMessage.RouteBatch batch, int changes, long sentMillis) {
+            this.batch = batch;
+            this.changes = changes;
+            this.sentMillis = sentMillis;
+        }
+
         private long number() {
             return batch.number();
         }
@@ -134,6 +152,12 @@ final class RouteBroadcast {
         private long summarySentMillis;
         /** The peer's latest list of lease holders. */
         private List<LeaseHolder> leaseHolders = List.of();
+        /** The part of that list that is outside this node's view. */
+        private List<LeaseHolder> outsiders = List.of();
+        /** The newest list that has arrived, to which later confirmations refer by its version. */
+        private List<LeaseHolder> versionedList = List.of();
+
+        private long listVersion = ControlMessage.RouteConfirm.UNVERSIONED;
         /** Whether the peer's list of lease holders is complete. */
         private boolean witness;
         /** The send time of the batch whose confirmation carried the list of lease holders. */
@@ -143,6 +167,21 @@ final class RouteBroadcast {
 
         private Peer(long node) {
             this.node = node;
+        }
+
+        /** Returns the list that a confirmation carries or refers to, or null if that has not arrived. */
+        private @Nullable List<LeaseHolder> listOf(ControlMessage.RouteConfirm confirm) {
+            List<LeaseHolder> carried = confirm.leaseHolders();
+            if (carried != null && confirm.listVersion() > listVersion) {
+                versionedList = carried;
+                listVersion = confirm.listVersion();
+            }
+            return carried == null && confirm.listVersion() == listVersion ? versionedList : carried;
+        }
+
+        private void clearUnconfirmed() {
+            unconfirmed.values().forEach(each -> each.sent.awaited--);
+            unconfirmed.clear();
         }
 
         private long knownUpTo(long newest) {
@@ -168,8 +207,8 @@ final class RouteBroadcast {
         released.retainAll(nodes);
         view = new LinkedHashSet<>(nodes);
         view.removeAll(released);
-        peers.values().removeIf(peer -> peer.node != self && !view.contains(peer.node));
-        dropConfirmed();
+        removeOutsidersExcept(Set.of());
+        peers.values().forEach(this::findOutsiders);
         for (long node : view) {
             peer(node, nowMillis);
         }
@@ -181,10 +220,32 @@ final class RouteBroadcast {
         if (node != self && view.contains(node)) {
             released.add(node);
             view.remove(node);
-            peers.remove(node);
+            Objects.requireNonNull(peers.remove(node)).clearUnconfirmed();
+            peers.values().forEach(this::findOutsiders);
             dropConfirmed();
             complete(nowMillis);
         }
+    }
+
+    private void removeOutsidersExcept(Set<Long> wanted) {
+        for (Iterator<Peer> all = peers.values().iterator(); all.hasNext(); ) {
+            Peer peer = all.next();
+            if (peer.node != self && !view.contains(peer.node) && !wanted.contains(peer.node)) {
+                peer.clearUnconfirmed();
+                all.remove();
+            }
+        }
+        dropConfirmed();
+    }
+
+    private void findOutsiders(Peer peer) {
+        peer.outsiders = outsidersOf(peer.leaseHolders);
+    }
+
+    private List<LeaseHolder> outsidersOf(List<LeaseHolder> holders) {
+        return holders.stream()
+                .filter(holder -> !view.contains(holder.node()) && !released.contains(holder.node()))
+                .toList();
     }
 
     private Peer peer(long node, long nowMillis) {
@@ -200,7 +261,7 @@ final class RouteBroadcast {
     }
 
     private void summarize(Peer peer, long nowMillis) {
-        peer.unconfirmed.clear();
+        peer.clearUnconfirmed();
         peer.summary = ++number; // use a fresh number, so that a batch's confirmation is not mistaken for the summary's
         peer.summaryFirstSentMillis = nowMillis;
         sendSummary(peer, nowMillis);
@@ -275,6 +336,7 @@ final class RouteBroadcast {
         openWaiters.clear();
         kept.add(sent);
         keptChanges += sent.changes;
+        sent.awaited = peers.size();
         for (Peer peer : peers.values()) {
             peer.unconfirmed.put(number, new UnconfirmedBatch(sent));
         }
@@ -305,40 +367,47 @@ final class RouteBroadcast {
     void confirmed(ControlMessage.RouteConfirm confirm, long nowMillis) {
         long ofNumber = confirm.number();
         Peer peer = peers.get(confirm.from());
-        if (peer == null) {
-            return;
+        List<LeaseHolder> holders = peer == null ? null : peer.listOf(confirm);
+        if (peer == null || holders == null) {
+            return; // the confirmation of the resent batch has the missing list
         }
         if (peer.summary != 0 && peer.summary == ofNumber) {
             peer.summary = 0;
-            takeList(peer, confirm, peer.summaryFirstSentMillis, nowMillis);
+            takeList(peer, holders, confirm.witness(), peer.summaryFirstSentMillis, nowMillis);
         } else {
             UnconfirmedBatch pending = peer.unconfirmed.remove(ofNumber);
             if (pending == null) {
                 return; // duplicate confirmation
             }
-            takeList(peer, confirm, pending.sent.sentMillis, nowMillis);
+            pending.sent.awaited--;
+            takeList(peer, holders, confirm.witness(), pending.sent.sentMillis, nowMillis);
         }
         dropConfirmed();
-        complete(nowMillis);
+        // A list can add or release an outsider, which must not wait for the other confirmations.
+        if (!awaitsConfirmation() || !peer.outsiders.isEmpty() || peers.size() > view.size()) {
+            complete(nowMillis);
+        }
     }
 
-    private static void takeList(Peer peer, ControlMessage.RouteConfirm confirm, long answersMillis, long nowMillis) {
+    /** Returns whether the oldest waiter needs a batch that some peer has not confirmed. */
+    private boolean awaitsConfirmation() {
+        return !kept.isEmpty() && !waiters.isEmpty() && kept.getFirst().number() <= waiters.getFirst().number;
+    }
+
+    private void takeList(Peer peer, List<LeaseHolder> holders, boolean witness, long answersMillis, long nowMillis) {
         if (answersMillis >= peer.listAnswersMillis) {
-            peer.leaseHolders = confirm.leaseHolders();
-            peer.witness = confirm.witness();
+            if (!RouteConfirmations.isSame(holders, peer.leaseHolders)) {
+                peer.outsiders = outsidersOf(holders);
+            }
+            peer.leaseHolders = holders;
+            peer.witness = witness;
             peer.listAnswersMillis = answersMillis;
             peer.listReceivedMillis = nowMillis;
         }
     }
 
     private void dropConfirmed() {
-        long confirmedByAll = number;
-        for (Peer peer : peers.values()) {
-            if (!peer.unconfirmed.isEmpty()) {
-                confirmedByAll = Math.min(confirmedByAll, peer.unconfirmed.firstKey() - 1);
-            }
-        }
-        while (!kept.isEmpty() && kept.getFirst().number() <= confirmedByAll) {
+        while (!kept.isEmpty() && kept.getFirst().awaited == 0) {
             keptChanges -= kept.removeFirst().changes;
         }
     }
@@ -399,9 +468,7 @@ final class RouteBroadcast {
         }
         boolean fresh = nowMillis - LIST_FRESH_MILLIS <= earliestMillis;
         Set<Long> leaseHoldersSince = leaseHoldersSince(fresh ? earliestMillis : Long.MIN_VALUE, nowMillis);
-        peers.values()
-                .removeIf(peer ->
-                        peer.node != self && !view.contains(peer.node) && !leaseHoldersSince.contains(peer.node));
+        removeOutsidersExcept(leaseHoldersSince);
         for (long node : leaseHoldersSince) {
             peer(node, nowMillis);
         }
@@ -419,16 +486,16 @@ final class RouteBroadcast {
     }
 
     /**
-     * Returns the nodes that, according to the members' lists, may have held a lease at or after {@code sinceMillis}.
+     * Returns the nodes outside the view that, according to the members' lists, may have held a lease at or after
+     * {@code sinceMillis}.
      */
     private Set<Long> leaseHoldersSince(long sinceMillis, long nowMillis) {
         Set<Long> leaseHoldersSince = new LinkedHashSet<>();
-        addLeaseHolders(leaseHoldersSince, lease.leaseHolders(nowMillis), nowMillis, sinceMillis);
+        addLeaseHolders(leaseHoldersSince, outsidersOf(lease.leaseHolders(nowMillis)), nowMillis, sinceMillis);
         for (long node : view) {
             Peer peer = peer(node, nowMillis);
-            addLeaseHolders(leaseHoldersSince, peer.leaseHolders, peer.listReceivedMillis, sinceMillis);
+            addLeaseHolders(leaseHoldersSince, peer.outsiders, peer.listReceivedMillis, sinceMillis);
         }
-        leaseHoldersSince.removeAll(released);
         return leaseHoldersSince;
     }
 

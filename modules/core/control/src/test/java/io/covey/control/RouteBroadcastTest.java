@@ -2,11 +2,13 @@ package io.covey.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.control.ControlMessage.RouteBatch;
 import io.covey.control.ControlMessage.RouteBatch.PartitionDelta;
 import io.covey.control.ControlMessage.RouteConfirm;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -283,6 +285,49 @@ class RouteBroadcastTest {
         confirm(C, summary.number());
 
         assertThat(live).isEqualTo(RouteBroadcast.BATCHES_KEPT_MAX + 10);
+    }
+
+    @Test
+    void aConfirmationWithoutItsListCountsOnlyIfThatVersionHasArrived() {
+        Lease ofB = new Lease(B, MembershipSettings.clustered(3, 1), 0);
+        RouteConfirmations fromB = new RouteConfirmations(B, ofB);
+        LongFunction<RouteConfirm> next = number -> fromB.confirm(SELF, number, FormatVersion.NEWEST, now);
+        for (int version = 1; version <= 2; version++) {
+            long number = announce(version);
+            RouteConfirm confirm = next.apply(number);
+            assertThat(confirm.leaseHolders() == null).isEqualTo(version == 2);
+            broadcast.confirmed(confirm, now);
+            confirm(C, number);
+            assertThat(live).isEqualTo(version);
+        }
+
+        ofB.members(List.of(B, OUTSIDER));
+        ofB.requested(OUTSIDER, 1, List.of(B, OUTSIDER), now);
+        long lost = announce(3);
+        assertThat(next.apply(lost).leaseHolders()).hasSize(1);
+        long last = announce(4);
+        broadcast.confirmed(next.apply(last), now);
+        confirm(C, lost);
+        confirm(C, last);
+        sent.clear();
+        later(RouteBroadcast.RESEND_MILLIS);
+        assertThat(sentTo(B)).extracting(RouteBatch::number).contains(lost, last);
+
+        broadcast.confirmed(next.apply(last), now);
+        broadcast.confirmed(next.apply(lost), now);
+        assertThat(live).isEqualTo(2);
+        confirm(OUTSIDER, newest(OUTSIDER));
+        assertThat(live).isEqualTo(4);
+    }
+
+    @Test
+    void anEarlierFormatGetsTheListInEveryConfirmation() {
+        RouteConfirmations confirmations = new RouteConfirmations(SELF, lease);
+
+        for (long number = 1; number <= 2; number++) {
+            assertThat(confirmations.confirm(B, number, FormatVersion.SHORT_CONFIRMATIONS - 1, now))
+                    .isEqualTo(new RouteConfirm(SELF, number, true, List.of()));
+        }
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Measures how inter-node traffic grows with the number of nodes. The nodes run the real core without faults. Each
  * device has a persistent session with unique filters, and sends so rarely that nothing can be batched.
  */
-final class ClusterTraffic {
+public final class ClusterTraffic {
     private static final long SECOND = 1_000_000;
     private static final int DEVICES = 90;
     private static final int FILTERS_EACH = 10;
@@ -66,7 +66,7 @@ final class ClusterTraffic {
      */
     record MessageCounts(double idle, double subscription, double publish) {}
 
-    ClusterTraffic(int nodes, int partitions) {
+    public ClusterTraffic(int nodes, int partitions) {
         this.nodes = nodes;
         Scenario quiet = new Scenario(nodes, 1, 100_000, QueueOverflow.DROP_NEWEST, Set.of(), null);
         network = new SimulatedNetwork(events, nodes, 0, 0);
@@ -106,12 +106,31 @@ final class ClusterTraffic {
         form();
         idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS;
         double alone = idle / nodes;
+        connectDevices();
+        idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS; // now including the devices
+        return new MessageCounts(alone, each(FILTERS_EACH, Device::subscribe), each(MESSAGES_EACH, Device::publish));
+    }
+
+    /** Forms the cluster, and connects the devices. */
+    public void connect() {
+        form();
+        connectDevices();
+    }
+
+    private void connectDevices() {
         for (int i = 0; i < DEVICES; i++) {
             devices.add(new Device(i));
         }
         each(1, Device::connect);
-        idle = messagesOf(SPREAD_SECONDS) / SPREAD_SECONDS; // now including the devices
-        return new MessageCounts(alone, each(FILTERS_EACH, Device::subscribe), each(MESSAGES_EACH, Device::publish));
+    }
+
+    /**
+     * Subscribes each device to new filters, and returns the number of subscriptions. The virtual time that passes is
+     * the same for any number, including 0.
+     */
+    public int subscribe(int filtersEach) {
+        each(filtersEach, Device::subscribe);
+        return done;
     }
 
     /** Runs an action the given number of times on each device. Returns the inter-node messages per action. */

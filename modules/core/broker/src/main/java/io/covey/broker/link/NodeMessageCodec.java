@@ -52,7 +52,8 @@ public final class NodeMessageCodec {
         LOANS,
         ROUTE_PAGE_REQUEST,
         ROUTE_PAGE_RESPONSE,
-        TENANT_LOADS;
+        TENANT_LOADS,
+        VERSIONED_ROUTE_CONFIRM;
 
         private static final Kind[] VALUES = values();
 
@@ -146,6 +147,24 @@ public final class NodeMessageCodec {
         return new ControlMessage.RouteConfirm.LeaseHolder(in.i64(), in.varInt());
     }
 
+    private static void writeConfirm(ControlMessage.RouteConfirm confirm, ByteWriter out) {
+        boolean versioned = confirm.listVersion() != ControlMessage.RouteConfirm.UNVERSIONED;
+        List<ControlMessage.RouteConfirm.LeaseHolder> holders = confirm.leaseHolders();
+        kind(versioned ? Kind.VERSIONED_ROUTE_CONFIRM : Kind.ROUTE_CONFIRM, out)
+                .i64(confirm.from())
+                .varLong(confirm.number())
+                .bool(confirm.witness());
+        if (versioned) {
+            out.bool(holders != null);
+        }
+        if (holders != null) {
+            ListCodec.write(holders, NodeMessageCodec::writeBacked, out);
+        }
+        if (versioned) {
+            out.varLong(confirm.listVersion());
+        }
+    }
+
     private static void writeForCore(NodeMessage message, ByteWriter out) {
         if (message instanceof ControlMessage.LeaseRequest request) {
             kind(Kind.LEASE_REQUEST, out)
@@ -166,11 +185,7 @@ public final class NodeMessageCodec {
             ListCodec.write(batch.partitions(), NodeMessageCodec::writePartitionDelta, out);
             ListCodec.write(batch.shards(), NodeMessageCodec::writeShardDelta, out);
         } else if (message instanceof ControlMessage.RouteConfirm confirm) {
-            kind(Kind.ROUTE_CONFIRM, out)
-                    .i64(confirm.from())
-                    .varLong(confirm.number())
-                    .bool(confirm.witness());
-            ListCodec.write(confirm.leaseHolders(), NodeMessageCodec::writeBacked, out);
+            writeConfirm(confirm, out);
         } else if (message instanceof ControlMessage.RoutePageRequest request) {
             request.request()
                     .write(kind(Kind.ROUTE_PAGE_REQUEST, out)
@@ -229,6 +244,13 @@ public final class NodeMessageCodec {
             case ROUTE_CONFIRM ->
                 new ControlMessage.RouteConfirm(
                         in.i64(), in.varLong(), in.bool(), ListCodec.read(in, NodeMessageCodec::readBacked));
+            case VERSIONED_ROUTE_CONFIRM ->
+                new ControlMessage.RouteConfirm(
+                        in.i64(),
+                        in.varLong(),
+                        in.bool(),
+                        in.bool() ? ListCodec.read(in, NodeMessageCodec::readBacked) : null,
+                        in.varLong());
             case ROUTE_PULL -> new ControlMessage.RoutePull(in.i64());
             case ROUTE_PAGE_REQUEST ->
                 new ControlMessage.RoutePageRequest(in.i64(), in.varInt(), RouteRequest.read(in));

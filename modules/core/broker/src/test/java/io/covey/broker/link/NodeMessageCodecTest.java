@@ -52,6 +52,8 @@ class NodeMessageCodecTest {
                     List.of(
                             new ControlMessage.RouteConfirm.LeaseHolder(NODE, 0),
                             new ControlMessage.RouteConfirm.LeaseHolder(1, 1_999))),
+            new ControlMessage.RouteConfirm(3, 10, true, List.of(new ControlMessage.RouteConfirm.LeaseHolder(1, 0)), 2),
+            new ControlMessage.RouteConfirm(3, 11, false, null, 2),
             new ControlMessage.RoutePull(4),
             new ControlMessage.RoutePageRequest(NODE, 1, new RouteRequest(-2, 3, true, -4, 5, 6)),
             new ControlMessage.RoutePageResponse(

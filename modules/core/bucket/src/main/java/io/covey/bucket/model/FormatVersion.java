@@ -129,6 +129,9 @@ public final class FormatVersion {
     /** A part of a spread group rejects a connection that attaches after its successor. */
     public static final int FENCED_ATTACHMENTS = 13;
 
+    /** A route confirmation omits its list of lease holders if that has not changed. */
+    public static final int SHORT_CONFIRMATIONS = 14;
+
     /** A spill charges each queue its share of a message that several queues hold. */
     public static final int PAYLOAD_SHARES = 14;
 

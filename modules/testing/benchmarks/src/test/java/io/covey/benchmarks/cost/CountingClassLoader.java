@@ -2,6 +2,7 @@ package io.covey.benchmarks.cost;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -15,7 +16,7 @@ import org.objectweb.asm.Type;
 /** Loads its own copy of Covey's classes, without assertions, and makes the product's report to {@link Bytecodes}. */
 final class CountingClassLoader extends ClassLoader {
     private static final String PRODUCT = "io.covey.";
-    private static final String HARNESS = "io.covey.benchmarks.";
+    private static final List<String> HARNESSES = List.of("io.covey.benchmarks.", "io.covey.testkit.");
 
     CountingClassLoader() {
         super(CountingClassLoader.class.getClassLoader());
@@ -39,7 +40,8 @@ final class CountingClassLoader extends ClassLoader {
             if (file == null) {
                 throw new ClassNotFoundException(name);
             }
-            byte[] code = name.startsWith(HARNESS) ? file.readAllBytes() : instrument(name, file.readAllBytes());
+            boolean harness = HARNESSES.stream().anyMatch(name::startsWith);
+            byte[] code = harness ? file.readAllBytes() : instrument(name, file.readAllBytes());
             return defineClass(name, code, 0, code.length);
         } catch (IOException unreadable) {
             throw new ClassNotFoundException(name, unreadable);
