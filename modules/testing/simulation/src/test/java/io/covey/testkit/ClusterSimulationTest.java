@@ -81,6 +81,12 @@ class ClusterSimulationTest {
         assertThat(faultsOf(ClusterShape.LARGE, 3)).hasSizeGreaterThan(3);
     }
 
+    @Tag("search")
+    @Test
+    void nothingIsLostWithThirtyNodes() {
+        assertThat(faultsOf(ClusterShape.THIRTY, 4)).hasSizeGreaterThan(4);
+    }
+
     /** Runs the first seeds of a shape, and returns the faults that they survived. */
     private static List<String> faultsOf(ClusterShape shape, int seeds) {
         List<String> faults = new ArrayList<>();

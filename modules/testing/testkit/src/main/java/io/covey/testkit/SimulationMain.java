@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 
-/** Replays seeds from the command line: {@code scripts/sim [--zones|--large] SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
+/** Replays seeds from the command line: {@code scripts/sim [--zones|--large|--thirty] SEED [COUNT] [TAMPERING]}; {@code scripts/sim traffic [PARTITIONS]} counts messages between nodes. */
 public final class SimulationMain {
     /** Up to this many seeds, every run is reported; beyond it, every hundredth. */
     private static final int REPORTED_SEEDS_MAX = 100;

@@ -9,7 +9,9 @@ public enum ClusterShape {
     /** Five nodes in three zones, 31 partitions and one backup. */
     ZONES("--zones "),
     /** 7 to 15 nodes, mostly in three to five zones, and 31 to 127 partitions. */
-    LARGE("--large ");
+    LARGE("--large "),
+    /** 30 nodes, mostly in three to five zones, and 127 partitions. */
+    THIRTY("--thirty ");
 
     private static final int[] LARGE_PARTITIONS = {31, 61, 127};
 
@@ -32,6 +34,8 @@ public enum ClusterShape {
                         random.nextInt(1, 3),
                         LARGE_PARTITIONS[random.nextInt(LARGE_PARTITIONS.length)],
                         random.nextInt(4) == 0 ? 0 : random.nextInt(3, 6));
+            case THIRTY ->
+                small.resized(30, random.nextInt(1, 3), 127, random.nextInt(4) == 0 ? 0 : random.nextInt(3, 6));
         };
     }
 }
