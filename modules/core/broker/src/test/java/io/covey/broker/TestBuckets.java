@@ -27,6 +27,7 @@ import io.covey.protocol.PayloadReader;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -200,7 +201,7 @@ public final class TestBuckets {
 
     /** Applies a node's departure as a batch of that node, so that no shard gets the result. */
     void declareDeparted(int partition, long node) {
-        List<Command> commands = List.of(new Command.NodeDeparted(node));
+        List<Command> commands = Collections.nCopies(100, new Command.NodeDeparted(node)); // enough for all slices
         apply(new Submission(
                 partition, new Batch(new ShardAddress(node, 9), 1, time.loop().clusterMillis(), commands)));
     }

@@ -58,6 +58,12 @@ public final class BucketState {
     private static final int TICK_ENTRIES_MAX = 100_000;
     private static final int TICK_RECORDS_MAX = 1_000;
 
+    /**
+     * The maximum number of sessions that one {@link Command.NodeDeparted} disconnects. It is small because
+     * one event loop publishes the wills of all its node's partitions. Replay depends on the value.
+     */
+    static final int DEPARTURE_SESSIONS_MAX = 128;
+
     /** Placeholder for the result of ReadRoutes, replaced once all commands of the batch are applied. */
     private static final Result ROUTES_PLACEHOLDER = new Result.RouteList(0, List.of());
 
@@ -299,12 +305,15 @@ public final class BucketState {
 
     private Result removeNode(Command.NodeDeparted departed, long nowMillis) {
         long node = departed.node();
-        if (!senders.hasDeparted(node)) {
-            sessions.endConnectionsOf(node, nowMillis);
+        boolean first = !senders.hasDeparted(node);
+        boolean sliced = memoryAccount.hasFormat(FormatVersion.SLICED_DEPARTURES);
+        boolean more = (first || sliced)
+                && sessions.endConnectionsOf(node, sliced ? DEPARTURE_SESSIONS_MAX : Integer.MAX_VALUE, nowMillis);
+        if (first) {
             groups.removeNode(node, nowMillis);
             senders.markDeparted(node);
         }
-        return EmptyResults.DONE;
+        return more ? new Result.NodeList(List.of(node)) : EmptyResults.DONE;
     }
 
     /**

@@ -216,10 +216,18 @@ final class BucketMaintenance {
         }
         for (long node : departed) {
             if (partition.notified.add(node)) {
-                buckets.submit(
-                        index, new Command.NodeDeparted(node), true, result -> buckets.publishWills(index, NO_TIME));
+                notifyDeparture(index, node);
             }
         }
+    }
+
+    private void notifyDeparture(int index, long node) {
+        buckets.submit(index, new Command.NodeDeparted(node), true, result -> {
+            buckets.publishWills(index, NO_TIME);
+            if (result instanceof Result.NodeList) {
+                notifyDeparture(index, node);
+            }
+        });
     }
 
     private void tick(int index, long nowMillis, long clusterMillis, boolean isIdleTickDue) {

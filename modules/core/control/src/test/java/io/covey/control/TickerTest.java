@@ -219,6 +219,22 @@ class TickerTest {
                         tuple(1, new Command.NodeDeparted(8)));
     }
 
+    @Test
+    void aDepartureIsRepeatedWhileTheBucketHasConnectionsOfThatNode() {
+        ticker.owned(new int[] {0}, now);
+        ticker.departed(7);
+        later(TICK);
+
+        for (Result result : List.of(new Result.NodeList(List.of(7L)), new Result.Done())) {
+            List<Submitted> slices = take(Command.NodeDeparted.class);
+            assertThat(slices).hasSize(1);
+            slices.get(0).confirmed.accept(result);
+        }
+
+        assertThat(take(Command.NodeDeparted.class)).isEmpty();
+        assertThat(willsBefore).hasSize(2);
+    }
+
     private void answerNodes(Long... nodes) {
         answerTicks();
         take(Command.ReadNodes.class).forEach(asked -> asked.confirmed.accept(new Result.NodeList(List.of(nodes))));

@@ -937,7 +937,10 @@ public sealed interface Command {
         public void write(ByteWriter out) {}
     }
 
-    /** Reports that a node has left the cluster. The bucket treats its connections as closed without DISCONNECT. */
+    /**
+     * Reports that a node has left the cluster. The bucket treats a slice of its connections as closed without
+     * DISCONNECT. If more are left, the result is a {@link Result.NodeList}, and the command must be repeated.
+     */
     record NodeDeparted(long node) implements Command {
         @Override
         public CommandType type() {

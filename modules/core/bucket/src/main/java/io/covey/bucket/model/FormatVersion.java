@@ -153,6 +153,9 @@ public final class FormatVersion {
     /** A bucket rejects the rest of a batch after a republished message that it has rejected, or a retained one. */
     public static final int ORDERED_REPUBLISHING = 14;
 
+    /** A bucket disconnects the sessions of a departed node in slices. */
+    public static final int SLICED_DEPARTURES = 14;
+
     /** The owner of a bucket responds to a poll without replicating or logging it. */
     public static final int OWNER_READS = 14;
 

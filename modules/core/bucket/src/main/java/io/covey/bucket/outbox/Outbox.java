@@ -49,8 +49,11 @@ public final class Outbox {
     /** The maximum total size of the new entries in one batch result. */
     private static final long CREATED_BYTES_MAX = 4 << 20;
 
-    /** The maximum number of entries that one page of wills examines, and the size at which it ends. */
-    private static final int PAGE_ENTRIES_MAX = 1_024;
+    /**
+     * The maximum number of entries that one page of wills examines, and the size at which it ends. An event loop may
+     * get a page of each partition in one turn.
+     */
+    private static final int PAGE_ENTRIES_MAX = 128;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
 

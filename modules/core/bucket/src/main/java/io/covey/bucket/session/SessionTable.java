@@ -27,8 +27,12 @@ import io.covey.protocol.topic.EventKind;
 import io.covey.routing.ShardAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +54,12 @@ public final class SessionTable {
 
     /** The sessions whose client ids have the kind {@link SessionKind#SINK_QUEUE}. */
     private final Set<SessionState> reserved = new LinkedHashSet<>();
+
+    /**
+     * The sessions that {@link #endConnectionsOf} has not visited yet, by node. This only saves a scan per slice: a
+     * departed node gets no new sessions, so a replica that has loaded a snapshot meanwhile finds the same ones.
+     */
+    private final Map<Long, Iterator<SessionState>> departing = new HashMap<>();
 
     private final ConnectedSessions connections;
     private final OldestMessageScan scan;
@@ -310,14 +320,39 @@ public final class SessionTable {
         return new Result.SessionClosed(!sessions.contains(session));
     }
 
-    /** Disconnects all sessions of a departed node. Every message dispatched to them counts as possibly sent. */
-    public void endConnectionsOf(long node, long nowMillis) {
-        for (SessionState session :
-                sessions.connected(each -> Objects.requireNonNull(each.owner()).node() == node)) {
-            endConnection(session, true, ClientEvent.Disconnected.NODE_LOST, nowMillis);
-            returnUnsent(session);
+    /**
+     * Disconnects the oldest sessions of a departed node. Every message dispatched to them counts as possibly sent.
+     *
+     * @return whether the node has more sessions, for another call
+     */
+    public boolean endConnectionsOf(long node, int sessionsMax, long nowMillis) {
+        Iterator<SessionState> remaining = hasConnections(node)
+                ? departing.computeIfAbsent(node, first -> sessions.connected(each -> isOn(node, each))
+                        .iterator())
+                : Collections.emptyIterator();
+        for (int ended = 0; ended < sessionsMax && remaining.hasNext(); ) {
+            SessionState session = remaining.next();
+            if (isOn(node, session)) { // its client may have reconnected since the first slice
+                endConnection(session, true, ClientEvent.Disconnected.NODE_LOST, nowMillis);
+                returnUnsent(session);
+                ended++;
+            }
         }
         predecessors.removeNode(node);
+        boolean more = hasConnections(node);
+        if (!more) {
+            departing.remove(node);
+        }
+        return more;
+    }
+
+    private boolean hasConnections(long node) {
+        return connections.nodes().anyMatch(each -> each == node);
+    }
+
+    private static boolean isOn(long node, SessionState session) {
+        ShardAddress owner = session.owner();
+        return owner != null && owner.node() == node;
     }
 
     private void returnUnsent(SessionState session) {
