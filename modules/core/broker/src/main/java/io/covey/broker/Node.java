@@ -375,15 +375,28 @@ public final class Node {
      * @param done runs once, on one of the node's event loops, when the buckets know of all closes or on timeout
      */
     public void disconnect(int spreadMillis, int slowStartMillis, Runnable done) {
+        Runnable disconnected = afterAllShards(done);
+        eachShard(shard -> shard.shutdown.disconnect(spreadMillis, slowStartMillis, disconnected));
+    }
+
+    /**
+     * Waits until an incarnation that has ended has closed its connections, which takes several turns. Thread-safe.
+     *
+     * @param done runs once, on one of the node's event loops
+     */
+    public void awaitAbandoned(Runnable done) {
+        Runnable abandoned = afterAllShards(done);
+        eachShard(shard -> shard.shutdown.abandon(abandoned));
+    }
+
+    /** Returns a callback for each shard to call once. They finish independently, so the control's loop counts them. */
+    private Runnable afterAllShards(Runnable done) {
         int[] busy = {shards.size()};
-        Runnable disconnected = () -> {
+        return () -> loops.get(0).submit(() -> {
             if (--busy[0] == 0) {
                 done.run();
             }
-        };
-        // Shards finish independently, so count them on the control's event loop.
-        eachShard(shard -> shard.shutdown.disconnect(
-                spreadMillis, slowStartMillis, () -> loops.get(0).submit(disconnected)));
+        });
     }
 
     /**

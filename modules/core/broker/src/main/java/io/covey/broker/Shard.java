@@ -313,7 +313,7 @@ final class Shard implements ShardLifecycle {
 
     @Override
     public void abandon() {
-        shutdown.abandon();
+        shutdown.abandon(() -> {});
     }
 
     private void release() {

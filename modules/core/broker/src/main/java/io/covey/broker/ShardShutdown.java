@@ -7,7 +7,9 @@ import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.control.EventLoop;
 import io.covey.protocol.ReasonCode;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Closes a shard's connections and completes or drops its pending work. Confined to the shard's event loop. */
 final class ShardShutdown {
@@ -33,9 +35,10 @@ final class ShardShutdown {
     private final Channels channels;
     private final OutboxDelivery outbox;
     private final Runnable release;
+    private boolean abandoning;
 
     private record Pace(long begunMillis, int spreadMillis, int slowStartMillis) {
-        /** Returns how many connections must be closed by now. A busy loop that runs a step late closes more in it. */
+        /** Returns how many connections must be closed by now. */
         int due(int connections, long nowMillis) {
             return (int) (connections * Math.min(spreadMillis, nowMillis - begunMillis) / spreadMillis);
         }
@@ -89,10 +92,10 @@ final class ShardShutdown {
         // The first step is a full one, so that a shard with a few clients is done immediately.
         int window = from == 0 ? DISCONNECTS_PER_STEP : pace.window(now);
         int more = Math.max(0, window - registry.ending());
-        int to = Math.min(leaving.size(), Math.max(pace.due(leaving.size(), now), from + more));
-        for (SessionHandle connection : leaving.subList(from, to)) {
-            connection.shutDown(ReasonCode.SERVER_SHUTTING_DOWN);
-        }
+        // A shard that falls behind must not catch up in one turn, which could cost the node its lease.
+        int due = Math.min(pace.due(leaving.size(), now), from + loop.sliceItems());
+        int to = Math.min(leaving.size(), Math.max(due, from + more));
+        leaving.subList(from, to).forEach(this::shutDownUnlessOver);
         if (to < leaving.size() && !status.isOver()) {
             loop.schedule(DISCONNECT_STEP_MICROS, () -> disconnect(leaving, to, pace, done));
         } else {
@@ -112,21 +115,37 @@ final class ShardShutdown {
     /** Closes every connection and waits, with a timeout, until all publishes and close reports are complete. */
     void stop(Runnable done) {
         if (status.isOver()) {
-            done.run();
+            abandon(done);
             return;
         }
         status.markStopping();
-        for (SessionHandle connection : registry.all()) {
+        inSlices(
+                registry.all().iterator(),
+                this::shutDownUnlessOver,
+                () -> awaitIdle(loop.monotonicMillis() + STOP_MILLIS_MAX, done));
+    }
+
+    private void shutDownUnlessOver(SessionHandle connection) {
+        if (!status.isOver()) {
             connection.shutDown(ReasonCode.SERVER_SHUTTING_DOWN);
         }
-        awaitIdle(loop.monotonicMillis() + STOP_MILLIS_MAX, done);
+    }
+
+    private void inSlices(Iterator<? extends SessionHandle> connections, Consumer<SessionHandle> close, Runnable done) {
+        for (int i = 0; i < loop.sliceItems() && connections.hasNext(); i++) {
+            close.accept(connections.next());
+        }
+        if (connections.hasNext()) {
+            loop.schedule(0, () -> inSlices(connections, close, done));
+        } else {
+            done.run();
+        }
     }
 
     private void awaitIdle(long untilMillis, Runnable done) {
         boolean idle = registry.ending() == 0 && lanes.isIdle() && outbox.isIdle() && channels.isIdle();
         if (status.isOver() || idle || loop.monotonicMillis() >= untilMillis) {
-            abandon();
-            done.run();
+            abandon(done);
         } else {
             loop.schedule(STOP_POLL_MICROS, () -> awaitIdle(untilMillis, done));
         }
@@ -134,10 +153,13 @@ final class ShardShutdown {
 
     /**
      * Stops the shard with its incarnation. It no longer acknowledges, delivers or reports anything
-     * [lease required to serve].
+     * [lease required to serve]. Its connections close in slices. Idempotent.
+     *
+     * @param done runs when all connections have been closed
      */
-    void abandon() {
+    void abandon(Runnable done) {
         if (status.isOver()) {
+            awaitAbandoned(done);
             return;
         }
         status.markOver();
@@ -145,8 +167,18 @@ final class ShardShutdown {
         channels.close();
         outbox.close();
         release.run();
-        for (SessionHandle connection : registry.all()) {
-            connection.abandon();
+        abandoning = true;
+        inSlices(registry.all().iterator(), SessionHandle::abandon, () -> {
+            abandoning = false;
+            done.run();
+        });
+    }
+
+    private void awaitAbandoned(Runnable done) {
+        if (abandoning) {
+            loop.schedule(STOP_POLL_MICROS, () -> awaitAbandoned(done));
+        } else {
+            done.run();
         }
     }
 }

@@ -60,6 +60,10 @@ public final class TestClient implements ClientConnection {
 
     public boolean reads = true;
     public boolean closed;
+
+    /** The number of the turn in which the broker first closed the connection, or 0. */
+    public int closedInTurn;
+
     private int packetIds;
 
     /** A PUBLISH that came. */
@@ -145,6 +149,7 @@ public final class TestClient implements ClientConnection {
 
     @Override
     public void close() {
+        closedInTurn = closedInTurn == 0 ? time.turns : closedInTurn;
         if (!closed) {
             closed = true;
             time.after(10, input::lost);
