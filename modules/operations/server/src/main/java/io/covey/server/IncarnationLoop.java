@@ -256,6 +256,12 @@ final class IncarnationLoop implements Drain {
         node.settings.plugins().suspend();
         if (event == Event.RESTART) {
             node.environment.waitingForCluster();
+            // Closing the listeners first would leave clients without their DISCONNECT.
+            CountDownLatch closed = new CountDownLatch(1);
+            incarnation.awaitAbandoned(closed::countDown);
+            if (!closed.await(START_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("timed out disconnecting clients; closing the listeners anyway");
+            }
         }
         if (event == Event.STOP && !node.gracefulLeave.isDrained()) {
             node.environment.logProgress("stopping; node=" + node.settings.nodeName());
