@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,34 @@ class ExitTest {
             assertThat(turns).allMatch(ended -> ended <= CloseThrottle.PER_TURN);
             WireFixture.await(listeners.close(Duration.ZERO));
         } finally {
+            WireFixture.await(vertx.close());
+        }
+    }
+
+    @Test
+    void aListenerThatClosesEndsAFewConnectionsInEachTurn() throws Exception {
+        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            VertxEventLoops loops = WireFixture.await(VertxEventLoops.deploy(vertx, 1, 0, System::currentTimeMillis));
+            MqttListeners listeners = WireFixture.await(MqttListeners.open(
+                    loops,
+                    List.of(ListenerSettings.tcp("tcp", WireFixture.HOST, 0)),
+                    (shard, wire) -> new Leaving(loops.loops().get(0))));
+            for (int i = 0; i < CLIENTS; i++) {
+                sockets.add(new Socket(WireFixture.HOST, listeners.port("tcp")));
+            }
+            arrived.await();
+
+            WireFixture.await(listeners.close(Duration.ZERO));
+
+            assertThat(left.await(FakeBroker.PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(turns).allMatch(ended -> ended <= CloseThrottle.PER_TURN);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
             WireFixture.await(vertx.close());
         }
     }
