@@ -26,14 +26,11 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.vertx.core.Future;
 import io.vertx.core.internal.net.NetSocketInternal;
-import io.vertx.core.net.impl.ConnectionGroup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -48,9 +45,6 @@ final class PipelineInitializer {
     /** The maximum body size of the HTTP upgrade request, which needs no body. */
     private static final int UPGRADE_BODY_BYTES_MAX = 4096;
 
-    /** How long a listener may take to close its connections gradually, before it closes the rest together. */
-    private static final Duration CLOSING_TIME_MAX = Duration.ofSeconds(30);
-
     private final ListenerSettings settings;
     private final ConnectionAcceptor acceptor;
     private final ConnectionGate gate;
@@ -62,10 +56,7 @@ final class PipelineInitializer {
     private final Map<EventLoop, VertxEventLoop> loops;
 
     /** The open connections that Vert.x does not track: all except WebSocket connections. */
-    private final ConnectionGroup ownConnections;
-
-    /** Whether the timeout of {@link #closeConnections} has passed. */
-    private volatile boolean timedOut;
+    private final OpenChannels ownConnections;
 
     /** @param loops the event loops that serve connections */
     PipelineInitializer(
@@ -74,7 +65,7 @@ final class PipelineInitializer {
         this.acceptor = acceptor;
         this.gate = gate;
         this.loops = loops.stream().collect(Collectors.toUnmodifiableMap(VertxEventLoop::eventLoop, loop -> loop));
-        ownConnections = new ConnectionGroup(loops.get(0).eventLoop());
+        ownConnections = new OpenChannels(loops);
         sockets = new AcceptedSockets(settings, gate, loops);
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : new TlsHandlers(secured, settings);
@@ -108,25 +99,7 @@ final class PipelineInitializer {
      * Waits for the connections that Vert.x does not track to close, and closes the remaining ones after the timeout.
      */
     Future<Void> closeConnections(Duration timeout) {
-        Future<Void> closed = ownConnections.shutdown(timeout.plus(CLOSING_TIME_MAX));
-        if (!closed.isComplete()) {
-            for (VertxEventLoop loop : loops.values()) {
-                ScheduledFuture<?> timer =
-                        loop.eventLoop().schedule(() -> closeRemaining(loop), timeout.toNanos(), TimeUnit.NANOSECONDS);
-                closed.onComplete(done -> timer.cancel(false));
-            }
-        }
-        return closed;
-    }
-
-    /** Closes a loop's connections a few per turn. The group would close all in one, which can outlast the lease. */
-    private void closeRemaining(VertxEventLoop loop) {
-        timedOut = true;
-        for (Channel channel : ownConnections) {
-            if (channel.eventLoop().inEventLoop()) {
-                loop.closeThrottle().leave(channel);
-            }
-        }
+        return ownConnections.close(timeout);
     }
 
     /** Adjusts Vert.x's server bootstrap before the socket is bound. */
@@ -140,9 +113,10 @@ final class PipelineInitializer {
             listening.childHandler(new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel channel) {
-                    ownConnections.add(channel); // first, so that a shutdown waits for each connection that is served
-                    take(channel);
-                    if (timedOut) {
+                    // First, so that a shutdown waits for each connection that is served.
+                    if (ownConnections.add(loopOf(channel), channel)) {
+                        take(channel);
+                    } else {
                         CloseThrottle.closeNow(channel);
                     }
                 }
