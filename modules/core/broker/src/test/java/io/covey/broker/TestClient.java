@@ -48,6 +48,7 @@ public final class TestClient implements ClientConnection {
 
     public int receiveMaximum = 65_535;
     public int packetBytesMax;
+    public int transportBytes;
     public boolean acknowledges = true;
 
     /** Selects the payloads whose handler fails, so that they are not acknowledged. */
@@ -164,6 +165,11 @@ public final class TestClient implements ClientConnection {
     @Override
     public MessageSource source() {
         return source;
+    }
+
+    @Override
+    public int transportBytes() {
+        return transportBytes;
     }
 
     @Override

@@ -11,6 +11,9 @@ public final class ClientMemory {
     /** A client that holds less is neither listed nor paused. */
     static final int NOTABLE_BYTES = 16 << 10;
 
+    /** The measured heap of an idle TCP connection, without its session and subscriptions. */
+    static final int CONNECTION_BYTES = 4_608;
+
     /** A Will or kept topics of this size are part of an ordinary connection. */
     private static final int ORDINARY_BYTES = 1 << 10;
 
@@ -32,6 +35,7 @@ public final class ClientMemory {
     private long incomingBytes;
     private long subscriptionBytes;
     private int topicBytes;
+    private int connectionBytes;
 
     /** The QoS 1 and 2 messages that were sent since the last acknowledgement. */
     private long unacknowledgedBytes;
@@ -79,9 +83,11 @@ public final class ClientMemory {
         return shard.account().stored().evicts();
     }
 
-    public void opened() {
+    /** Charges the connection, with the given heap of its TLS and WebSocket layers. */
+    public void opened(int transportBytes) {
         open = true;
-        shard.addConnections(1);
+        connectionBytes = CONNECTION_BYTES + transportBytes;
+        shard.addConnectionBytes(connectionBytes);
     }
 
     /** Releases the connection's state. Its buffers and publishes release their messages themselves. */
@@ -89,7 +95,7 @@ public final class ClientMemory {
         if (open) {
             addSubscriptions(-subscriptionBytes);
             addTopics(-topicBytes);
-            shard.addConnections(-1);
+            shard.addConnectionBytes(-connectionBytes);
             open = false;
         }
     }

@@ -16,6 +16,12 @@ public final class NodeAccount {
     /** Each smaller kind of state may go this fraction of the limit further, so that one flood stops no other kind. */
     private static final int STEP_DIVISOR = 32;
 
+    /**
+     * This fraction of the connections' heap counts against the reserve, of which it takes at most half. The limit then
+     * admits 256 plain connections per MiB, which existing nodes are sized for.
+     */
+    private static final int CONNECTION_RESERVE_DIVISOR = 9;
+
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
     private static final MemoryKind[] KINDS = MemoryKind.values();
 
@@ -119,7 +125,8 @@ public final class NodeAccount {
     }
 
     private long ownBytes(MemoryKind kind) {
-        return ownStoredBytes(kind) + unstoredBytes(kind);
+        long bytes = ownStoredBytes(kind) + unstoredBytes(kind);
+        return kind == MemoryKind.CONNECTIONS ? bytes - bytes / CONNECTION_RESERVE_DIVISOR : bytes;
     }
 
     private long ownStoredBytes(MemoryKind kind) {

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
  * beginning with the stalled ones. Confined to the shard's event loop, except for what the account reads.
  */
 public final class ShardMemory {
-    /** The heap of an idle connection. */
-    private static final int CONNECTION_BYTES = 4 << 10;
-
     /** Other threads see traffic in steps of this size, which keeps volatile writes off the hot path. */
     private static final long STEP_BYTES = 16 << 10;
 
@@ -49,7 +46,7 @@ public final class ShardMemory {
     private volatile long sharedBufferBytes;
     private volatile long sharedIncomingBytes;
     private volatile long subscriptionBytes;
-    private volatile int connections;
+    private volatile long connectionBytes;
 
     private volatile Survey survey = new Survey(List.of(), 0, List.of());
 
@@ -88,14 +85,14 @@ public final class ShardMemory {
             case BUFFERS -> sharedBufferBytes;
             case INCOMING -> sharedIncomingBytes;
             case SUBSCRIPTIONS -> subscriptionBytes;
-            case CONNECTIONS -> (long) connections * CONNECTION_BYTES;
+            case CONNECTIONS -> connectionBytes;
             case SESSIONS, RETAINED, DELAYED, QUEUES -> 0;
         };
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
-    void addConnections(int added) {
-        connections = connections + added;
+    void addConnectionBytes(int added) {
+        connectionBytes = connectionBytes + added;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it

@@ -333,7 +333,7 @@ public final class ShardConnection
             return;
         }
         phase = Phase.OPEN;
-        memory.opened();
+        memory.opened(output.transportBytes());
         eventReports.identify(this);
         receiver.opened(opened);
         pipeline.holdBackForWills();

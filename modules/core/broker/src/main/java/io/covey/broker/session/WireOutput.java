@@ -212,6 +212,10 @@ public final class WireOutput implements PacketOutput {
     }
 
     /** Returns about how many bytes of an incomplete packet the client has sent. */
+    int transportBytes() {
+        return wire.transportBytes();
+    }
+
     int partialPacketBytes() {
         return wire.partialPacketBytes();
     }

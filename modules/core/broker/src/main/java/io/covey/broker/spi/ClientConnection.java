@@ -95,6 +95,11 @@ public interface ClientConnection extends PacketOutput {
         return otherwise;
     }
 
+    /** Returns the heap that this connection takes in addition to that of a plain TCP connection. */
+    default int transportBytes() {
+        return 0;
+    }
+
     /** Returns about how many bytes of an incomplete packet have arrived. */
     default int partialPacketBytes() {
         return 0;

@@ -91,6 +91,29 @@ class NodeAccountTest {
         assertThat(node.client().connect("known", false, 60).closed).isFalse();
     }
 
+    @Test
+    void aConnectionCountsWithItsTransportUntilItCloses() {
+        TestClient client = node.client();
+        client.transportBytes = 6_000;
+
+        client.connect("secure", true, 0);
+        assertThat(account.bytes(MemoryKind.CONNECTIONS)).isEqualTo(ClientMemory.CONNECTION_BYTES + 6_000);
+
+        client.disconnect();
+        assertThat(account.bytes(MemoryKind.CONNECTIONS)).isZero();
+    }
+
+    @Test
+    void eachMebibyteOfTheLimitAdmits256PlainConnections() {
+        int admitted = 0;
+        while (!node.client().connect("c" + admitted, true, 0).closed) {
+            admitted++;
+        }
+
+        assertThat(admitted).isEqualTo(256 * (LIMIT >> 20));
+        assertThat(account.bytes()).isLessThanOrEqualTo((LIMIT + account.bytesMax()) / 2);
+    }
+
     private void resendUpdates(TestClient client) {
         for (int id = 1; id <= 200; id++) {
             client.publish("switches/" + id, "ON", QOS, true, id, true);

@@ -385,6 +385,11 @@ public final class MqttChannel extends ChannelInboundHandlerAdapter implements C
     }
 
     @Override
+    public int transportBytes() {
+        return TransportHeap.bytes(channel, settings);
+    }
+
+    @Override
     public int partialPacketBytes() {
         // Capped, so that WebSocket pings cannot pass for an endless packet.
         return (int) Math.min((long) receiveBuffer.bytes() + frameBytes + recordBytes, packetBytesMax);

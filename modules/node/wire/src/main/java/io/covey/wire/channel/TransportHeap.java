@@ -1,0 +1,29 @@
+package io.covey.wire.channel;
+
+import io.covey.wire.settings.ListenerSettings;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
+
+/** The measured heap of a connection's layers below MQTT. {@code ConnectionHeapTest} compares it with a real node. */
+final class TransportHeap {
+    private static final int WEBSOCKET_BYTES = 1_024;
+
+    /** BoringSSL keeps about 6 KB more outside the heap. */
+    private static final int NATIVE_TLS_BYTES = 1_536;
+
+    /** From 6 KB with an OpenSSL client to 10 KB with a Java client. */
+    private static final int JAVA_TLS_BYTES = 9 << 10;
+
+    private TransportHeap() {}
+
+    /** Returns the heap that a connection takes in addition to that of a plain TCP connection. */
+    static int bytes(Channel channel, ListenerSettings settings) {
+        int framing = settings.type() == ListenerSettings.Type.WEBSOCKET ? WEBSOCKET_BYTES : 0;
+        SslHandler tls = settings.tls() == null ? null : channel.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            return framing;
+        }
+        return framing + (tls.engine() instanceof ReferenceCountedOpenSslEngine ? NATIVE_TLS_BYTES : JAVA_TLS_BYTES);
+    }
+}
