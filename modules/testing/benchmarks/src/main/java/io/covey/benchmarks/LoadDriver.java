@@ -1,5 +1,6 @@
 package io.covey.benchmarks;
 
+import io.covey.benchmarks.fleet.ConnectedRun;
 import io.covey.benchmarks.report.DriverFailure;
 import io.covey.benchmarks.report.NodeAddress;
 import io.covey.benchmarks.sink.SinksCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             FleetCommand.class,
             RegisterCommand.class,
             MillionCommand.class,
+            ConnectedRun.class,
             DenseCommand.class,
             TransientCommand.class,
             BridgeCommand.class,

@@ -3,7 +3,7 @@ package io.covey.benchmarks.client;
 import java.nio.ByteBuffer;
 
 /** Receives the packets that {@link PacketReader} decodes. */
-interface PacketHandler {
+public interface PacketHandler {
 
     /**
      * @param code 0 if the broker accepted the connection

@@ -4,7 +4,7 @@ import io.covey.benchmarks.report.DriverFailure;
 import java.nio.ByteBuffer;
 
 /** Decodes the packets that a broker sends. It validates lengths but not contents. */
-final class PacketReader {
+public final class PacketReader {
 
     /** Larger than any packet in a run. A greater length means that packet framing is lost. */
     private static final int PACKET_BYTES_MAX = 16 << 20;
@@ -19,7 +19,7 @@ final class PacketReader {
      *
      * @throws DriverFailure if the bytes are not valid MQTT
      */
-    static void read(ByteBuffer in, int version, PacketHandler handler) {
+    public static void read(ByteBuffer in, int version, PacketHandler handler) {
         while (in.remaining() >= 2) {
             int start = in.position();
             long length = variableInt(in, start + 1, in.limit());

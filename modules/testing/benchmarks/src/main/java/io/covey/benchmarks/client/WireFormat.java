@@ -16,9 +16,9 @@ public final class WireFormat {
     static final int CONNACK = 2;
     static final int PUBLISH = 3;
     public static final int PUBACK = 4;
-    static final int PUBREC = 5;
-    static final int PUBREL = 6;
-    static final int PUBCOMP = 7;
+    public static final int PUBREC = 5;
+    public static final int PUBREL = 6;
+    public static final int PUBCOMP = 7;
     static final int SUBSCRIBE = 8;
     static final int SUBACK = 9;
     static final int PINGREQ = 12;
@@ -32,6 +32,7 @@ public final class WireFormat {
     private static final int WILL_DELAY_INTERVAL = 0x18;
     private static final int RECEIVE_MAXIMUM = 0x21;
     private static final int RETAINED_QOS_1_WILL = 0x2C;
+    private static final int QOS_2_WILL = 0x14;
 
     /** Long enough for any run, yet short enough that a leftover session expires. */
     private static final int SESSION_EXPIRY_SECONDS = 3_600;
@@ -83,6 +84,25 @@ public final class WireFormat {
         return packet(CONNECT << 4, body);
     }
 
+    /** Encodes an MQTT 5 CONNECT that resumes a persistent session, with a will at QoS 2 and without a delay. */
+    public static byte[] connectWithWill(String clientId, int keepAliveSeconds, String willTopic, byte[] will) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        writeString(body, "MQTT");
+        body.write(5);
+        body.write(QOS_2_WILL);
+        writeShort(body, keepAliveSeconds);
+        body.write(5);
+        body.write(SESSION_EXPIRY_INTERVAL);
+        writeShort(body, SESSION_EXPIRY_SECONDS >>> 16);
+        writeShort(body, SESSION_EXPIRY_SECONDS);
+        writeString(body, clientId);
+        writeWillProperties(body, 0);
+        writeString(body, willTopic);
+        writeShort(body, will.length);
+        body.writeBytes(will);
+        return packet(CONNECT << 4, body);
+    }
+
     private static void writeWillProperties(ByteArrayOutputStream out, int delaySeconds) {
         out.write(delaySeconds == 0 ? 0 : 5);
         if (delaySeconds > 0) {
@@ -109,7 +129,7 @@ public final class WireFormat {
         return packet(SUBSCRIBE << 4 | 2, body);
     }
 
-    static byte[] pingReq() {
+    public static byte[] pingReq() {
         return new byte[] {(byte) (PINGREQ << 4), 0};
     }
 
@@ -124,7 +144,7 @@ public final class WireFormat {
     }
 
     /** Encodes a PUBLISH up to and including its topic. */
-    static byte[] publishHead(String topic, int qos, int payloadBytes, int version) {
+    public static byte[] publishHead(String topic, int qos, int payloadBytes, int version) {
         byte[] name = topic.getBytes(StandardCharsets.UTF_8);
         int remaining = 2 + name.length + (qos > 0 ? 2 : 0) + (version == 5 ? 1 : 0) + payloadBytes;
         ByteArrayOutputStream head = new ByteArrayOutputStream();

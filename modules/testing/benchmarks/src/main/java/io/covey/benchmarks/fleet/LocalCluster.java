@@ -156,6 +156,14 @@ final class LocalCluster {
         }
     }
 
+    /** Counts the lost leases of one node, in all its processes. */
+    long lostLeases(int node) {
+        return Stream.of("log", "log.earlier")
+                .flatMap(log -> read(directory.resolve(node + "/" + log)).lines())
+                .filter(line -> line.contains("lease lost"))
+                .count();
+    }
+
     private String url(int node) {
         return "http://127.0.0.1:" + (basePort + MANAGEMENT_OFFSET + node - 1);
     }
