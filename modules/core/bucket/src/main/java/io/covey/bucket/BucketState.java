@@ -167,6 +167,7 @@ public final class BucketState {
         if (origin != null) {
             events.mute(DeduplicationId.mayStemFromEvent(origin));
             memoryAccount.setAppendsReceipt(DeduplicationId.isOfReceipt(origin));
+            memoryAccount.setFromOutbox(origin.isOfOutbox());
         }
     }
 
@@ -175,6 +176,7 @@ public final class BucketState {
         if (origin != null) {
             events.mute(false);
             memoryAccount.setAppendsReceipt(false);
+            memoryAccount.setFromOutbox(false);
         }
     }
 
@@ -204,6 +206,13 @@ public final class BucketState {
         setOrigin(append.origin());
         Result result = sinks.append(append, batchOwner, nowMillis);
         clearOrigin(append.origin());
+        return result;
+    }
+
+    private Result reportOutcome(EventCommand.ReportOutcome report, long nowMillis) {
+        setOrigin(report.origin());
+        Result result = queues.report(report, nowMillis);
+        clearOrigin(report.origin());
         return result;
     }
 
@@ -246,7 +255,7 @@ public final class BucketState {
                         .read(((MaintenanceCommand.ReadAdminChanges) command).afterVersion(), retained.version());
             case RECORD_EVENTS -> events.start((EventCommand.RecordEvents) command, nowMillis);
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
-            case REPORT_OUTCOME -> queues.report((EventCommand.ReportOutcome) command, nowMillis);
+            case REPORT_OUTCOME -> reportOutcome((EventCommand.ReportOutcome) command, nowMillis);
             case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);

@@ -29,13 +29,19 @@ public final class Message {
     /** The property, and one more byte for each of the two lengths that include it. */
     private static final int SUBSCRIPTION_ID_BYTES_MAX = 7;
 
+    // Flags of the serialized format.
+    private static final int TRACKED = 8;
+    private static final int SENT = 16;
+
     private static final int[] NO_SUBSCRIPTION_IDS = {};
 
     private final String topic;
     private final byte[] payload;
     private final QoS qos;
     private final boolean retain;
-    private final boolean tracked;
+    /** {@link #TRACKED} and {@link #SENT}. */
+    private final byte tracking;
+
     private final Properties properties;
     private final long publishedAtMillis;
     private final long expiresAtMillis;
@@ -72,7 +78,7 @@ public final class Message {
             Properties properties,
             long publishedAtMillis,
             long expiresAtMillis) {
-        this(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, false);
+        this(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, 0);
     }
 
     private Message(
@@ -83,8 +89,8 @@ public final class Message {
             Properties properties,
             long publishedAtMillis,
             long expiresAtMillis,
-            boolean tracked) {
-        this.tracked = tracked;
+            int tracking) {
+        this.tracking = (byte) tracking;
         this.topic = topic;
         this.payload = payload;
         this.qos = qos;
@@ -152,25 +158,36 @@ public final class Message {
 
     /** Returns a copy that uses the given equal topic string, so that many stored messages can share one instance. */
     public Message withEqualTopic(String sameTopic) {
-        return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, tracked);
+        return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, tracking);
     }
 
     /** Returns whether each receiver's outcome is recorded for a delivery receipt. */
     public boolean isTracked() {
-        return tracked;
+        return tracking != 0;
     }
 
     /** Returns this message, or a copy for which {@link #isTracked} differs. */
     public Message withTracking(boolean on) {
-        return on == tracked
+        return on == isTracked()
                 ? this
-                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, on);
+                : new Message(
+                        topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, on ? TRACKED : 0);
+    }
+
+    /** Returns whether this tracked message has returned to its group from a member that may have received it. */
+    public boolean wasSent() {
+        return (tracking & SENT) != 0;
+    }
+
+    /** Returns a copy of a tracked message for which {@link #wasSent} is true. */
+    public Message asSent() {
+        return new Message(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, TRACKED | SENT);
     }
 
     /** Returns a copy with another topic and other properties. */
     public Message withTopic(String otherTopic, Properties otherProperties) {
         return new Message(
-                otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis, tracked);
+                otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis, tracking);
     }
 
     /** Returns a tenant's message as its clients see it. They share the cached result, and so its encoded headers. */
@@ -187,7 +204,7 @@ public final class Message {
     public Message expiringBy(long millis) {
         return expiresAtMillis <= millis
                 ? this
-                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis, tracked);
+                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis, tracking);
     }
 
     /** Returns the estimated heap size of the message in bytes, for quotas. */
@@ -231,7 +248,7 @@ public final class Message {
     }
 
     public void write(ByteWriter out) {
-        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0) | (tracked ? 8 : 0));
+        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0) | tracking);
         PropertyCodec.write(properties, out);
         out.varLong(publishedAtMillis).bool(expiresAtMillis != NEVER);
         if (expiresAtMillis != NEVER) {
@@ -254,7 +271,7 @@ public final class Message {
                 properties,
                 publishedAt,
                 expiresAt,
-                (flags & 8) != 0);
+                flags & (TRACKED | SENT));
     }
 
     @Override

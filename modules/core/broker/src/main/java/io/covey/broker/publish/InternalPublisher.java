@@ -259,7 +259,7 @@ public abstract class InternalPublisher implements PublicationOwner {
         QuotaReason rejection = publication.refused;
         if (rejection != null && policy == RejectionPolicy.STOP) {
             stopped = true;
-        } else if (rejection != null && policy != RejectionPolicy.DROP && retries(publication, rejection)) {
+        } else if (rejection != null && !dropsRejected(publication, rejection)) {
             rejected.add(publication);
             scheduleRetry(rejection);
         } else {
@@ -273,6 +273,11 @@ public abstract class InternalPublisher implements PublicationOwner {
             completed(publication);
         }
         resume();
+    }
+
+    @Override
+    public final boolean dropsRejected(Publication publication, QuotaReason rejection) {
+        return policy == RejectionPolicy.DROP || (policy != RejectionPolicy.STOP && !retries(publication, rejection));
     }
 
     private void scheduleRetry(QuotaReason rejection) {

@@ -63,6 +63,11 @@ public interface PublicationOwner {
         return false;
     }
 
+    /** Returns whether this rejection is final, and no publisher learns of it. */
+    default boolean dropsRejected(Publication publication, QuotaReason rejection) {
+        return false;
+    }
+
     /** Returns whether a full sink may reject the message. */
     default boolean isRejectable() {
         return true;

@@ -6,12 +6,17 @@ import io.covey.broker.publish.PublishFeatures;
 import io.covey.broker.publish.StageHook;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
+import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
+import org.jspecify.annotations.Nullable;
 
 /** Attaches delivery receipts to the publish path. Confined to the shard's event loop. */
 public final class TrackedPublishes implements PublishFeatures.Receipts {
@@ -46,6 +51,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
     private final class Tracking implements StageHook {
         private final Publication publication;
         private boolean counting;
+        private boolean reportedRejection;
         private int matchedBefore;
         private int lagMillis;
 
@@ -69,15 +75,20 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         /** Records the outcome of a message without receivers, or slows the publisher down while receipts are behind. */
         @Override
         public boolean postponesCompletion() {
+            QuotaReason rejection = publication.rejection();
+            if (rejection != null) {
+                counting = false;
+                return reportIfDropped(rejection);
+            }
             boolean unmatched = publication.matched() == matchedBefore;
-            boolean postpones = counting && publication.rejection() == null && (unmatched || lagMillis > 0);
+            boolean postpones = counting && (unmatched || lagMillis > 0);
             counting = false;
             if (!postpones) {
                 return false;
             }
             publication.addStep();
             if (unmatched) {
-                reportUnmatched();
+                report(DeliveryOutcome.NO_SUBSCRIBERS, publication.origin());
             } else {
                 loop.schedule(1_000L * Math.min(lagMillis, DELAY_MILLIS_MAX), () -> {
                     if (status.mayServe()) {
@@ -88,14 +99,29 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
             return true;
         }
 
-        private void reportUnmatched() { // [one outcome]
+        /** Records that some receivers will never get a will or a delayed message. Returns whether that is pending. */
+        private boolean reportIfDropped(QuotaReason rejection) {
+            DeduplicationId origin = publication.origin();
+            if (reportedRejection
+                    || origin == null
+                    || publication.isDeferrable()
+                    || !status.hasFormat(FormatVersion.COMPLETE_OUTCOMES)
+                    || !publication.owner.dropsRejected(publication, rejection)) {
+                return false;
+            }
+            reportedRejection = true;
+            publication.addStep();
+            report(DropReport.Cause.of(rejection).reason(), origin.loss());
+            return true;
+        }
+
+        private void report(String reason, @Nullable DeduplicationId origin) { // [one outcome]
             int partition = lanes.partitionOfTopic(publication.message.topic());
-            DeliveryOutcome outcome =
-                    new DeliveryOutcome(TrackedMessage.of(publication.message), "", DeliveryOutcome.NO_SUBSCRIBERS);
+            DeliveryOutcome outcome = new DeliveryOutcome(TrackedMessage.of(publication.message), "", reason);
             publication.owner.sentTo(publication, partition);
             lanes.lane(partition)
                     .submit(
-                            new EventCommand.ReportOutcome("", outcome, publication.origin()),
+                            new EventCommand.ReportOutcome("", outcome, origin),
                             true,
                             result -> publication.confirmed(
                                     result instanceof Result.QuotaExceeded full ? full.quotaReason() : null));

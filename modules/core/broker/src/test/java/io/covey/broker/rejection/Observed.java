@@ -34,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
  * @param pendingPackets the PUBLISH packets that the metrics count without an outcome
  * @param dropped the metric of dropped messages
  * @param logged the number of dropped messages in the log, by reason
- * @param receipts the messages whose receipts say that the subscriber has acknowledged them
+ * @param receipts the messages whose receipts say that the subscriber has acknowledged them, and ! for each dropped one
  */
 @NullMarked
 record Observed(
@@ -59,6 +59,7 @@ record Observed(
         TestClient receipts = bench.observer("receipts");
         receipts.subscribe(bench.ofSubscriber(EventKind.ACKED.topic()), QoS.EXACTLY_ONCE);
         receipts.subscribe(bench.ofSubscriber(EventKind.DELIVERY_DROPPED.topic()), QoS.EXACTLY_ONCE);
+        receipts.subscribe(bench.scoped(EventKind.DELIVERY_DROPPED.topic()), QoS.EXACTLY_ONCE); // without a receiver
         TestClient subscriber = bench.second.client().connect(Bench.SUBSCRIBER, false, 3_600);
         subscriber.subscribe(bench.topic(), QoS.EXACTLY_ONCE, 2);
         bench.cluster.time.pass(100);
@@ -148,7 +149,7 @@ record Observed(
                 .collect(Collectors.joining());
     }
 
-    /** Returns a label for each receipt, or a question mark unless it acknowledges a message that has arrived. */
+    /** Returns a label for each receipt, ! for a drop, or ? if it contradicts what has arrived. */
     private static String receipts(TestClient reader, TestClient subscriber) {
         List<String> ids = new ArrayList<>();
         subscriber.deliveries.forEach(
@@ -160,7 +161,10 @@ record Observed(
             }
             int index = ids.indexOf(field(json, "id"));
             boolean acknowledged = index >= 0 && field(json, "outcome").equals("acknowledged");
-            labels.append(acknowledged ? Row.labelOf(subscriber.payloads().get(index)) : "?");
+            labels.append(
+                    acknowledged
+                            ? Row.labelOf(subscriber.payloads().get(index))
+                            : index < 0 && field(json, "outcome").equals("dropped") ? "!" : "?");
         }
         return labels.toString();
     }

@@ -147,7 +147,12 @@ class RejectionTest {
         assertThat(without(seen.logged(), DELETED))
                 .as(context + "log")
                 .isEqualTo(expected.logged.isEmpty() ? Map.of() : Map.of(expected.logged, (long) expected.hits.size()));
-        assertThat(seen.receipts()) // [one outcome]
+        boolean lostByQuota = expected.row.sender() == Sender.WILL
+                && Set.of(Obstacle.QUEUE, Obstacle.BUCKET, Obstacle.NODE).contains(expected.row.obstacle());
+        assertThat(seen.receipts().chars().filter(mark -> mark == '!'))
+                .as(context + "receipts of dropped messages")
+                .hasSize(lostByQuota ? expected.hits.size() : 0);
+        assertThat(seen.receipts().replace("!", "")) // [one outcome]
                 .as(context + "receipts")
                 .isEqualTo(isTracked(expected.row) ? seen.delivered() : "");
     }

@@ -42,13 +42,13 @@ public final class ChunkFormat {
     /**
      * Returns an entry's delivery options as bits.
      *
-     * @param parkedPacketId the Packet Identifier with which the entry may have been sent, or 0
+     * @param sendState the Packet Identifier with which the entry may have been sent, plus 65,536 if it has its outcome
      */
-    public static int flagsOf(QoS qos, boolean retain, boolean unlessOutdated, int parkedPacketId) {
+    public static int flagsOf(QoS qos, boolean retain, boolean unlessOutdated, int sendState) {
         return qos.value()
                 | (retain ? RETAIN : 0)
                 | (unlessOutdated ? UNLESS_OUTDATED : 0)
-                | (parkedPacketId == 0 ? 0 : PARKED | parkedPacketId << Byte.SIZE);
+                | (sendState == 0 ? 0 : PARKED | sendState << Byte.SIZE);
     }
 
     /** Writes an entry's flags, and its order relative to broadcasts unless that is 0. */

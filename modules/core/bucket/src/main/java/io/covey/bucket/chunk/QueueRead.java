@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the bucket's time
  * @param tenants the whole run by tenant, if it counts them
  * @param tracked whether the part must list the tracked messages that it drops
+ * @param marksSent whether the format version lets that list say which messages were sent
  */
 public record QueueRead(
         QueueName queue,
@@ -31,7 +32,8 @@ public record QueueRead(
         QueueLimits limits,
         long nowMillis,
         TenantSizes tenants,
-        boolean tracked) {
+        boolean tracked,
+        boolean marksSent) {
     /** Creates a read of a run that needs neither counts by tenant nor outcomes. */
     public QueueRead(
             QueueName queue,
@@ -42,7 +44,7 @@ public record QueueRead(
             boolean rewrite,
             QueueLimits limits,
             long nowMillis) {
-        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, TenantSizes.NONE, false);
+        this(queue, range, size, excess, keepBytes, rewrite, limits, nowMillis, TenantSizes.NONE, false, false);
     }
 
     /** How many messages and bytes to drop at least, and the limit that requires it. */

@@ -92,15 +92,15 @@ final class RunScan {
         long expiresAtMillis = read.limits().expiresAtMillis(message);
         if (read.nowMillis() >= expiresAtMillis && entry.parkedPacketId() == 0) { // [MQTT-3.3.2-5] [MQTT-4.3.3-7]
             if (expiresAtMillis < message.expiresAtMillis()) {
-                drop(QueuePart.Reason.QUEUE_EXPIRED, read.limits().secondsMax(), message);
+                drop(QueuePart.Reason.QUEUE_EXPIRED, read.limits().secondsMax(), entry);
             } else {
                 drop(
                         QueuePart.Reason.MESSAGE_EXPIRED,
                         DropReport.expired("", message).limit(),
-                        message);
+                        entry);
             }
         } else if (dropped < excess.messages() || size.queueBytes() < excess.bytes()) {
-            drop(excess.reason(), excess.limit(), message);
+            drop(excess.reason(), excess.limit(), entry);
         } else if (kept.isEmpty() ? read.keepBytes() > 0 : keptBytes + entry.queueBytes() <= read.keepBytes()) {
             kept.add(entry);
             keptBytes += entry.queueBytes();
@@ -110,15 +110,17 @@ final class RunScan {
         return true;
     }
 
-    private void drop(QueuePart.Reason reason, long limit, Message message) {
+    private void drop(QueuePart.Reason reason, long limit, SpilledEntry entry) {
+        Message message = entry.message();
         dropped++;
         QueuePart.Drop sum = drops.compute(
                 reason,
                 (key, first) -> first == null
                         ? new QueuePart.Drop(reason, limit, message.topic(), 1, new ArrayList<>(0))
                         : new QueuePart.Drop(reason, first.limit(), first.topic(), first.count() + 1, first.tracked()));
-        if (read.tracked() && message.isTracked()) {
-            TrackedMessage tracked = TrackedMessage.of(message);
+        if (read.tracked() && message.isTracked() && !entry.isReported()) {
+            TrackedMessage tracked = TrackedMessage.of(message)
+                    .withSent(message.wasSent() || (read.marksSent() && entry.parkedPacketId() != 0));
             Objects.requireNonNull(sum).tracked().add(tracked);
             outcomeBytes += tracked.bytes();
         }

@@ -33,7 +33,17 @@ public record SpilledEntry(Message message, int flags, int[] subscriptionIds, lo
 
     /** Returns the Packet Identifier with which the entry may have been sent, or 0. */
     public int parkedPacketId() {
+        return (char) sendState();
+    }
+
+    /** Returns the argument of {@link ChunkFormat#flagsOf}. */
+    public int sendState() {
         return flags >>> Byte.SIZE;
+    }
+
+    /** Returns whether the outcome of the entry has been recorded. */
+    boolean isReported() {
+        return sendState() != parkedPacketId();
     }
 
     void write(ByteWriter out) {

@@ -142,4 +142,9 @@ public record DeduplicationId(String source, long incarnation, long number, long
     public DeduplicationId rejection() {
         return new DeduplicationId(source + REJECTION_SUFFIX, incarnation, number, floor);
     }
+
+    /** Returns the id of the outcome that says that this publish was rejected. The same bucket may also have queued it. */
+    public DeduplicationId loss() {
+        return new DeduplicationId(source + "?", incarnation, number, floor);
+    }
 }

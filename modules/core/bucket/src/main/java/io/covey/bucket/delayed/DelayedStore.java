@@ -15,6 +15,7 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.MemoryShare;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.QuotaReason;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.queue.FragmentSection;
 import io.covey.bucket.tenant.FairShare;
@@ -137,6 +138,12 @@ public final class DelayedStore {
     }
 
     private Result cancel(List<DelayedKey> keys) {
+        if (memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)) {
+            for (DelayedKey key : keys) { // [one outcome]
+                Message message = Objects.requireNonNull(messages.get(key)).message();
+                memoryAccount.outcomes().record("", "", message, DeliveryOutcome.CANCELLED);
+            }
+        }
         keys.forEach(this::remove);
         return new Result.DelayedCancelled(keys.size());
     }

@@ -71,8 +71,9 @@ final class FailedLoans {
             String reason = failure.cause() == Cause.REJECTED
                     ? DeliveryOutcome.REJECTED
                     : DropReport.Cause.MEMBER_LOST.reason();
-            queue.waiting().recordOutcome(holder.clientId(), loan.entry().held().message(), reason);
-            queue.waiting().drop(loan.entry());
+            QueuedMessage sent = queue.waiting().markSent(loan.entry());
+            queue.waiting().recordOutcome(holder.clientId(), sent.held().message(), reason);
+            queue.waiting().drop(sent);
             loans.release(holder, loan);
         }
     }
@@ -105,9 +106,10 @@ final class FailedLoans {
         QueuedMessage entry = Loan.entryOf(new RefCountedMessage(letter.message()), letter.tag());
         queue.waiting().hold(entry);
         if (effect.repeatable()) {
-            queue.waiting().putLast(entry);
+            queue.waiting().putLast(queue.waiting().markSent(entry));
         } else {
-            queue.waiting().lose(entry, DropReport.Cause.DEAD_LETTERS_FULL, effect.bytesMax());
+            queue.waiting()
+                    .lose(queue.waiting().markSent(entry), DropReport.Cause.DEAD_LETTERS_FULL, effect.bytesMax());
         }
         loans.release(holder, loan);
     }

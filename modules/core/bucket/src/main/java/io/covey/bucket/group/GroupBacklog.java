@@ -5,6 +5,7 @@ import io.covey.bucket.memory.QueueObserver;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
 import io.covey.bucket.model.GroupSize;
 import io.covey.bucket.model.QueueLimits;
@@ -324,6 +325,19 @@ public final class GroupBacklog implements SpillableQueue {
     /** Records the outcome of a tracked message. The member is empty unless one has ended the delivery. */
     void recordOutcome(String member, Message message, String reason) {
         memoryAccount.outcomes().record(member, name.name(), message, reason);
+    }
+
+    /** Returns the charged entry that replaces a loan's entry, so that its outcome says that a member may have it. */
+    QueuedMessage markSent(QueuedMessage lent) {
+        Message message = lent.held().message();
+        if (!message.isTracked() || message.wasSent() || !memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)) {
+            return lent;
+        }
+        QueuedMessage marked = new QueuedMessage(
+                new RefCountedMessage(message.asSent()), lent.qos(), lent.retain(), lent.subscriptionIds());
+        hold(marked);
+        drop(lent);
+        return marked;
     }
 
     /** Returns whether the oldest message must wait until earlier delivery receipts have been published. */

@@ -284,7 +284,7 @@ final class GroupQueue implements GroupBacklog.Owner {
 
     /** Puts a returned message at the front of the backlog that it came from. */
     void requeue(Loan loan) {
-        (loan.setAside ? setAside() : waiting).putFirst(loan.entry());
+        (loan.setAside ? setAside() : waiting).putFirst(waiting.markSent(loan.entry()));
         reviewing |= loan.setAside;
     }
 

@@ -85,7 +85,7 @@ public final class GroupQueueCommands {
             GroupQueue queue, DeduplicationTable table, GroupCommand.Append append, long nowMillis) {
         MemoryAccount memory = context.memory();
         Message message = append.message();
-        QuotaReason quotaReason = message.isTracked() && memory.outcomes().isFull()
+        QuotaReason quotaReason = message.isTracked() && memory.isAtReceiptLimit()
                 ? QuotaReason.RECEIPTS
                 : memory.checkMessageQuota(QueueEntry.queueBytes(message, 1));
         if (quotaReason == null && queue.rejects(message, nowMillis)) {

@@ -411,7 +411,7 @@ final class QueueLoans {
             }
             for (Loan loan : List.copyOf(holder.loans)) {
                 if (loan.state == State.BEGUN && !failures.keepLost(holder, loan)) { // [MQTT-4.8.2-5]
-                    queue.waiting().lose(loan.entry(), DropReport.Cause.MEMBER_LOST, 0);
+                    queue.waiting().lose(queue.waiting().markSent(loan.entry()), DropReport.Cause.MEMBER_LOST, 0);
                     loan.entry = null;
                     complete(holder, loan);
                 }
@@ -455,7 +455,8 @@ final class QueueLoans {
     void clear() {
         for (LoanHolder holder : List.copyOf(holders.all())) {
             for (Loan loan : holder.loans) {
-                QueuedMessage entry = loan.entry;
+                QueuedMessage entry =
+                        loan.entry == null ? null : queue.waiting().markSent(loan.entry);
                 if (entry == null) {
                     context.transfers().remove(loan.transfer);
                 } else if (holder.has(LoanReport.LEAVING) && loan.state != State.RETURNED) {

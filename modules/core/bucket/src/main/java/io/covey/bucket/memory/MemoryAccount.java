@@ -42,6 +42,7 @@ public final class MemoryAccount {
     private final DropRecorder drops = new DropRecorder();
     private final OutcomeRecorder outcomes = new OutcomeRecorder();
     private boolean appendsReceipt;
+    private boolean fromOutbox;
     private final DeliveryAccount delivery = new DeliveryAccount();
     private final TenantLedger tenants = new TenantLedger();
     private @Nullable LongConsumer eviction;
@@ -130,6 +131,19 @@ public final class MemoryAccount {
 
     public OutcomeRecorder outcomes() {
         return outcomes;
+    }
+
+    /** Sets whether the current command publishes a will, a delayed message or an event. */
+    public void setFromOutbox(boolean now) {
+        fromOutbox = now;
+    }
+
+    /**
+     * Returns whether the current command's tracked message is rejected, because too many outcomes wait. Nobody could
+     * retry a will or a delayed message, so only memory limits those.
+     */
+    public boolean isAtReceiptLimit() {
+        return outcomes.isFull() && !(fromOutbox && hasFormat(FormatVersion.COMPLETE_OUTCOMES));
     }
 
     /** Sets whether the current command queues a delivery receipt. */

@@ -174,6 +174,9 @@ public final class FormatVersion {
     /** The log records when the chunks of a partition's earlier batches are on disk. */
     public static final int CHUNK_MARKERS = 14;
 
+    /** A message that may have arrived ends as unconfirmed, and cancelled or rejected ones have outcomes too. */
+    public static final int COMPLETE_OUTCOMES = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

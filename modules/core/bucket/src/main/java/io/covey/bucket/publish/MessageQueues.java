@@ -126,9 +126,10 @@ public final class MessageQueues {
      */
     private @Nullable QuotaReason quotaReason(
             Message message, List<DurableState> matched, List<GroupHome> shared, long logBytes, long nowMillis) {
-        if (message.isTracked() && memoryAccount.outcomes().isFull()) {
+        if (message.isTracked() && memoryAccount.isAtReceiptLimit()) {
             return QuotaReason.RECEIPTS;
         }
+
         QuotaReason quotaReason = memoryAccount.checkMessageQuota(logBytes + bytesFor(message, matched, shared.size()));
         if (quotaReason != null
                 || message.qos() == QoS.AT_MOST_ONCE // nobody would retry it, so only full queues lose it
@@ -225,7 +226,11 @@ public final class MessageQueues {
             sessions.reschedule(session);
             return null;
         }
-        sessions.connections().changed(session);
+        if (message.isTracked()) {
+            sessions.reschedule(session); // it may end as unconfirmed
+        } else {
+            sessions.connections().changed(session);
+        }
         ShardAddress owner = session.owner();
         return owner == null
                 ? null
@@ -324,7 +329,8 @@ public final class MessageQueues {
         if (origin != null && origins.isDuplicate(origin)) { // [one outcome]
             return EmptyResults.DONE;
         }
-        if (memoryAccount.outcomes().isFull()) {
+        if (memoryAccount.isAtReceiptLimit()
+                || (memoryAccount.outcomes().isFull() && memoryAccount.checkSessionQuota(report.sizeBytes()) != null)) {
             memoryAccount.countRejected();
             return new Result.QuotaExceeded(QuotaReason.RECEIPTS);
         }

@@ -5,6 +5,7 @@ import io.covey.bucket.chunk.Chunk;
 import io.covey.bucket.chunk.ChunkFormat;
 import io.covey.bucket.chunk.ChunkRange;
 import io.covey.bucket.chunk.RunId;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
 import java.util.ArrayList;
@@ -21,11 +22,13 @@ public final class ChunkWriter {
     private final ByteWriter entries = new ByteWriter(FIRST_CAPACITY);
     private final Map<Integer, Long> dependencies = new TreeMap<>();
     private final SharedChunks shared = new SharedChunks();
+    private final boolean reportsUnconfirmed;
     private RunId lastRun;
 
     public ChunkWriter(ReplicationStep step) {
         sharedRun = RunId.sharedOf(step.owner(), step.after());
         lastRun = sharedRun;
+        reportsUnconfirmed = step.format() >= FormatVersion.COMPLETE_OUTCOMES;
     }
 
     public SharedChunks shared() {
@@ -50,6 +53,9 @@ public final class ChunkWriter {
             int before = entries.size();
             encode(added.get(i), run.end());
             run.append(added.get(i), entries.size() - before);
+            if (reportsUnconfirmed) {
+                run.trackUnconfirmed(added.get(i));
+            }
             if (entries.size() >= chunkBytes || i == added.size() - 1) {
                 diskBytes += entries.size();
                 finishChunk(new ChunkRange(run.id(), first, run.end()));
@@ -61,7 +67,7 @@ public final class ChunkWriter {
 
     private void encode(QueuedMessage entry, long position) {
         SharedChunks.Location location = shared.find(entry.held());
-        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), entry.unlessOutdated(), entry.parkedPacketId());
+        int flags = ChunkFormat.flagsOf(entry.qos(), entry.retain(), entry.unlessOutdated(), entry.sendState());
         ChunkFormat.writeFlags(flags | (location == null ? 0 : ChunkFormat.SHARED), entry.order(), entries);
         ListCodec.writeInts(entry.subscriptionIds(), entries);
         if (location == null) {

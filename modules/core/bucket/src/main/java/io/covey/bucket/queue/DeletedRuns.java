@@ -4,6 +4,7 @@ import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
 import io.covey.bucket.chunk.RunId;
 import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.tenant.TenantSizes;
@@ -78,7 +79,8 @@ public final class DeletedRuns {
                     QueueLimits.BUCKET_DEFAULTS,
                     0,
                     TenantSizes.NONE,
-                    true));
+                    true,
+                    memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES)));
             left -= run.messages();
             if (left <= 0 || reads.size() == READS_MAX) {
                 break;

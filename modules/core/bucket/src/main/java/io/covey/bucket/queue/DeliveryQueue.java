@@ -51,8 +51,8 @@ public final class DeliveryQueue implements SpillableQueue {
     private long bytes;
 
     /**
-     * A lower bound on the expiry time of the waiting entries. It can be stale after removals; {@link #expire}
-     * recomputes it.
+     * A lower bound on the time at which a waiting entry expires, or a sent one ends as unconfirmed. It can be stale after
+     * removals; {@link #expire} recomputes it.
      */
     private long earliestExpiryMillis = Message.NEVER;
 
@@ -90,6 +90,10 @@ public final class DeliveryQueue implements SpillableQueue {
         return new QueueDrops(this, memoryAccount);
     }
 
+    public QueueOutcomes outcomes() {
+        return new QueueOutcomes(this, memoryAccount);
+    }
+
     public QueueScans scans() {
         return new QueueScans(this);
     }
@@ -106,7 +110,8 @@ public final class DeliveryQueue implements SpillableQueue {
     public void limitTo(QueueLimits limits) {
         if (!sessionLimits.equals(limits)) {
             sessionLimits = limits;
-            earliestExpiryMillis = waiting.isEmpty() ? Message.NEVER : 0;
+            boolean hasSent = inFlight() > 0 && memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES);
+            earliestExpiryMillis = waiting.isEmpty() && !hasSent ? Message.NEVER : 0;
         }
     }
 
@@ -204,6 +209,9 @@ public final class DeliveryQueue implements SpillableQueue {
                 && !dispatched.isResuming()
                 && windowAdmits(entry.queueBytes(), window)
                 && !awaitsReceipts(entry)) {
+            if (entry.held().message().isTracked()) {
+                trackSent(entry);
+            }
             return dispatched.add(entry);
         }
         waiting.addLast(entry);
@@ -223,6 +231,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public long addDispatched(QueuedMessage entry, SharedSubscriptionState share) {
         dispatchAll(share);
         charge(entry);
+        trackSent(entry);
         return dispatched.add(entry);
     }
 
@@ -272,10 +281,18 @@ public final class DeliveryQueue implements SpillableQueue {
             } else if (isNextParkedGone()) {
                 dispatched.skip();
             } else {
-                dispatched.add(waiting.removeFirst());
+                dispatchFirst();
             }
         }
         dispatched.list(first, out);
+    }
+
+    private void dispatchFirst() {
+        QueuedMessage entry = waiting.removeFirst();
+        if (entry.held().message().isTracked()) {
+            trackSent(entry); // a broadcast has not counted in this queue's expiry
+        }
+        dispatched.add(entry);
     }
 
     private boolean awaitsReceipts(QueuedMessage entry) {
@@ -283,23 +300,9 @@ public final class DeliveryQueue implements SpillableQueue {
     }
 
     private void dropExpired(QueuedMessage entry) {
-        recordOutcome(entry, DropReport.Cause.MESSAGE_EXPIRED.reason());
+        outcomes().record(entry, DropReport.Cause.MESSAGE_EXPIRED.reason(), false);
         drops().reportExpired(entry.held().message().withTracking(false));
         discard(entry);
-    }
-
-    /** Records the outcome of a tracked entry, unless its PUBREC has done that [one outcome]. */
-    void recordOutcome(QueuedMessage entry, String reason) {
-        SharedSubscriptionState share = entry.share();
-        if (!entry.received()) {
-            memoryAccount
-                    .outcomes()
-                    .record(
-                            clientId,
-                            share == null ? "" : share.filter(),
-                            entry.held().message(),
-                            reason);
-        }
     }
 
     /** Returns whether the entry that was parked with the next sequence has been dropped. */
@@ -351,7 +354,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public int removeWaiting(Predicate<Message> unwanted, String reason) {
         return waiting.removeIf(
                 entry -> entry.share() == null && unwanted.test(entry.held().message()), entry -> {
-                    recordOutcome(entry, reason);
+                    outcomes().record(entry, reason, false);
                     discard(entry);
                 });
     }
@@ -362,7 +365,9 @@ public final class DeliveryQueue implements SpillableQueue {
     public void release(long sequence, String reason) {
         QueuedMessage entry = dispatched.release(sequence);
         if (entry != null && !entry.isPlaceholder()) {
-            recordOutcome(entry, reason);
+            if (entry.held().message().isTracked()) {
+                outcomes().record(entry, reason, sequence < dispatched.dupBelow());
+            }
             discard(entry);
         }
     }
@@ -371,7 +376,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public void markReceived(long sequence) {
         QueuedMessage entry = dispatched.find(sequence);
         if (entry != null && entry.qos() == QoS.EXACTLY_ONCE) {
-            recordOutcome(entry, DeliveryOutcome.ACKNOWLEDGED);
+            outcomes().record(entry, DeliveryOutcome.ACKNOWLEDGED, false);
             entry.markReceived();
         }
     }
@@ -408,7 +413,7 @@ public final class DeliveryQueue implements SpillableQueue {
 
     /**
      * Drops expired entries that wait in memory [MQTT-3.3.2-5]. Dispatched entries stay, since they may have been sent
-     * [MQTT-4.3.3-7].
+     * [MQTT-4.3.3-7], but tracked ones get their outcome.
      *
      * @return the number of entries scanned
      */
@@ -416,8 +421,20 @@ public final class DeliveryQueue implements SpillableQueue {
         int scanned = waiting.sizeInMemory();
         waiting.removeIf(entry -> isExpired(entry, nowMillis), this::dropExpired);
         earliestExpiryMillis = Message.NEVER;
-        waiting.forEachInMemory(this::trackExpiry);
-        return scanned;
+        QueueOutcomes outcomes = outcomes();
+        waiting.forEachInMemory(entry -> {
+            outcomes.reportIfOverdue(entry, nowMillis);
+            trackExpiry(entry);
+        });
+        dispatched.forEachMessage((entry, sequence) -> {
+            outcomes.reportSentIfOverdue(entry, nowMillis);
+            trackSent(entry);
+        });
+        return memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES) ? scanned + inFlight() : scanned;
+    }
+
+    private void trackSent(QueuedMessage entry) {
+        earliestExpiryMillis = Math.min(earliestExpiryMillis, outcomes().dueMillis(entry));
     }
 
     void forEachInMemory(Consumer<QueuedMessage> action) {
@@ -539,5 +556,8 @@ public final class DeliveryQueue implements SpillableQueue {
     @Override
     public void trackExpiry(QueuedMessage entry) {
         earliestExpiryMillis = Math.min(earliestExpiryMillis, expiresAtMillis(entry));
+        if (entry.parkedPacketId() != 0) {
+            trackSent(entry);
+        }
     }
 }

@@ -72,7 +72,7 @@ public final class QueueDecoder {
         if (flags == 0) {
             return null;
         }
-        int packetId = (flags & 128) != 0 ? in.varInt() : 0;
+        int sendState = (flags & 128) != 0 ? in.varInt() : 0;
         long order = format >= FormatVersion.BROADCAST_LOGS ? in.varLong() : 0;
         SharedSubscriptionState share = (flags & 32) != 0 ? shares.get(in.varInt()) : null;
         int[] ids = ListCodec.readInts(in);
@@ -82,9 +82,9 @@ public final class QueueDecoder {
             entry.markReceived();
         }
         entry.setUnlessOutdated((flags & 64) != 0);
-        entry.setParkedPacketId(packetId);
+        entry.setSendState(sendState);
         entry.setOrder(order);
-        if ((flags & 128) != 0 && packetId == 0) {
+        if ((flags & 128) != 0 && sendState == 0) {
             entry.markPlaceholder();
         }
         return entry;

@@ -29,7 +29,11 @@ public final class QueueDrops {
 
     /** Counts and reports a message that is dropped because the queue is full. */
     public void reportFull(Message message, BucketLimits limits) {
-        report(overflow(message, queue.messages() >= queue.ownLimits().messagesMax(limits), limits), message);
+        report(overflow(message, isAtCount(limits), limits), message);
+    }
+
+    private boolean isAtCount(BucketLimits limits) {
+        return queue.messages() >= queue.ownLimits().messagesMax(limits);
     }
 
     /** Counts and reports a message that is dropped because the bucket or the node is full. */
@@ -95,7 +99,7 @@ public final class QueueDrops {
             if (oldest.share() != null) {
                 return false; // a Shared Subscription message must stay: another member could receive it
             }
-            reportFull(oldest.held().message(), limits);
+            report(overflow(oldest.held().message(), isAtCount(limits), limits), oldest);
             queue.discard(queue.backlog().removeFirst());
         }
         return true;
@@ -119,7 +123,7 @@ public final class QueueDrops {
             return false;
         }
         Message message = oldest.held().message();
-        report(DropReport.of(queue.clientId(), cause, limit, message), message, DropReason.ABSENT_SESSION);
+        report(DropReport.of(queue.clientId(), cause, limit, message), oldest, DropReason.ABSENT_SESSION);
         queue.discard(queue.backlog().removeFirst());
         return true;
     }
@@ -144,7 +148,7 @@ public final class QueueDrops {
      * @return the number of entries dropped
      */
     public int trimTo(BucketLimits limits, int max) {
-        return trim(limits, max, (drop, message) -> report(drop, message, DropReason.ABSENT_SESSION));
+        return trim(limits, max, (drop, entry) -> report(drop, entry, DropReason.ABSENT_SESSION));
     }
 
     /** Drops what has overflowed while the oldest messages were on disk. */
@@ -152,7 +156,7 @@ public final class QueueDrops {
         trim(limits, Integer.MAX_VALUE, this::report);
     }
 
-    private int trim(BucketLimits limits, int max, BiConsumer<DropReport, Message> report) {
+    private int trim(BucketLimits limits, int max, BiConsumer<DropReport, QueuedMessage> report) {
         int dropped = 0;
         while (dropped < max && exceedsLimits(limits)) {
             boolean oldest = limits.queueOverflow() == QueueOverflow.DROP_OLDEST;
@@ -160,7 +164,7 @@ public final class QueueDrops {
             QueuedMessage gone =
                     oldest ? queue.backlog().removeFirst() : queue.backlog().removeLast();
             Message message = gone.held().message();
-            report.accept(overflow(message, byCount, limits), message);
+            report.accept(overflow(message, byCount, limits), gone);
             queue.discard(gone);
             dropped++;
         }
@@ -174,12 +178,14 @@ public final class QueueDrops {
      */
     public void reportEnd(DropReport.Cause cause, long limit) {
         List<String> topics = new ArrayList<>();
-        queue.forEachInMemory(entry -> {
+        BiConsumer<QueuedMessage, Boolean> lose = (entry, sent) -> {
             if (!entry.received() && (entry.share() == null || entry.qos() == QoS.EXACTLY_ONCE)) {
                 topics.add(entry.held().message().topic());
-                queue.recordOutcome(entry, cause.reason());
+                queue.outcomes().record(entry, cause.reason(), sent);
             }
-        });
+        };
+        queue.dispatched().forEachMessage((entry, sequence) -> lose.accept(entry, true));
+        queue.backlog().forEachInMemory(entry -> lose.accept(entry, false));
         long count =
                 (long) topics.size() + queue.backlog().size() - queue.backlog().sizeInMemory();
         QueuedMessage oldest = queue.backlog().first();
@@ -201,6 +207,16 @@ public final class QueueDrops {
         if (observer != null && drop.cause() == DropReport.Cause.DELETED && drop.count() > 0) {
             observer.deleted(drop.receiver(), drop.count());
         }
+    }
+
+    private void report(DropReport drop, QueuedMessage waiting) {
+        report(drop, waiting, drop.cause().label());
+    }
+
+    private void report(DropReport drop, QueuedMessage waiting, @Nullable DropReason label) {
+        queue.outcomes().record(waiting, drop.cause().reason(), false);
+        queue.count(drop);
+        memoryAccount.reportDropped(drop, waiting.held().message(), label);
     }
 
     private void report(DropReport drop, Message message, @Nullable DropReason label) {

@@ -63,7 +63,7 @@ public final class QueueEncoder {
             return;
         }
         SharedSubscriptionState share = entry.share();
-        boolean withPacketId = entry.parkedPacketId() != 0 || entry.isPlaceholder();
+        boolean withPacketId = entry.sendState() != 0 || entry.isPlaceholder();
         boolean inline = isInline(entry);
         out.u8((inline ? 0 : 1)
                 | entry.qos().value() << 1
@@ -73,7 +73,7 @@ public final class QueueEncoder {
                 | (entry.unlessOutdated() ? 64 : 0)
                 | (withPacketId ? 128 : 0));
         if (withPacketId) {
-            out.varInt(entry.parkedPacketId()); // 0 for a placeholder
+            out.varInt(entry.sendState()); // 0 for a placeholder
         }
         if (format >= FormatVersion.BROADCAST_LOGS) {
             out.varLong(entry.order());

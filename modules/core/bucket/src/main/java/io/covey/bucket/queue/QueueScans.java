@@ -62,7 +62,7 @@ public final class QueueScans {
     public void takeWaiting(SharedSubscriptionState share, boolean withQos2, List<Message> out) {
         queue.backlog()
                 .removeIf(entry -> entry.share() == share && (withQos2 || entry.qos() != QoS.EXACTLY_ONCE), entry -> {
-                    out.add(entry.held().message());
+                    out.add(entry.messageToReturn());
                     queue.discard(entry);
                 });
     }
@@ -71,7 +71,7 @@ public final class QueueScans {
     public void takeDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
         List<Long> taken = new ArrayList<>();
         forEachDispatchedQos1(share, (entry, sequence) -> {
-            out.add(entry.held().message());
+            out.add(entry.messageToReturn());
             taken.add(sequence);
         });
         taken.forEach(sequence ->
@@ -80,7 +80,7 @@ public final class QueueScans {
 
     /** Appends the dispatched QoS 1 messages of a Shared Subscription to {@code out}, oldest first. */
     public void listDispatchedQos1(SharedSubscriptionState share, List<Message> out) {
-        forEachDispatchedQos1(share, (entry, sequence) -> out.add(entry.held().message()));
+        forEachDispatchedQos1(share, (entry, sequence) -> out.add(entry.messageToReturn()));
     }
 
     private void forEachDispatchedQos1(SharedSubscriptionState share, ObjLongConsumer<QueuedMessage> action) {

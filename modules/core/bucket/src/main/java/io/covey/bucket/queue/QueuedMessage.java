@@ -20,6 +20,13 @@ public final class QueuedMessage {
     private static final int UNLESS_OUTDATED = 2;
     private static final int PLACEHOLDER = 4;
     private static final int RETAIN = 8;
+    private static final int REPORTED = 16;
+
+    /** A flag in {@link #sendState}. */
+    private static final int REPORTED_STATE = 1 << Character.SIZE;
+
+    /** How long after its expiry a message that was sent just in time can still be acknowledged. */
+    private static final long ACKNOWLEDGEMENT_GRACE_MILLIS = 5_000;
 
     private final RefCountedMessage held;
     private final int queueBytes;
@@ -69,7 +76,7 @@ public final class QueuedMessage {
         QueuedMessage entry = new QueuedMessage(
                 new RefCountedMessage(loaded.message()), loaded.qos(), loaded.retain(), loaded.subscriptionIds());
         entry.setUnlessOutdated(loaded.unlessOutdated());
-        entry.setParkedPacketId(loaded.parkedPacketId());
+        entry.setSendState(loaded.sendState());
         entry.setOrder(loaded.order());
         return entry;
     }
@@ -103,6 +110,38 @@ public final class QueuedMessage {
 
     void setParkedPacketId(int packetId) {
         parkedPacketId = (char) packetId;
+    }
+
+    /** Returns the {@link #parkedPacketId} and whether the outcome is recorded, as they are serialized. */
+    int sendState() {
+        return parkedPacketId | (isReported() ? REPORTED_STATE : 0);
+    }
+
+    void setSendState(int state) {
+        parkedPacketId = (char) state;
+        mark(REPORTED, (state & REPORTED_STATE) != 0);
+    }
+
+    /** Returns whether the entry has the outcome unconfirmed, and stays only because MQTT requires its redelivery. */
+    boolean isReported() {
+        return (marks & REPORTED) != 0;
+    }
+
+    void markReported() {
+        mark(REPORTED, true);
+    }
+
+    /** Returns the message for another queue, where it must not get a second outcome. */
+    Message messageToReturn() {
+        return isReported() ? held.message().withTracking(false) : held.message();
+    }
+
+    /** Returns when a sent entry ends as unconfirmed unless it is acknowledged, or {@link Message#NEVER}. */
+    long unconfirmedAtMillis() {
+        Message message = held.message();
+        return !message.isTracked() || message.expiresAtMillis() == Message.NEVER || received() || isReported()
+                ? Message.NEVER
+                : message.expiresAtMillis() + ACKNOWLEDGEMENT_GRACE_MILLIS;
     }
 
     /**

@@ -64,6 +64,7 @@ public final class SpilledQueue extends UnorderedList.Element {
     public boolean needsReviews() {
         return runs.size() > 1
                 || runs.get(0).front().expiresAtMillis() != Message.NEVER
+                || runs.get(0).unconfirmedAtMillis() != Message.NEVER
                 || runs.get(0).rewriteDueMillis() != Message.NEVER;
     }
 
@@ -175,6 +176,9 @@ public final class SpilledQueue extends UnorderedList.Element {
 
     /** Removes a part from the front of a run, and returns its size for the queue's limit. */
     public long remove(int index, QueuePart part) {
+        if (part.kept().stream().anyMatch(entry -> entry.parkedPacketId() == 0)) {
+            runs.get(index).clearUnconfirmed();
+        }
         SpilledRun run = runs.get(index);
         long bytes = spillIndex.removeFront(run, part.messages(), part.size(), part.next());
         messages -= part.messages();

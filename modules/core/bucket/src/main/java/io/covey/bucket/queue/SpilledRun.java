@@ -24,10 +24,14 @@ public final class SpilledRun {
     /** A run is rewritten when about this fraction of its expiring messages has expired. */
     private static final int EXPIRED_DIVISOR = 4;
 
+    /** The most that a run of mostly shared messages copies of them for its outcomes. */
+    private static final long COPIED_BYTES_MAX = 64 << 10;
+
     // The flags in a snapshot.
     private static final int EXPIRES_IN_ORDER = 1;
     private static final int WITH_TENANTS = 2;
     private static final int TRACKED = 4;
+    private static final int WITH_UNCONFIRMED = 8;
 
     // The id, the size and the front are inlined, because each session of a fleet may have a run.
     private long writer;
@@ -45,6 +49,7 @@ public final class SpilledRun {
     private boolean expiresInOrder = true;
     private TenantSizes tenants = TenantSizes.NONE;
     private boolean tracked;
+    private long unconfirmedAtMillis = Message.NEVER;
 
     SpilledRun(RunId id) {
         rename(id);
@@ -137,6 +142,22 @@ public final class SpilledRun {
         end++;
     }
 
+    void trackUnconfirmed(QueuedMessage appended) {
+        if (appended.parkedPacketId() != 0) {
+            unconfirmedAtMillis = Math.min(unconfirmedAtMillis, appended.unconfirmedAtMillis());
+        }
+    }
+
+    /** Returns when to rewrite the front of the run, because a parked message there ends as unconfirmed. */
+    public long unconfirmedAtMillis() {
+        return unconfirmedAtMillis;
+    }
+
+    /** Records that all parked messages, which precede the others, have left this run. */
+    void clearUnconfirmed() {
+        unconfirmedAtMillis = Message.NEVER;
+    }
+
     /** Removes messages from the front, and returns their size. */
     RunSize remove(long count, RunSize size, RunFront next) {
         first += count;
@@ -150,16 +171,19 @@ public final class SpilledRun {
     /**
      * Returns when to rewrite the run without its expired messages, which is needed if they are behind messages that
      * live longer. The delay after the first expiry is at most the age of the oldest message, so a message is rewritten
-     * only a few times. A run of mostly shared messages is never rewritten, because that would copy them.
+     * only a few times. A run with few expiring messages, or with mostly shared ones, which that would copy, is rewritten
+     * only for outcomes.
      */
     public long rewriteDueMillis() {
-        if (expiresInOrder
-                || earliestExpiryMillis == Message.NEVER
-                || expiringBytes < queueBytes / EXPIRING_DIVISOR
-                || diskBytes < queueBytes / EXPIRING_DIVISOR) {
+        if (expiresInOrder || earliestExpiryMillis == Message.NEVER) {
             return Message.NEVER;
         }
         long age = Math.max(0, earliestExpiryMillis - frontPublishedAtMillis);
+        boolean mostlyShared = diskBytes < queueBytes / EXPIRING_DIVISOR;
+        if (mostlyShared || expiringBytes < queueBytes / EXPIRING_DIVISOR) {
+            boolean needsOutcomes = tracked && (!mostlyShared || sharedBytes() <= COPIED_BYTES_MAX); // [one outcome]
+            return needsOutcomes ? earliestExpiryMillis + age : Message.NEVER;
+        }
         return earliestExpiryMillis + Math.min(age, (latestExpiryMillis - earliestExpiryMillis) / EXPIRED_DIVISOR);
     }
 
@@ -170,7 +194,11 @@ public final class SpilledRun {
         out.varLong(earliestExpiryMillis).varLong(latestExpiryMillis);
         out.u8((expiresInOrder ? EXPIRES_IN_ORDER : 0)
                 | (tenants.isEmpty() ? 0 : WITH_TENANTS)
-                | (tracked ? TRACKED : 0));
+                | (tracked ? TRACKED : 0)
+                | (unconfirmedAtMillis == Message.NEVER ? 0 : WITH_UNCONFIRMED));
+        if (unconfirmedAtMillis != Message.NEVER) {
+            out.varLong(unconfirmedAtMillis);
+        }
         if (!tenants.isEmpty()) {
             tenants.write(out);
         }
@@ -186,6 +214,7 @@ public final class SpilledRun {
         run.earliestExpiryMillis = in.varLong();
         run.latestExpiryMillis = in.varLong();
         int flags = in.u8();
+        run.unconfirmedAtMillis = (flags & WITH_UNCONFIRMED) == 0 ? Message.NEVER : in.varLong();
         run.expiresInOrder = (flags & EXPIRES_IN_ORDER) != 0;
         run.tenants = (flags & WITH_TENANTS) == 0 ? TenantSizes.NONE : TenantSizes.read(in);
         run.tracked = (flags & TRACKED) != 0;

@@ -231,10 +231,10 @@ public final class QueueSpiller {
                     dropAfterBroadcastLoad(part, durable.queue());
                     dispatch(durable, nowMillis, consumers);
                 }
-            } else if (group != null && apply(part, group)) {
+            } else if (group != null && apply(part, group, nowMillis)) {
                 countEvicted(part, List.of(name));
                 group.owner().loaded(nowMillis);
-            } else if (durable != null && apply(part, durable.queue())) {
+            } else if (durable != null && apply(part, durable.queue(), nowMillis)) {
                 countEvicted(part, durable.filters());
                 dispatch(durable, nowMillis, consumers);
             }
@@ -265,7 +265,7 @@ public final class QueueSpiller {
     }
 
     /** Applies a part, unless its run has changed or another run was put ahead of it since it was read. */
-    private boolean apply(QueuePart part, SpillableQueue queue) {
+    private boolean apply(QueuePart part, SpillableQueue queue, long nowMillis) {
         Backlog backlog = queue.backlog();
         SpilledQueue spilled = backlog.spilled();
         int index = spilled == null ? -1 : spilled.indexOf(part);
@@ -287,6 +287,9 @@ public final class QueueSpiller {
         if (part.rewrite()) {
             List<QueuedMessage> kept =
                     part.kept().stream().map(QueuedMessage::of).toList();
+            if (queue instanceof DeliveryQueue own) {
+                kept.forEach(entry -> own.outcomes().reportIfOverdue(entry, nowMillis));
+            }
             spilled.insert(index, kept, writer(), REWRITTEN_CHUNK_BYTES);
         } else {
             part.kept().forEach(entry -> load(QueuedMessage.of(entry), queue));

@@ -451,6 +451,9 @@ public final class SpillPlanner {
             if (awaitsReceipts(run)) {
                 return null;
             }
+            if (run.unconfirmedAtMillis() <= dueMillis) {
+                return read(spilled, run, QueueRead.Excess.NONE, Math.min(budget.bytesMax, READ_BYTES_MIN), true);
+            }
             if (run.rewriteDueMillis() <= dueMillis) {
                 return read(spilled, run, QueueRead.Excess.NONE, budget.bytesMax, true);
             }
@@ -490,7 +493,8 @@ public final class SpillPlanner {
                 limits,
                 timeMillis.getAsLong(),
                 run.tenants().copy(),
-                run.isTracked());
+                run.isTracked(),
+                memoryAccount.hasFormat(FormatVersion.COMPLETE_OUTCOMES));
     }
 
     private long offlineSince(SpilledQueue queue) {

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
+import io.covey.bucket.command.DelayedCommand;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.command.OutboxEntry;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.BucketLimits;
+import io.covey.bucket.model.DelayedMessage;
 import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.QueueName;
 import io.covey.bucket.model.QueueOverflow;
@@ -26,11 +28,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks [one outcome] for sessions, wherever their messages wait and however they leave. */
 @Tag("sampled")
@@ -41,6 +45,11 @@ class OutcomesTest {
     private final List<String> queued = new ArrayList<>();
     private final Map<String, String> responses = new HashMap<>();
     private final Map<String, String> outcomes = new HashMap<>();
+    /** What the devices have received, whether or not they have responded. */
+    private final Set<String> seen = new HashSet<>();
+
+    private final Set<String> unconfirmed = new HashSet<>();
+    private final Set<String> expiring = new HashSet<>();
     private int published;
 
     static IntStream seeds() {
@@ -60,12 +69,21 @@ class OutcomesTest {
         for (int step = 0; step < 250; step++) {
             step(random, "d" + random.nextInt(DEVICES));
         }
+        awaitExpiry();
+        assertThat(outcomes.keySet())
+                .as("expired messages of devices that do not return")
+                .containsAll(expiring);
         IntStream.range(0, DEVICES)
                 .forEach(
                         i -> bucket.close("d" + i, bucket.open("d" + i, true, 0).epoch()));
         drain();
 
         assertThat(outcomes.keySet()).isEqualTo(new HashSet<>(queued));
+        assertThat(unconfirmed).as("only what was sent is unconfirmed").isSubsetOf(seen);
+        assertThat(seen)
+                .as("nothing that was sent is dropped")
+                .allMatch(key -> unconfirmed.contains(key) || responses.containsKey(key));
+        responses.keySet().removeAll(unconfirmed);
         outcomes.values().removeIf(reason -> !reason.isEmpty() && !reason.equals(DeliveryOutcome.REJECTED));
         assertThat(outcomes).isEqualTo(responses);
         assertThat(bucket.owner.spilled().messages()).isZero();
@@ -96,6 +114,15 @@ class OutcomesTest {
         }
     }
 
+    private void awaitExpiry() {
+        for (int round = 0; round < 8; round++) {
+            bucket.advanceSeconds(100);
+            bucket.tick();
+
+            drain();
+        }
+    }
+
     private void evictFromDisk(QueueName queue) {
         bucket.batch(new MaintenanceCommand.LoadSpilled(
                 bucket.disk.execute(bucket.owner.spilled().planEviction(queue, 800, 0))));
@@ -104,7 +131,8 @@ class OutcomesTest {
     private void visit(String device, Random random) {
         long epoch = bucket.connect(device).epoch();
         bucket.loadAll();
-        for (QueueEntry entry : bucket.fetch(device, epoch, 0).entries()) {
+        List<QueueEntry> entries = bucket.fetch(device, epoch, 0).entries();
+        for (QueueEntry entry : entries) {
             int choice = random.nextInt(6);
             boolean rejects = choice == 1;
             if (choice == 0) {
@@ -123,7 +151,52 @@ class OutcomesTest {
                         rejects ? DeliveryOutcome.REJECTED : "");
             }
         }
+        bucket.fetch(device, epoch, 0).entries().forEach(entry -> see(device, entry));
+        entries.forEach(entry -> see(device, entry));
         bucket.close(device, epoch);
+    }
+
+    private void see(String device, QueueEntry entry) {
+        if (entry.message().isTracked()) {
+            seen.add(device + " " + TrackedMessage.of(entry.message()).id());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"connected", "offline", "on disk"})
+    void aSentMessageEndsAsUnconfirmedAfterItsExpiryAndIsStillRedelivered(String where) {
+        startClean("d0");
+        long epoch = bucket.connect("d0").epoch();
+        IntStream.range(0, 20).forEach(i -> publish("d0", bucket.nowMillis + 10_000, true));
+        if (!where.equals("connected")) {
+            bucket.close("d0", epoch);
+        }
+        if (where.equals("on disk")) {
+            bucket.spillAll(200);
+            assertThat(bucket.owner.spilled().messages()).isPositive();
+        }
+        bucket.restart();
+        awaitExpiry();
+        assertThat(unconfirmed).containsExactlyInAnyOrderElementsOf(queued);
+        assertThat(outcomes.values()).containsOnly("expired");
+
+        bucket.restart();
+        long next = bucket.connect("d0").epoch();
+        bucket.loadAll();
+        List<QueueEntry> resent = bucket.fetch("d0", next, 0).entries();
+        assertThat(resent).hasSize(20); // [MQTT-4.4.0-1]
+        resent.forEach(entry -> bucket.acknowledge("d0", next, entry.sequence()));
+        drain(); // fails on a second outcome
+    }
+
+    @Test
+    void aCancelledDelayedMessageHasAnOutcome() {
+        Message message = bucket.message("d0", "", QoS.AT_LEAST_ONCE).withTracking(true);
+        bucket.batch(new DelayedCommand.Store(new DelayedMessage("backend", "", "", message), 60, 10, null));
+        bucket.batch(new DelayedCommand.Cancel(
+                bucket.owner.state().delayed().messages().firstKey()));
+        drain();
+        assertThat(outcomes.values()).containsExactly(DeliveryOutcome.CANCELLED);
     }
 
     @Test
@@ -172,7 +245,12 @@ class OutcomesTest {
         IntStream.range(0, DEVICES)
                 .mapToObj(i -> "d" + i)
                 .filter(device -> tracked && (topic.equals("all") || topic.equals(device)))
-                .forEach(device -> queued.add(device + " " + id));
+                .forEach(device -> {
+                    queued.add(device + " " + id);
+                    if (expiresAtMillis != Message.NEVER && !topic.equals("all")) {
+                        expiring.add(device + " " + id);
+                    }
+                });
         return bucket.publish(bucket.message(topic, id, QoS.of(1 + published % 2), false, expiresAtMillis)
                 .withTopic(topic, properties)
                 .withTracking(tracked));
@@ -193,6 +271,9 @@ class OutcomesTest {
                                 event.clientId() + " " + outcome.message().id(), outcome.reason()))
                         .as("an earlier outcome for %s", event)
                         .isNull();
+                if (outcome.label().equals("unconfirmed")) {
+                    unconfirmed.add(event.clientId() + " " + outcome.message().id());
+                }
             }
             bucket.batch(new Command.FinishOutbox(new long[] {page.number()}));
         }

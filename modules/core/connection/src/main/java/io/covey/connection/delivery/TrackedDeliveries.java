@@ -30,7 +30,9 @@ final class TrackedDeliveries {
     }
 
     void end() {
-        sent.values().forEach(message -> effects.reportOutcome(message, DropReport.Cause.SESSION_CLOSED.reason()));
+        sent.values()
+                .forEach(message ->
+                        effects.reportOutcome(message.withSent(true), DropReport.Cause.SESSION_CLOSED.reason()));
         sent.clear();
     }
 }

@@ -24,6 +24,8 @@ public record DeliveryOutcome(TrackedMessage message, String group, String reaso
     public static final String DEAD_LETTER = "dead_letter";
     /** An operator has moved the message to another session, which gets its own outcome. */
     public static final String MOVED = "moved";
+    /** An operator has cancelled the message before its delay had passed. */
+    public static final String CANCELLED = "cancelled";
 
     @Override
     public EventKind kind() {
@@ -41,7 +43,8 @@ public record DeliveryOutcome(TrackedMessage message, String group, String reaso
             case ACKNOWLEDGED -> "acknowledged";
             case REJECTED -> REJECTED;
             case QOS_0, RETAINED_COPY -> "unconfirmed";
-            default -> "dropped";
+            case DEAD_LETTER -> "dropped";
+            default -> message.sent() ? "unconfirmed" : "dropped";
         };
     }
 
