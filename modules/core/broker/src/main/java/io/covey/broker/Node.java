@@ -296,7 +296,12 @@ public final class Node {
 
     /** Reports, once per shard, what the messages of a client wait for. Thread-safe. */
     public void findWaits(String clientId, Consumer<ClientWaits> waits) {
-        eachShard(shard -> waits.accept(shard.waits(clientId)));
+        findWaits(clientId, "", waits);
+    }
+
+    /** Like {@link #findWaits(String, Consumer)}, and also names the full readers of this topic's receipts. */
+    public void findWaits(String clientId, String topic, Consumer<ClientWaits> waits) {
+        eachShard(shard -> waits.accept(shard.waits(clientId, topic.isEmpty() ? clientId : topic)));
     }
 
     /** Sets the configured declarations of groups by {@code $share/name/filter}. Thread-safe. */

@@ -105,6 +105,7 @@ import io.covey.control.EventLoop;
 import io.covey.control.NodeLink;
 import io.covey.control.NodeState;
 import io.covey.control.RouteAnnouncer;
+import io.covey.protocol.topic.Namespace;
 import io.covey.routing.LocalSubscriptions;
 import io.covey.routing.ShardAddress;
 import java.util.List;
@@ -159,6 +160,7 @@ final class Shard implements ShardLifecycle {
     private final LegacyGroups legacy;
     private final GroupConsumers consumers;
     private final SinkAppends sinkAppends;
+    private final TrackedPublishes tracked;
     private final InternalPublisher.Context publishing;
     private final PublishPipeline.Context pipelines;
     private final DelayedPublisher delayedPublisher;
@@ -240,7 +242,8 @@ final class Shard implements ShardLifecycle {
                 subscriptions,
                 settings.shared(),
                 (topic, above0) -> routes.destinations(topic, above0).shared());
-        this.sinkAppends = new SinkAppends(state, tracing, lanes, hints);
+        this.tracked = new TrackedPublishes(loop, status, lanes, routes, this::fullSink);
+        this.sinkAppends = new SinkAppends(state, tracing, lanes, hints, tracked::rejects);
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());
         FanOut fanOut = new FanOut(
@@ -258,7 +261,7 @@ final class Shard implements ShardLifecycle {
         PublishPath path = new PublishPath(clock, routes, retainedWrites, broadcasts, fanOut);
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         PublishFeatures features = new PublishFeatures(
-                new TrackedPublishes(loop, status, lanes),
+                tracked,
                 new SparkplugPublishes(publishing, clock, retained(), sinkAppends::selects),
                 new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong));
         TenantAdmission tenantAdmission = new TenantAdmission(tenants, status, limits, drops, features.deferral());
@@ -343,7 +346,7 @@ final class Shard implements ShardLifecycle {
     }
 
     /** Returns what a client's oldest incomplete publishes, wills and delayed messages wait for on this shard. */
-    ClientWaits waits(String clientId) {
+    ClientWaits waits(String clientId, String topic) {
         ShardConnection connection = registry.current(clientId);
         List<WaitingPublish> publishes = Stream.of(
                         connection == null ? null : connection.waitingPublish(),
@@ -351,7 +354,16 @@ final class Shard implements ShardLifecycle {
                         delayedPublisher.waiting(clientId))
                 .filter(Objects::nonNull)
                 .toList();
-        return new ClientWaits(willQueues.awaitingUser(clientId), publishes);
+        List<String> readers = Stream.of(Namespace.tenantOf(clientId), Namespace.tenantOf(topic))
+                .distinct()
+                .map(tracked::fullReader)
+                .filter(Objects::nonNull)
+                .toList();
+        return new ClientWaits(willQueues.awaitingUser(clientId), publishes, readers);
+    }
+
+    private @Nullable String fullSink(String topic) {
+        return sinkAppends.fullSink(topic);
     }
 
     // Components without state of their own, which any thread may create.

@@ -40,6 +40,8 @@ public final class TestClient implements ClientConnection {
 
     public MessageSource source = MessageSource.CLIENT;
 
+    public boolean awaitsOutcomes;
+
     /** Everything that came, in order, publishes as {@link Got}. */
     public final List<Object> got = new ArrayList<>();
 
@@ -160,6 +162,11 @@ public final class TestClient implements ClientConnection {
     @Override
     public boolean isInternal() {
         return isOfCluster;
+    }
+
+    @Override
+    public boolean awaitsOutcomes() {
+        return awaitsOutcomes;
     }
 
     @Override

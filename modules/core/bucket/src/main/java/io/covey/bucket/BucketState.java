@@ -33,6 +33,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.outbox.Outbox;
 import io.covey.bucket.publish.MessageQueues;
+import io.covey.bucket.publish.ReceiptReaders;
 import io.covey.bucket.publish.SinkQueues;
 import io.covey.bucket.query.OperatorQueries;
 import io.covey.bucket.query.RankedSearch;
@@ -89,6 +90,7 @@ public final class BucketState {
     private final SlicedSearch sliced;
     private final QueueSpiller spiller;
     private final SinkQueues sinks;
+    private final ReceiptReaders readers;
     private final DelayedStore delayed;
     private final TenantMaintenance tenants;
     private long batchOwner;
@@ -127,6 +129,7 @@ public final class BucketState {
         ranked = new RankedSearch(sessions, maintenance, index, groups, retained, sliced);
         spiller = new QueueSpiller(memoryAccount, spillIndex, sessions, groups, eviction);
         sinks = new SinkQueues(memoryAccount, sessions, appendOrigins);
+        readers = new ReceiptReaders(memoryAccount, index, sessions, groups);
         tenants = new TenantMaintenance(memoryAccount, sessions, groups, retained, delayed, eviction);
     }
 
@@ -257,6 +260,7 @@ public final class BucketState {
             case IDENTIFY_CLIENT -> connections.identify((EventCommand.IdentifyClient) command);
             case REPORT_OUTCOME -> reportOutcome((EventCommand.ReportOutcome) command, nowMillis);
             case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
+            case FIND_FULL_READER -> readers.findFull((MaintenanceCommand.FindFullReader) command);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);
             case CANCEL_DELAYED -> delayed.cancel(((DelayedCommand.Cancel) command).key());

@@ -37,6 +37,7 @@ public final class RandomCommands {
     private final long[] nodes = {100, 101, 102};
     private long lastNode = 102;
     private int messages;
+    private int readerQueries;
 
     public RandomCommands(long seed) {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
@@ -181,7 +182,10 @@ public final class RandomCommands {
                         ? new MaintenanceCommand.ReadAdminChanges(random.nextInt(5))
                         : new MaintenanceCommand.ReadRoutePage(
                                 new RouteRequest(random.nextLong(), random.nextInt(5), random.nextBoolean(), 0, 0, 3));
-            case 11 -> new MaintenanceCommand.ListSinkQueues();
+            case 11 ->
+                readerQueries++ % 2 == 0
+                        ? new MaintenanceCommand.ListSinkQueues()
+                        : new MaintenanceCommand.FindFullReader(List.of("a"));
             case 9 -> new MaintenanceCommand.PinQueue("a");
             case 10 -> new MaintenanceCommand.LoadSpilled(List.of());
             case 0 -> new MaintenanceCommand.EvictMessages(1 + random.nextInt(2_000));

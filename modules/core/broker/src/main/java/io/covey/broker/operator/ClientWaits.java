@@ -7,5 +7,6 @@ import java.util.List;
  * What the messages of one client wait for on one shard.
  *
  * @param unauthorizedWill the topic of a will that waits for its stored user, or the empty string
+ * @param fullReaders the sessions, groups and sinks that are full of delivery receipts
  */
-public record ClientWaits(String unauthorizedWill, List<WaitingPublish> publishes) {}
+public record ClientWaits(String unauthorizedWill, List<WaitingPublish> publishes, List<String> fullReaders) {}

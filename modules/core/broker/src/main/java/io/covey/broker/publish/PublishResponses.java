@@ -154,6 +154,10 @@ final class PublishResponses {
                         "the tenant " + Namespace.tenantOf(publication.message.topic())
                                 + " has reached its quota of stored bytes, or its share of a full queue");
             }
+            if (refused == QuotaReason.RECEIPTS && session.isOpen()) {
+                connection.explainRejection(
+                        publication.token, "delivery receipts are behind; covey explain names a reader that is full");
+            }
             connection.published(publication.token, reason);
         } else {
             reject(publication, publication.violation);

@@ -3,6 +3,7 @@ package io.covey.broker.receipt;
 import io.covey.broker.lane.Lanes;
 import io.covey.broker.publish.Publication;
 import io.covey.broker.publish.PublishFeatures;
+import io.covey.broker.publish.RouteCache;
 import io.covey.broker.publish.StageHook;
 import io.covey.broker.runtime.ShardStatus;
 import io.covey.broker.spi.MessageSource;
@@ -16,18 +17,29 @@ import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Attaches delivery receipts to the publish path. Confined to the shard's event loop. */
 public final class TrackedPublishes implements PublishFeatures.Receipts {
     private static final int DELAY_MILLIS_MAX = 1_000;
+    /** How long a reader may be full before tracked messages are rejected. Until then, they are only slowed down. */
+    private static final int FULL_MILLIS_MAX = 30_000;
 
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
     private final MessageStamps stamps;
+    private final FullReaders readers;
 
-    public TrackedPublishes(EventLoop loop, ShardStatus status, Lanes lanes) {
+    /** @param fullSink returns the name of a full sink that selects a topic, or null */
+    public TrackedPublishes(
+            EventLoop loop,
+            ShardStatus status,
+            Lanes lanes,
+            RouteCache routes,
+            Function<String, @Nullable String> fullSink) {
+        this.readers = new FullReaders(loop, status, lanes, routes, fullSink);
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
@@ -47,6 +59,23 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         publication.attach(new Tracking(publication));
     }
 
+    /** Returns whether a tracked message is rejected, because a reader of its receipts stays full. */
+    public boolean rejects(Publication publication) {
+        return fullMillis(publication) >= FULL_MILLIS_MAX;
+    }
+
+    /** Nobody could retry a will, and a request that waits reads its receipt itself. */
+    private long fullMillis(Publication publication) {
+        return publication.owner.isRejectable() && !publication.owner.awaitsOutcomes()
+                ? readers.fullMillis(publication.message.topic())
+                : 0;
+    }
+
+    /** Returns the full reader that slows down this tenant's tracked messages, or null. */
+    public @Nullable String fullReader(String tenant) {
+        return readers.readerOf(tenant);
+    }
+
     /** Counts the receivers of each attempt of a tracked message. */
     private final class Tracking implements StageHook {
         private final Publication publication;
@@ -64,7 +93,8 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         public void afterSinks() {
             counting = true;
             matchedBefore = publication.matched();
-            lagMillis = 0;
+            // A publisher for all tenants must not be slowed down for one [tenant isolation].
+            lagMillis = publication.isDeferrable() ? 0 : (int) Math.min(DELAY_MILLIS_MAX, fullMillis(publication));
         }
 
         @Override

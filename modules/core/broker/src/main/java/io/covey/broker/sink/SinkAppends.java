@@ -11,6 +11,7 @@ import io.covey.broker.spi.Tracer;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.command.Result;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.publish.SinkQueues;
 import io.covey.control.NodeState;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Appends the output of rules to the queues of sinks, with one command per partition. Confined to the shard's loop. */
@@ -35,12 +37,20 @@ public final class SinkAppends implements FanOut.Sinks {
     private final ActiveTracer tracing;
     private final Lanes lanes;
     private final HintRouter hints;
+    private final Predicate<Publication> hasFullReader;
     private final List<Command.AppendToSinks.Row> rows = new ArrayList<>();
 
     /** Null while no sink is configured. */
     private volatile @Nullable SinkRouter router;
 
-    public SinkAppends(NodeState state, ActiveTracer tracing, Lanes lanes, HintRouter hints) {
+    /** @param hasFullReader tests whether a tracked message is rejected for a full reader of its receipts */
+    public SinkAppends(
+            NodeState state,
+            ActiveTracer tracing,
+            Lanes lanes,
+            HintRouter hints,
+            Predicate<Publication> hasFullReader) {
+        this.hasFullReader = hasFullReader;
         this.state = state;
         this.tracing = tracing;
         this.lanes = lanes;
@@ -55,9 +65,15 @@ public final class SinkAppends implements FanOut.Sinks {
     @Override
     public @Nullable BackPressureSource start(Publication publication) {
         SinkRouter rules = router;
+        if (publication.message.isTracked() && !publication.isDeferrable() && hasFullReader.test(publication)) {
+            boolean ofTenant = Namespace.isScoped(publication.message.topic());
+            publication.reject(ofTenant ? QuotaReason.TENANT : QuotaReason.RECEIPTS);
+            return null;
+        }
         if (rules != null
                 && publication.message.isTracked()
                 && publication.owner.isRejectable()
+                && !publication.owner.awaitsOutcomes()
                 && !publication.isDeferrable()
                 && rejectsReceipts(rules, publication.message.topic())) {
             publication.reject(QuotaReason.TENANT);
@@ -72,10 +88,9 @@ public final class SinkAppends implements FanOut.Sinks {
             full = full == null && publication.isOverQuota() ? QuotaReason.TENANT : full;
             // The direct path was chosen while the sink had capacity, and is final [exactly once].
             full = full == QuotaReason.TENANT && publication.isDeferrable() ? null : full;
-            // One tenant's receipt must not hold up a page with those of the others.
             boolean waits = full != null
-                    && (full != QuotaReason.TENANT || state.storageFull())
-                    && publication.owner.waitsForFullSink(publication);
+                    && publication.owner.waitsForFullSink(publication)
+                    && (state.storageFull() || !takesReceipt(rules, publication, full));
             boolean exhausted = full != null && state.storageFull();
             full = state.storageFull() ? QuotaReason.STORAGE : full;
             if (full != null && (waits || publication.owner.isRejectable())) {
@@ -93,7 +108,20 @@ public final class SinkAppends implements FanOut.Sinks {
         return congested;
     }
 
-    /** A full sink still takes a tenant's receipts, so the messages that cause them get the back-pressure. */
+    /** Returns whether a full sink takes a receipt, because the messages that cause them get the back-pressure. */
+    private boolean takesReceipt(SinkRouter rules, Publication receipt, QuotaReason full) {
+        return full == QuotaReason.TENANT
+                || (state.members().formatVersion() >= FormatVersion.RECEIPT_READERS
+                        && rules.fullSink(receipt.message.topic()) != null);
+    }
+
+    /** Returns the name of a full sink that selects from this topic, or null. */
+    public @Nullable String fullSink(String topic) {
+        SinkRouter rules = router;
+        return rules == null ? null : rules.fullSink(topic);
+    }
+
+    /** Returns whether a sink is full for the receipts of this topic's tenant. */
     private static boolean rejectsReceipts(SinkRouter rules, String topic) {
         if (!Namespace.isScoped(topic)) {
             return false;
@@ -161,6 +189,9 @@ public final class SinkAppends implements FanOut.Sinks {
     public boolean isFullFor(Publication publication) {
         SinkRouter rules = router;
         String topic = publication.message.topic();
+        if (publication.message.isTracked() && hasFullReader.test(publication)) {
+            return true;
+        }
         return rules != null
                 && publication.owner.isRejectable()
                 && (rules.isFullForTenant(topic)

@@ -27,6 +27,11 @@ public interface SinkRouter {
     @Nullable
     QuotaReason evaluate(SinkInput input, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer);
 
+    /** Returns the name of a full sink that selects from this topic and rejects publishes, or null. */
+    default @Nullable String fullSink(String topic) {
+        return null;
+    }
+
     /** Counts a row of this sink that a quota has kept from its queue. */
     default void rejected(String sink) {}
 

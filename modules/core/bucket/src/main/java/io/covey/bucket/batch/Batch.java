@@ -47,6 +47,7 @@ public record Batch(ShardAddress sender, long sequence, long timeMillis, List<Co
                     DESCRIBE_SESSION,
                     LIST_SINK_QUEUES,
                     READ_TENANTS,
+                    FIND_FULL_READER,
                     READ_ADMIN_CHANGES -> true;
             case OPEN_SESSION -> SelfTestClient.matches(((Command.OpenSession) command).clientId());
             case CLOSE_SESSION -> SelfTestClient.matches(((Command.CloseSession) command).clientId());

@@ -43,6 +43,7 @@ public enum CommandType {
     REPORT_EVENT(27),
     REPORT_OUTCOME(50),
     RELEASE_UNACKNOWLEDGED(51),
+    FIND_FULL_READER(52),
     READ_WILLS(34),
     INDEX_RETAINED(32),
     LIST_PENDING_SESSIONS(33),
@@ -207,6 +208,7 @@ public enum CommandType {
             case REPORT_EVENT -> EventCommand.ReportEvent.read(in);
             case REPORT_OUTCOME -> EventCommand.ReportOutcome.read(in);
             case RELEASE_UNACKNOWLEDGED -> EventCommand.ReleaseUnacknowledged.read(in);
+            case FIND_FULL_READER -> MaintenanceCommand.FindFullReader.read(in);
             case READ_WILLS -> MaintenanceCommand.ReadWills.read(in);
             case INDEX_RETAINED -> new MaintenanceCommand.IndexRetained();
             case LIST_PENDING_SESSIONS -> MaintenanceCommand.ListPendingSessions.read(in);

@@ -441,6 +441,31 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Finds a full session or group that gets the delivery receipts on these topics. Returns a {@link
+     * Result.SubscriptionList} with at most one element, whose client id is the filter for a group.
+     */
+    record FindFullReader(List<String> topics) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.FIND_FULL_READER;
+        }
+
+        @Override
+        public boolean isQuery() {
+            return true;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            ListCodec.write(topics, ByteWriter::string, out);
+        }
+
+        static FindFullReader read(ByteReader in) {
+            return new FindFullReader(ListCodec.read(in, ByteReader::string));
+        }
+    }
+
     /** Lists the queues of sinks. Returns {@link Result.SinkQueueList}. */
     record ListSinkQueues() implements MaintenanceCommand {
         @Override

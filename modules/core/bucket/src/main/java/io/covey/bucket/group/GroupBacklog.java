@@ -125,7 +125,8 @@ public final class GroupBacklog implements SpillableQueue {
             reportExpired(message);
             return false;
         }
-        if (!dropOldestToFit(entry.queueBytes(), limits())) {
+        waiting.arriving(waiting.isEmpty());
+        if (!memoryAccount.exceedsQueueLimits() && !dropOldestToFit(entry.queueBytes(), limits())) {
             reportFull(message, limits());
             return false;
         }
@@ -209,7 +210,9 @@ public final class GroupBacklog implements SpillableQueue {
      * @return whether the entry may be added; if not, nothing was dropped
      */
     boolean dropOldestToFit(long entryBytes, BucketLimits limits) {
-        boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST && limits.queueAdmits(0, 0, entryBytes);
+        boolean mayDrop = limits.queueOverflow() == QueueOverflow.DROP_OLDEST
+                && !waiting.holdsReceipts()
+                && limits.queueAdmits(0, 0, entryBytes);
         while (mayDrop && !admits(entryBytes, limits) && waiting.first() != null) {
             dropOldestAsFull(limits);
         }
@@ -218,7 +221,7 @@ public final class GroupBacklog implements SpillableQueue {
 
     @Override
     public void dropOldestExcess(BucketLimits limits) {
-        while (waiting.first() != null && !limits.queueAdmits(messages() - 1, bytes(), 0)) {
+        while (!waiting.holdsReceipts() && waiting.first() != null && !limits.queueAdmits(messages() - 1, bytes(), 0)) {
             dropOldestAsFull(limits);
         }
     }

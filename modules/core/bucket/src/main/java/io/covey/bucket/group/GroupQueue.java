@@ -275,6 +275,7 @@ final class GroupQueue implements GroupBacklog.Owner {
                 && setAside != null
                 && setAside.backlog().first() != null
                 && limits.queueOverflow() != QueueOverflow.REFUSE
+                && !waiting.backlog().holdsReceipts()
                 && limits.queueAdmits(0, 0, QueueEntry.queueBytes(message, 1))) {
             dropFirst(setAside, limits);
         }

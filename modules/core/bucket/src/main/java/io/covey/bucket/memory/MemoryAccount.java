@@ -151,9 +151,14 @@ public final class MemoryAccount {
         appendsReceipt = now;
     }
 
+    /** Returns whether the current message is a delivery receipt, which full queues take too. */
+    public boolean exceedsQueueLimits() {
+        return appendsReceipt && hasFormat(FormatVersion.RECEIPT_READERS);
+    }
+
     /** Returns whether a full queue may reject the current message. A tenant must not stall the receipts of others. */
     public boolean mayRejectFor(String tenant) {
-        return !appendsReceipt || tenant.isEmpty();
+        return !appendsReceipt || (tenant.isEmpty() && !exceedsQueueLimits());
     }
 
     public DropRecorder drops() {

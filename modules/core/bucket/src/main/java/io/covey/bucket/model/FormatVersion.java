@@ -177,6 +177,9 @@ public final class FormatVersion {
     /** A message that may have arrived ends as unconfirmed, and cancelled or rejected ones have outcomes too. */
     public static final int COMPLETE_OUTCOMES = 14;
 
+    /** A full queue takes delivery receipts, and slows down the publishers of tracked messages instead. */
+    public static final int RECEIPT_READERS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

@@ -215,7 +215,10 @@ public final class MessageQueues {
             queue.drops().reportExpired(message);
             return null;
         }
-        if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits())) {
+        if (memoryAccount.exceedsQueueLimits() || queue.backlog().holdsReceipts()) {
+            queue.backlog().arriving(queue.messages() == 0);
+        }
+        if (!queue.dropOldestToFit(entry.queueBytes(), memoryAccount.limits()) && !memoryAccount.exceedsQueueLimits()) {
             queue.drops().reportFull(message, memoryAccount.limits());
             return null;
         }

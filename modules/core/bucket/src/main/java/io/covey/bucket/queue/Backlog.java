@@ -29,6 +29,7 @@ public final class Backlog {
     // The flags in a snapshot.
     private static final int SPILLED = 1;
     private static final int PINNED = 2;
+    private static final int RECEIPTS = 4;
 
     private final MemoryAccount memoryAccount;
     private final SpillIndex spillIndex;
@@ -39,6 +40,8 @@ public final class Backlog {
 
     /** Until this time, the head stays in memory for an operator. It outlasts the runs, which a load may empty. */
     private long pinnedUntilMillis;
+
+    private boolean holdsReceipts;
 
     public Backlog(MemoryAccount memoryAccount, SpillIndex spillIndex) {
         this.memoryAccount = memoryAccount;
@@ -232,6 +235,16 @@ public final class Backlog {
         return spilled == null ? head.size() : head.size() + spilled.tail().size();
     }
 
+    /** Returns whether the queue has got a delivery receipt since it last took another message while it was empty. */
+    public boolean holdsReceipts() {
+        return holdsReceipts;
+    }
+
+    /** Records the arrival of the current command's message. */
+    public void arriving(boolean queueIsEmpty) {
+        holdsReceipts = memoryAccount.exceedsQueueLimits() || (holdsReceipts && !queueIsEmpty);
+    }
+
     public boolean isPinned(long nowMillis) {
         return nowMillis < pinnedUntilMillis;
     }
@@ -340,7 +353,7 @@ public final class Backlog {
         snapshot.out().varInt(head.size());
         head.forEach(snapshot::entry);
         boolean pinned = isPinned(snapshot.timeMillis());
-        snapshot.out().u8((spilled != null ? SPILLED : 0) | (pinned ? PINNED : 0));
+        snapshot.out().u8((spilled != null ? SPILLED : 0) | (pinned ? PINNED : 0) | (holdsReceipts ? RECEIPTS : 0));
         if (pinned) {
             snapshot.out().varLong(pinnedUntilMillis);
         }
@@ -361,6 +374,7 @@ public final class Backlog {
             add.accept(Objects.requireNonNull(snapshot.entry()));
         }
         int flags = snapshot.hasSpilledQueues() ? snapshot.in().u8() : 0;
+        holdsReceipts = (flags & RECEIPTS) != 0;
         pinnedUntilMillis = (flags & PINNED) == 0 ? 0 : snapshot.in().varLong();
         if ((flags & SPILLED) == 0) {
             return 0;

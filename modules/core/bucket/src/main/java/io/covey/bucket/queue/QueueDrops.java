@@ -108,6 +108,8 @@ public final class QueueDrops {
     /** Returns whether the policy drops the oldest entries, and one of this size fits beside the dispatched ones. */
     public boolean mayDropOldestFor(long entryBytes, BucketLimits limits) {
         return limits.queueOverflow() == QueueOverflow.DROP_OLDEST
+                && !queue.backlog().holdsReceipts()
+                && !memoryAccount.exceedsQueueLimits()
                 && queue.admits(queue.dispatched().messages(), queue.inFlightBytes(), entryBytes, limits);
     }
 
@@ -130,6 +132,9 @@ public final class QueueDrops {
 
     /** Returns whether the queue exceeds the limits and has a waiting entry in memory that can be dropped. */
     public boolean exceedsLimits(BucketLimits limits) {
+        if (queue.backlog().holdsReceipts()) {
+            return false;
+        }
         if (queue.messages() <= queue.ownLimits().messagesMax(limits)
                 && queue.bytes() <= queue.ownLimits().bytesMax(limits)) {
             return false;

@@ -64,7 +64,9 @@ public interface SpillableQueue {
     /** Returns how many of the oldest messages must be dropped from disk under {@link QueueOverflow#DROP_OLDEST}. */
     default QueueRead.Excess excess(BucketLimits bucket) {
         BucketLimits limits = effective(bucket);
-        if (limits.queueOverflow() != QueueOverflow.DROP_OLDEST || backlog().first() != null) {
+        if (limits.queueOverflow() != QueueOverflow.DROP_OLDEST
+                || backlog().first() != null
+                || backlog().holdsReceipts()) {
             return QueueRead.Excess.NONE;
         }
         int messagesMax = ownLimits().messagesMax(limits);
@@ -88,7 +90,16 @@ public interface SpillableQueue {
                 tenants,
                 new SharedBacklog.Level(messages(), ownLimits().messagesMax(bucket)),
                 new SharedBacklog.Level(bytes(), ownLimits().bytesMax(bucket)),
-                effective(bucket).queueOverflow() == QueueOverflow.DROP_OLDEST);
+                effective(bucket).queueOverflow() == QueueOverflow.DROP_OLDEST
+                        && !backlog().holdsReceipts());
+    }
+
+    /** Returns whether this queue has delivery receipts, and has reached a limit. */
+    default boolean isFullReader(BucketLimits bucket) {
+        BucketLimits limits = effective(bucket);
+        return backlog().holdsReceipts()
+                && (messages() >= ownLimits().messagesMax(limits)
+                        || bytes() >= ownLimits().bytesMax(limits));
     }
 
     /** Returns whether this queue may be the full one that stalls the delivery receipts, so it must not wait for them. */

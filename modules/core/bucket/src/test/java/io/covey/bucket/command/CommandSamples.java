@@ -200,6 +200,7 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.ReadWills(301, 302));
         add(new MaintenanceCommand.ListPendingSessions(SHARD));
         add(new MaintenanceCommand.ListSinkQueues());
+        add(new MaintenanceCommand.FindFullReader(List.of("t")));
         add(new MaintenanceCommand.ReadTenants(-301));
         RankedQuery<?> sessions = new RankedQuery.Sessions(FILTER, RankedQuery.SessionKey.DROPPED, true);
         for (RankedQuery<?> query : List.of(

@@ -37,6 +37,8 @@ final class ClientDiagnostics {
     /** The client's oldest incomplete publish, will and delayed message. */
     final List<Clues.Wait> publishWaits = new ArrayList<>();
 
+    final Set<String> fullReaders = new TreeSet<>();
+
     /** The client's session; null if there is none or the lookup failed. */
     @Nullable
     SessionReport session;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sent the PUBLISH packets sent to the client's connection; release 0.4 omits it, which is read as 0
  * @param waits null from release 0.4
+ * @param fullReaders null from release 0.4
  */
 record Clues(
         int takeovers,
@@ -34,7 +35,8 @@ record Clues(
         Map<String, List<String>> rejectedKinds,
         ClientHistory.@Nullable Discard discard,
         @Nullable String waitingWill,
-        @Nullable List<Wait> waits) {
+        @Nullable List<Wait> waits,
+        @Nullable List<String> fullReaders) {
     /** A message that waits. Its reason is text, because another release may know other reasons. */
     record Wait(String topic, String reason, String description, String remedy, String quota, long ageMillis) {
         static Wait of(WaitingPublish publish) {
@@ -82,6 +84,10 @@ record Clues(
                 waits.stream()
                         .flatMap(each -> each.publishes().stream())
                         .map(Wait::of)
+                        .toList(),
+                waits.stream()
+                        .flatMap(each -> each.fullReaders().stream())
+                        .distinct()
                         .toList());
     }
 }

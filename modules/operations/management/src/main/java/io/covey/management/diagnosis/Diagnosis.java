@@ -52,6 +52,7 @@ final class Diagnosis {
             findings.add(Finding.WILL_AWAITS_USER, "willTopic", facts.waitingWill);
         }
         facts.publishWaits.forEach(this::addPublishWait);
+        facts.fullReaders.forEach(reader -> add(Finding.RECEIPT_READER_FULL, "reader", reader));
         if (facts.payload != null) {
             return explainPublisher();
         }

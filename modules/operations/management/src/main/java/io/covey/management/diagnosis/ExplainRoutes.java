@@ -363,6 +363,7 @@ public final class ExplainRoutes implements Routes {
             facts.published |= clue.published();
             facts.waitingWill = clue.waitingWill() == null ? facts.waitingWill : clue.waitingWill();
             facts.publishWaits.addAll(Objects.requireNonNullElse(clue.waits(), List.of()));
+            facts.fullReaders.addAll(Objects.requireNonNullElse(clue.fullReaders(), List.of()));
             facts.publishedAlike.addAll(clue.alike());
         }
 
@@ -426,6 +427,7 @@ public final class ExplainRoutes implements Routes {
         List<ClientWaits> shards = new ArrayList<>();
         node.findWaits(
                 asked.client(),
+                Objects.requireNonNullElse(asked.topic(), ""),
                 waits -> own.runOnContext(back -> {
                     shards.add(waits);
                     if (shards.size() == broker.shards()) {

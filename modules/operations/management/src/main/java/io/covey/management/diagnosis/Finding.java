@@ -344,6 +344,10 @@ public enum Finding {
             Result.INFO,
             "In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. "
                     + "{dropRemedy}."),
+    RECEIPT_READER_FULL(
+            Result.PROBLEM,
+            "{reader} is full of delivery receipts, so messages on mqtt.receipt-topics are slowed down, and"
+                    + " rejected after 30 s. Make it consume them, raise its limit, or delete it."),
     WILL_AWAITS_USER(
             Result.INFO,
             "The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL."),

@@ -827,6 +827,7 @@ const messages = {
   'explain.receivers': '以下客户端订阅了 {topic}：{receivers}。',
   'explain.memory_full': '{node} 的内存已满，因此拒绝新增以下类别：{kinds}。covey status 会给出解决办法。',
   'explain.recent_drops': '最近一分钟内，集群丢弃了 {dropped} 条消息（不限于此客户端），原因：{dropCause}。{dropRemedy}。',
+  'explain.receipt_reader_full': '{reader} 的队列已被投递回执占满，因此 mqtt.receipt-topics 上的消息会被减速，并在 30 秒后被拒绝。请让它消费回执、提高其上限，或将其删除。',
   'explain.will_awaits_user': '{client} 在 {willTopic} 上的遗嘱正在等待读取其存储的用户，以检查 ACL。',
   'explain.tenant_share': '租户 {tenant} 在即将占满的 {queue} 中超出了公平份额。其新消息会被拒绝。',
   'explain.advice_tenant_share': '请检查该队列的消费者，或提高其上限。',

@@ -828,6 +828,7 @@ const messages = {
   'explain.receivers': 'These clients are subscribed to {topic}: {receivers}.',
   'explain.memory_full': 'The memory of {node} is full, so it rejects more of these kinds: {kinds}. covey status names the remedy.',
   'explain.recent_drops': 'In the last minute, the cluster dropped {dropped} messages of any client, because {dropCause}. {dropRemedy}.',
+  'explain.receipt_reader_full': '{reader} is full of delivery receipts, so messages on mqtt.receipt-topics are slowed down, and rejected after 30 s. Make it consume them, raise its limit, or delete it.',
   'explain.will_awaits_user': 'The will of {client} on {willTopic} waits until its stored user can be read, to check the ACL.',
   'explain.tenant_share': 'The tenant {tenant} has more than its fair share of {queue}, which is nearly full. Its new messages are rejected.',
   'explain.advice_tenant_share': 'Check the consumers of that queue, or raise its limit.',
