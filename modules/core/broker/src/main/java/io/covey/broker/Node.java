@@ -299,6 +299,11 @@ public final class Node {
         findWaits(clientId, "", waits);
     }
 
+    /** Returns whether QoS 1 and 2 messages on this topic get delivery receipts. Call it on the {@link #operatorLoop}. */
+    public boolean tracks(String topic) {
+        return shards.get(operatorShard()).tracks(topic);
+    }
+
     /** Like {@link #findWaits(String, Consumer)}, and also names the full readers of this topic's receipts. */
     public void findWaits(String clientId, String topic, Consumer<ClientWaits> waits) {
         eachShard(shard -> waits.accept(shard.waits(clientId, topic.isEmpty() ? clientId : topic)));

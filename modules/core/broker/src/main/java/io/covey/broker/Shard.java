@@ -362,6 +362,10 @@ final class Shard implements ShardLifecycle {
         return new ClientWaits(willQueues.awaitingUser(clientId), publishes, readers);
     }
 
+    boolean tracks(String topic) {
+        return TrackedPublishes.tracks(topic, limits.sessionSettings());
+    }
+
     private @Nullable String fullSink(String topic) {
         return sinkAppends.fullSink(topic);
     }

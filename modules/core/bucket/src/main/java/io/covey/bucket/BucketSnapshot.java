@@ -21,9 +21,11 @@ final class BucketSnapshot {
     private static final int WITH_DELAYED = 8;
     /** No version of the routes. It announces the sections of outcomes that are not events yet, which are rare. */
     private static final long DEFERRED_OUTCOMES = Long.MAX_VALUE;
+    /** Like {@link #DEFERRED_OUTCOMES}, for the message ids and response locks of REST publishes. */
+    private static final long REST_CLAIMS = Long.MAX_VALUE - 1;
 
     /** No version of the routes. It announces their digest. */
-    private static final long ROUTE_DIGEST = Long.MAX_VALUE - 1;
+    private static final long ROUTE_DIGEST = Long.MAX_VALUE - 2;
 
     private BucketSnapshot() {}
 
@@ -37,6 +39,10 @@ final class BucketSnapshot {
                 || !state.spillIndex().deleted().isEmpty()) {
             state.eventLog().writeDroppedBroadcasts(out.varLong(DEFERRED_OUTCOMES));
             state.spillIndex().deleted().write(out);
+        }
+        if (!state.messageIds().isEmpty() || !state.responseLocks().isEmpty()) {
+            state.messageIds().write(out.varLong(REST_CLAIMS));
+            state.responseLocks().write(out);
         }
         if (format >= FormatVersion.STORED_ROUTE_DIGEST) {
             out.varLong(ROUTE_DIGEST).i64(state.index().routes().digest());
@@ -67,6 +73,11 @@ final class BucketSnapshot {
         if (routesVersion == DEFERRED_OUTCOMES) {
             state.eventLog().readDroppedBroadcasts(in);
             state.spillIndex().deleted().read(in);
+            routesVersion = in.varLong();
+        }
+        if (routesVersion == REST_CLAIMS) {
+            state.messageIds().read(in);
+            state.responseLocks().read(in);
             routesVersion = in.varLong();
         }
         if (routesVersion == ROUTE_DIGEST) {

@@ -16,6 +16,8 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SharedCommand;
 import io.covey.bucket.deduplication.DeduplicationTable;
+import io.covey.bucket.deduplication.MessageIds;
+import io.covey.bucket.deduplication.ResponseLocks;
 import io.covey.bucket.delayed.DelayedStore;
 import io.covey.bucket.event.EventLog;
 import io.covey.bucket.event.EventRecorder;
@@ -77,6 +79,8 @@ public final class BucketState {
     private final EventRecorder events;
     private final DeduplicationTable appendOrigins;
     private final DeduplicationTable retainOrigins;
+    private final MessageIds messageIds;
+    private final ResponseLocks responseLocks;
     private final SessionTable sessions;
     private final MessageQueues queues;
     private final SessionCommands connections;
@@ -108,6 +112,8 @@ public final class BucketState {
         // deduplication table.
         appendOrigins = new DeduplicationTable(memoryAccount);
         retainOrigins = new DeduplicationTable(memoryAccount);
+        messageIds = new MessageIds(memoryAccount, appendOrigins);
+        responseLocks = new ResponseLocks(memoryAccount);
         eventLog = new EventLog(memoryAccount, outbox);
         sessions = new SessionTable(memoryAccount, spillIndex, index, outbox, eventLog);
         events = sessions.events();
@@ -261,6 +267,8 @@ public final class BucketState {
             case REPORT_OUTCOME -> reportOutcome((EventCommand.ReportOutcome) command, nowMillis);
             case RELEASE_UNACKNOWLEDGED -> queues.release((EventCommand.ReleaseUnacknowledged) command, nowMillis);
             case FIND_FULL_READER -> readers.findFull((MaintenanceCommand.FindFullReader) command);
+            case CLAIM_MESSAGE_ID -> messageIds.claim((EventCommand.ClaimMessageId) command, nowMillis);
+            case LOCK_RESPONSES -> responseLocks.lock((EventCommand.LockResponses) command, nowMillis);
             case REPORT_EVENT -> events.report((EventCommand.ReportEvent) command);
             case STORE_DELAYED -> delayed.store((DelayedCommand.Store) command, nowMillis);
             case CANCEL_DELAYED -> delayed.cancel(((DelayedCommand.Cancel) command).key());
@@ -346,6 +354,8 @@ public final class BucketState {
         retained.dropExpired(nowMillis, TICK_RECORDS_MAX);
         appendOrigins.drop(nowMillis, TICK_RECORDS_MAX);
         retainOrigins.drop(nowMillis, TICK_RECORDS_MAX);
+        messageIds.expire(nowMillis, TICK_RECORDS_MAX);
+        responseLocks.expire(nowMillis);
         return new Result.TickResult(outbox.oldest());
     }
 
@@ -360,6 +370,7 @@ public final class BucketState {
             return 0;
         }
         long origins = Math.min(appendOrigins.dropDueMillis(), retainOrigins.dropDueMillis());
+        origins = Math.min(origins, Math.min(messageIds.dueMillis(), responseLocks.dueMillis()));
         long messages = Math.min(retained.expiryDueMillis(), delayed.dueMillis());
         long queued = Math.min(sessions.finishDueMillis(), sessions.membership().tickDueMillis());
         return Math.min(origins, Math.min(queued, messages));
@@ -471,6 +482,14 @@ public final class BucketState {
 
     DeduplicationTable retainOrigins() {
         return retainOrigins;
+    }
+
+    MessageIds messageIds() {
+        return messageIds;
+    }
+
+    ResponseLocks responseLocks() {
+        return responseLocks;
     }
 
     GroupTable groups() {

@@ -87,6 +87,7 @@ public final class Redistribution {
     public static boolean hasDeduplicationRecords(Bucket bucket) {
         return !bucket.state().appendOrigins().isEmpty()
                 || !bucket.state().retainOrigins().isEmpty()
+                || !bucket.state().messageIds().isEmpty()
                 || !bucket.state().groups().current().isEmpty();
     }
 
@@ -135,6 +136,7 @@ public final class Redistribution {
     }
 
     private void takeRecords(int partition, BucketState state) {
+        state.messageIds().clear();
         inFlight.takeFrom(partition, state.appendOrigins(), state.retainOrigins());
         state.groups()
                 .current()

@@ -621,8 +621,8 @@ public enum Metric {
     ORIGINS_FORGOTTEN(
             Kind.GAUGE,
             "mqtt_qos2_publishers_forgotten",
-            "times that an owned partition evicted a publisher's QoS 2 deduplication state because the table"
-                    + " was full",
+            "times that an owned partition evicted a publisher's QoS 2 deduplication state, or the message id"
+                    + " of a REST publish, because the table was full",
             "Growing: too many publishers leave QoS 2 flows unfinished, and their retries may be delivered"
                     + " twice. See docs/internals/internal-limits.md."),
     STUCK_SESSIONS(

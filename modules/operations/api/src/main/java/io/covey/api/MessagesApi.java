@@ -76,8 +76,15 @@ public final class MessagesApi {
     /** The response of {@link #PUBLISH}. */
     public record PublishResult(
             @Doc("the reason code of PUBACK: success, or no_matching_subscribers") String reason,
-            @Doc("whether any subscription matches; null at QoS 0, which has no acknowledgement") @Nullable
-                    Boolean receivers) {}
+            @Doc("whether any subscription matches; null for a duplicate, and at QoS 0") @Nullable Boolean receivers,
+            @Doc("the User Property message-id, which Covey adds to a message that gets delivery receipts")
+                    @OmitIfNull
+                    @Nullable
+                    String id,
+            @Doc("true if an earlier request had the same topic and id; receivers get the message once")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean duplicate) {}
 
     /** The request of {@link #PUBLISH_AND_WAIT}. */
     @Body
@@ -112,7 +119,15 @@ public final class MessagesApi {
     public record BatchItem(
             @Doc("the reason code of PUBACK, or unknown if the message may or may not have been published")
                     String reason,
-            @Doc("why the message was not accepted") @OmitIfNull @Nullable String error) {}
+            @Doc("why the message was not accepted") @OmitIfNull @Nullable String error,
+            @Doc("the User Property message-id, which Covey adds to a message that gets delivery receipts")
+                    @OmitIfNull
+                    @Nullable
+                    String id,
+            @Doc("true if an earlier request had the same topic and id; receivers get the message once")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean duplicate) {}
 
     /** The request of {@link #SUBSCRIBE}. */
     public record SubscribeQuery(

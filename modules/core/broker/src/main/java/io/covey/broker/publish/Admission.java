@@ -116,6 +116,9 @@ public final class Admission {
             // The connections of the REST API and of the self-test report nothing themselves.
             (source.isApi() ? events : connection.events()).admitted(source, publication.publisher, message);
         }
+        if (source == MessageSource.REST && packetId == 0 && publication.isAccepted()) {
+            features.receipts().deduplicate(publication);
+        }
         return publication;
     }
 

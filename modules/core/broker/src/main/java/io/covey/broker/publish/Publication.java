@@ -63,7 +63,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
     /** The limit for which the message was rejected, or null. */
     @Nullable
     QuotaReason refused;
-    /** Whether admission has dropped the message without rejecting it: for a bridge loop or a deleted tenant. */
+    /** Whether admission has dropped the message without rejecting it: for a bridge loop, a deleted tenant or a duplicate. */
     boolean dropped;
     /** The number of matching sessions, shards, groups and sinks. */
     int matched;
@@ -83,7 +83,7 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
 
     // What a connection records.
     long startedMicros;
-    /** Whether the publisher's bucket had numbered this QoS 2 publish before. */
+    /** Whether a bucket had numbered this QoS 2 or REST publish before. */
     boolean resent;
     /** Whether this resent QoS 2 update is stored although it is a duplicate; see {@link ResentUpdates}. */
     boolean retainsAgain;
@@ -145,6 +145,24 @@ public final class Publication implements Consumer<Result>, QueuedPacket {
             suspended = false;
             owner.resume();
         };
+    }
+
+    /** Like {@link #suspend()}, at admission. */
+    public Runnable suspend(PublishWait reason) {
+        wait = reason;
+        return suspend();
+    }
+
+    /** Sets the number by which receivers detect a duplicate, and whether an earlier attempt had it. */
+    public void number(DeduplicationId id, boolean repeated) {
+        origin = id;
+        resent = repeated;
+    }
+
+    /** Completes the publish without sending it, because an earlier attempt has reached all receivers. */
+    public void dropAsDuplicate() {
+        dropped = true;
+        resent = true;
     }
 
     /** Returns whether the publication has its id and has passed the stage retain. */

@@ -14,6 +14,9 @@ public record PublishFeatures(Receipts receipts, Sparkplug sparkplug, Deferral d
 
         /** Attaches to a publication whose message is tracked. */
         void attach(Publication publication);
+
+        /** Attaches to an accepted REST publish, if its message id makes it idempotent. */
+        void deduplicate(Publication publication);
     }
 
     /** The certificates and aliases of a Sparkplug-aware broker. */

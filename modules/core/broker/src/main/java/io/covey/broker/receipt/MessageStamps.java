@@ -9,6 +9,7 @@ import io.covey.bucket.command.DeduplicationId;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.SelfTestClient;
+import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
@@ -34,6 +35,9 @@ final class MessageStamps {
     private static final String USER = "sender-username";
     private static final String RECEIVED_AT = "received-at";
     private static final Set<String> OF_SENDER = Set.of(CLIENT_ID, USER, RECEIVED_AT);
+    private static final String ESCAPE = "$client/";
+    private static final List<String> RESERVED =
+            List.of(SinkInput.OPERATOR, SinkInput.SOURCE_PREFIX, SessionKind.SINK_QUEUE.clientId(""), ESCAPE);
     private static final Violation INVALID_ID = new Violation(
             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
             "the User Property " + Message.ID_PROPERTY + " must have 1 to " + TrackedMessage.ID_CHARS_MAX
@@ -66,7 +70,7 @@ final class MessageStamps {
         SinkInput sender = original.owner.sinkInput(original);
         List<Properties.Entry> entries = new ArrayList<>(message.properties().entries());
         if (namesSender) {
-            nameSender(entries, original.publisher, sender);
+            nameSender(entries, senderId(original), sender);
         }
         tracks &= !sender.republishedBy().contains(SinkInput.RECEIPT); // a rule must not make receipts of receipts
         String id = Message.idOf(message.properties());
@@ -91,7 +95,7 @@ final class MessageStamps {
     }
 
     /** Returns whether a filter matches the topic, as its tenant or as a backend knows it. */
-    private static boolean matches(List<String> filters, String topic) {
+    static boolean matches(List<String> filters, String topic) {
         for (int i = 0; i < filters.size(); i++) {
             if (TopicFilters.matches(filters.get(i), topic)
                     || (Namespace.isScoped(topic) && TopicFilters.matches(filters.get(i), Namespace.local(topic)))) {
@@ -101,12 +105,21 @@ final class MessageStamps {
         return false;
     }
 
-    private void nameSender(List<Properties.Entry> entries, String publisher, SinkInput sender) {
+    /** Escapes the id of a client that could pass for the REST API, a sink or a source. */
+    private static String senderId(Publication publication) {
+        if (SelfTestClient.matches(publication.publisher)) {
+            return SinkInput.OPERATOR;
+        }
+        String id = Namespace.local(publication.publisher);
+        boolean ofClient = publication.source != MessageSource.REPUBLISH && publication.source != MessageSource.KAFKA;
+        return ofClient && RESERVED.stream().anyMatch(id::startsWith) ? ESCAPE + id : id;
+    }
+
+    private void nameSender(List<Properties.Entry> entries, String clientId, SinkInput sender) {
         // Some libraries expose User Properties as case-insensitive headers.
         entries.removeIf(entry -> entry.value() instanceof UserProperty pair
                 && OF_SENDER.contains(pair.name().toLowerCase(Locale.ROOT)));
-        entries.add(
-                entry(CLIENT_ID, SelfTestClient.matches(publisher) ? SinkInput.OPERATOR : Namespace.local(publisher)));
+        entries.add(entry(CLIENT_ID, clientId));
         String user = sender.identity().verifiedUser();
         if (!user.isEmpty() && Utf8.fits(user) && Utf8.isSendable(user)) {
             entries.add(entry(USER, user));

@@ -15,8 +15,11 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
+import io.covey.connection.publish.DelayedTopic;
 import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +57,26 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         return isOff ? publication : stamps.apply(publication, settings);
     }
 
+    /** Returns whether the QoS 1 and 2 messages of a REST publish to this topic get delivery receipts. */
+    public static boolean tracks(String topic, SessionSettings settings) {
+        DelayedTopic delayed = DelayedTopic.isDelayed(topic, settings) ? DelayedTopic.parse(topic) : null;
+        return MessageStamps.matches(
+                settings.extensions().receiptFilters(), delayed == null ? topic : delayed.target());
+    }
+
     @Override
     public void attach(Publication publication) {
         publication.attach(new Tracking(publication));
+    }
+
+    @Override
+    public void deduplicate(Publication publication) {
+        String id = Message.idOf(publication.message.properties());
+        if (id != null
+                && publication.message.qos() != QoS.AT_MOST_ONCE
+                && status.hasFormat(FormatVersion.REST_CLAIMS)) {
+            IdempotentPublish.begin(loop, lanes, publication, id);
+        }
     }
 
     /** Returns whether a tracked message is rejected, because a reader of its receipts stays full. */

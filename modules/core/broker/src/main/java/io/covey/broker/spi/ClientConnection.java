@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * loop iteration are flushed together at its end.
  */
 public interface ClientConnection extends PacketOutput {
+    /** The Reason String with which a REST publish is acknowledged if an earlier request had its message id. */
+    String DUPLICATE = "duplicate";
+
     /** Returns whether the send buffer is below its high-water mark. */
     boolean isWritable();
 

@@ -3,6 +3,7 @@ package io.covey.broker.waiting;
 /** Why a publish has not advanced, in the order of the stages of {@code PublishPath}. {@code explain} prints it. */
 public enum PublishWait {
     QOS_2_NUMBER("its session's partition to record the QoS 2 Packet Identifier", Remedies.PARTITIONS),
+    MESSAGE_ID("a partition to record its message id", Remedies.PARTITIONS),
     SUBSCRIPTION_STORE("its session's partition to store an earlier SUBSCRIBE or UNSUBSCRIBE", Remedies.PARTITIONS),
     ROUTES(
             "all nodes to learn the client's subscriptions",

@@ -44,6 +44,8 @@ public enum CommandType {
     REPORT_OUTCOME(50),
     RELEASE_UNACKNOWLEDGED(51),
     FIND_FULL_READER(52),
+    CLAIM_MESSAGE_ID(53),
+    LOCK_RESPONSES(54),
     READ_WILLS(34),
     INDEX_RETAINED(32),
     LIST_PENDING_SESSIONS(33),
@@ -209,6 +211,8 @@ public enum CommandType {
             case REPORT_OUTCOME -> EventCommand.ReportOutcome.read(in);
             case RELEASE_UNACKNOWLEDGED -> EventCommand.ReleaseUnacknowledged.read(in);
             case FIND_FULL_READER -> MaintenanceCommand.FindFullReader.read(in);
+            case CLAIM_MESSAGE_ID -> EventCommand.ClaimMessageId.read(in);
+            case LOCK_RESPONSES -> EventCommand.LockResponses.read(in);
             case READ_WILLS -> MaintenanceCommand.ReadWills.read(in);
             case INDEX_RETAINED -> new MaintenanceCommand.IndexRetained();
             case LIST_PENDING_SESSIONS -> MaintenanceCommand.ListPendingSessions.read(in);

@@ -61,6 +61,11 @@ public record DeduplicationId(String source, long incarnation, long number, long
         return new DeduplicationId("c:" + clientId, incarnation, number, floor);
     }
 
+    /** Returns the origin of a REST publish whose message id this partition has numbered. */
+    public static DeduplicationId ofMessageId(int partition, long number, long floor) {
+        return new DeduplicationId("i:" + partition, 0, number, floor);
+    }
+
     /** Returns whether the publish is an outbox entry, such as a will or an event. */
     public boolean isOfOutbox() {
         return source.startsWith("o:") || source.startsWith(EVENT_PREFIX);

@@ -1,10 +1,12 @@
 package io.covey.bucket.command;
 
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The commands for client events. Shards send them only while something selects events, or for tracked messages. */
@@ -120,6 +122,69 @@ public sealed interface EventCommand extends Command.EventBase {
 
         static ReleaseUnacknowledged read(ByteReader in) {
             return new ReleaseUnacknowledged(in.string(), in.varLong(), in.varLong(), in.string());
+        }
+    }
+
+    /**
+     * Numbers a REST publish, and gives its retries the same number [exactly once]. Returns {@link Result.Qos2Received},
+     * {@link Result.Done} if an attempt is complete, {@link Result.Fenced} if the id belongs to a message with other
+     * content, or {@link Result.QuotaExceeded}.
+     *
+     * @param key a hash of the topic and the message id
+     * @param content a hash of the message
+     * @param complete whether this reports that all receivers have the message
+     */
+    record ClaimMessageId(UUID key, long content, boolean complete) implements EventCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.CLAIM_MESSAGE_ID;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.REST_CLAIMS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.i64(key.getMostSignificantBits())
+                    .i64(key.getLeastSignificantBits())
+                    .i64(content)
+                    .bool(complete);
+        }
+
+        static ClaimMessageId read(ByteReader in) {
+            return new ClaimMessageId(new UUID(in.i64(), in.i64()), in.i64(), in.bool());
+        }
+    }
+
+    /**
+     * Acquires or renews the lock on one client's responses on one topic. Returns {@link Result.Done}, or {@link
+     * Result.Fenced} if another holder has it.
+     *
+     * @param millis 0 releases the lock, which is fenced unless the caller was its last holder
+     */
+    record LockResponses(UUID key, long holder, long millis) implements EventCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.LOCK_RESPONSES;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.REST_CLAIMS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.i64(key.getMostSignificantBits())
+                    .i64(key.getLeastSignificantBits())
+                    .i64(holder)
+                    .varLong(millis);
+        }
+
+        static LockResponses read(ByteReader in) {
+            return new LockResponses(new UUID(in.i64(), in.i64()), in.i64(), in.varLong());
         }
     }
 }

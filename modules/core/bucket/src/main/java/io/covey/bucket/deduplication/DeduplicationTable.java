@@ -270,6 +270,10 @@ public final class DeduplicationTable {
         return evicted;
     }
 
+    void countEvicted() {
+        evicted++;
+    }
+
     Map<String, SourceRecord> unfinished() {
         return unfinished;
     }

@@ -180,6 +180,9 @@ public final class FormatVersion {
     /** A full queue takes delivery receipts, and slows down the publishers of tracked messages instead. */
     public static final int RECEIPT_READERS = 14;
 
+    /** Buckets number the message ids of REST publishes, and lock the response topics of waiting ones. */
+    public static final int REST_CLAIMS = 14;
+
     /** The newest version that this release reads and writes. */
     public static final int NEWEST = 14;
 

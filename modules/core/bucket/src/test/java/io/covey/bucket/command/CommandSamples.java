@@ -16,6 +16,7 @@ import io.covey.routing.RouteRequest;
 import io.covey.routing.Subscription;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /** A sample of every command, and of each variant that a later format version has added. */
@@ -94,6 +95,8 @@ final class CommandSamples extends Samples<Command> {
         add(new EventCommand.RecordEvents(301, "n"));
         add(new EventCommand.IdentifyClient("c", 301, CLIENT));
         add(new EventCommand.ReportOutcome("c", OUTCOME, ORIGIN));
+        add(new EventCommand.ClaimMessageId(new UUID(1, 2), 3, true));
+        add(new EventCommand.LockResponses(new UUID(1, 2), 3, 301));
         add(new EventCommand.ReleaseUnacknowledged("c", 301, 302, "r"));
         for (ClientEvent.Detail detail : List.of(
                 new ClientEvent.Connected(true),

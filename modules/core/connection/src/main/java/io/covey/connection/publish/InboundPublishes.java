@@ -307,12 +307,9 @@ public final class InboundPublishes { // [MQTT311-4.3.2-2] [MQTT311-4.3.3-2]
             int packetId = pending.oldestPacketId();
             QoS qos = pending.oldestQos();
             pending.removeOldest();
-            String detail = "";
-            if (outcome.isError()) {
-                detail = takeReasonString(done);
-                if (closesConnection(qos, outcome)) {
-                    return outcome; // [MQTT311-4.8.0-2]
-                }
+            String detail = reasonStrings == null ? "" : takeReasonString(done);
+            if (outcome.isError() && closesConnection(qos, outcome)) {
+                return outcome; // [MQTT311-4.8.0-2]
             }
             switch (qos) {
                 case AT_MOST_ONCE -> publishes.completedAtQos0(outcome, detail);

@@ -1,6 +1,7 @@
 package io.covey.management.messages;
 
 import io.covey.broker.Node;
+import io.covey.broker.spi.ClientConnection;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Properties;
@@ -48,7 +49,12 @@ public final class OperatorPublisher implements OperatorClient.Listener {
      *
      * @param detail the Reason String, or the empty string
      */
-    public record Result(ReasonCode reason, String detail) {}
+    public record Result(ReasonCode reason, String detail) {
+        /** Returns whether an earlier request had the same message id. */
+        boolean isDuplicate() {
+            return !reason.isError() && detail.equals(ClientConnection.DUPLICATE);
+        }
+    }
 
     /**
      * The result of publishing.

@@ -21,8 +21,12 @@ import io.covey.management.messages.OperatorPublisher.Outcome;
 import io.covey.management.messages.OperatorPublisher.Result;
 import io.covey.management.query.RunningBroker;
 import io.covey.observability.Meters;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.UserProperty;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Context;
@@ -30,7 +34,8 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +69,7 @@ public final class PublishRoutes implements Routes {
     private void publishOne(PublishRequest request, Reply<PublishResult> reply) {
         AuditLog.setWhat(reply.context(), "publishes to " + request.message().topic());
         Publish message = read(request, reply);
-        publish(reply, List.of(message), index -> "", outcome -> {
+        publish(reply, List.of(message), index -> "", (sent, outcome) -> {
             Result result = outcome.results().get(0);
             if (result == null) {
                 reply.error(RunningBroker.UNAVAILABLE, outcome.failure());
@@ -72,7 +77,11 @@ public final class PublishRoutes implements Routes {
                 reject(reply, result);
             } else {
                 boolean hasReceivers = result.reason() != ReasonCode.NO_MATCHING_SUBSCRIBERS;
-                reply.send(new PublishResult(label(result), message.qos() == QoS.AT_MOST_ONCE ? null : hasReceivers));
+                reply.send(new PublishResult(
+                        label(result),
+                        message.qos() == QoS.AT_MOST_ONCE || result.isDuplicate() ? null : hasReceivers,
+                        Message.idOf(sent.get(0).properties()),
+                        result.isDuplicate() ? true : null));
             }
         });
     }
@@ -115,12 +124,16 @@ public final class PublishRoutes implements Routes {
                 reply.context(),
                 "publishes a batch of " + count
                         + (count == 0 ? "" : ", first to " + messages.get(0).topic()));
-        publish(reply, messages, place, outcome -> respond(reply, count, outcome));
+        publish(reply, messages, place, (sent, outcome) -> respond(reply, sent, outcome));
     }
 
-    private static void respond(Reply<BatchResult> reply, int count, Outcome outcome) {
+    private static void respond(Reply<BatchResult> reply, List<Publish> sent, Outcome outcome) {
+        int count = sent.size();
         List<BatchItem> items = IntStream.range(0, count)
-                .mapToObj(index -> item(outcome.results().get(index), outcome.failure()))
+                .mapToObj(index -> item(
+                        outcome.results().get(index),
+                        outcome.failure(),
+                        Message.idOf(sent.get(index).properties())))
                 .toList();
         long accepted = items.stream().filter(item -> item.error() == null).count();
         BatchResult result = new BatchResult(accepted, items);
@@ -137,12 +150,13 @@ public final class PublishRoutes implements Routes {
                 result);
     }
 
-    private static BatchItem item(@Nullable Result result, String failure) {
+    private static BatchItem item(@Nullable Result result, String failure, @Nullable String id) {
         if (result == null) {
-            return new BatchItem("unknown", failure);
+            return new BatchItem("unknown", failure, id, null);
         }
         String cause = result.detail().isEmpty() ? result.reason().toString() : result.detail();
-        return new BatchItem(label(result), result.reason().isError() ? cause : null);
+        return new BatchItem(
+                label(result), result.reason().isError() ? cause : null, id, result.isDuplicate() ? true : null);
     }
 
     private static String label(Result result) {
@@ -178,8 +192,13 @@ public final class PublishRoutes implements Routes {
      * Publishes the messages, unless the broker would reject one of them regardless of its content.
      *
      * @param place returns the start of the error about the message with an index
+     * @param done receives the messages with their ids, and the responses
      */
-    private void publish(Reply<?> reply, List<Publish> messages, IntFunction<String> place, Consumer<Outcome> done) {
+    private void publish(
+            Reply<?> reply,
+            List<Publish> messages,
+            IntFunction<String> place,
+            BiConsumer<List<Publish>, Outcome> done) {
         Node node = broker.requireServing();
         Context own = reply.context().vertx().getOrCreateContext();
         var loop = broker.operatorLoop();
@@ -193,7 +212,24 @@ public final class PublishRoutes implements Routes {
                     return;
                 }
             }
-            OperatorPublisher.begin(node, loop, messages, outcome -> own.runOnContext(back -> done.accept(outcome)));
+            List<Publish> sent =
+                    messages.stream().map(each -> withId(each, node)).toList();
+            OperatorPublisher.begin(node, loop, sent, outcome -> own.runOnContext(back -> done.accept(sent, outcome)));
         });
+    }
+
+    /** Adds the id that the receipts of a message need, so that the response can have it. */
+    private static Publish withId(Publish message, Node node) {
+        if (message.qos() == QoS.AT_MOST_ONCE
+                || Message.idOf(message.properties()) != null
+                || !node.tracks(message.topic())) {
+            return message;
+        }
+        List<Properties.Entry> entries = new ArrayList<>(message.properties().entries());
+        entries.add(new Properties.Entry(
+                Property.USER_PROPERTY,
+                new UserProperty(Message.ID_PROPERTY, UUID.randomUUID().toString())));
+        return new Publish(
+                false, message.qos(), message.retain(), message.topic(), 0, Properties.of(entries), message.payload());
     }
 }

@@ -1,0 +1,92 @@
+package io.covey.broker.receipt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.covey.broker.lane.Lanes;
+import io.covey.broker.publish.Publication;
+import io.covey.broker.publish.StageHook;
+import io.covey.broker.publish.Violation;
+import io.covey.broker.waiting.PublishWait;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.deduplication.MessageIds;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.control.EventLoop;
+import io.covey.protocol.Message;
+import io.covey.protocol.ReasonCode;
+import java.util.UUID;
+
+/**
+ * Deduplicates one REST publish by its topic and message id [exactly once]. The id's bucket numbers it before the stage
+ * retain, and records its completion before the response. Confined to the shard's event loop.
+ */
+final class IdempotentPublish implements StageHook {
+    private static final Violation ID_IN_USE = new Violation(
+            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+            "the " + Message.ID_PROPERTY + " was recently used for another message on this topic; use a new one");
+
+    private final EventLoop loop;
+    private final Lanes lanes;
+    private final Publication publication;
+    private final UUID key;
+    private final long content;
+    private final int partition;
+    private final long startedMillis;
+    private boolean needsCompletion;
+
+    private IdempotentPublish(EventLoop loop, Lanes lanes, Publication publication, String id) {
+        Message message = publication.message;
+        this.loop = loop;
+        this.lanes = lanes;
+        this.publication = publication;
+        this.key = UUID.nameUUIDFromBytes((message.topic() + '\0' + id).getBytes(UTF_8));
+        this.content = UUID.nameUUIDFromBytes(message.payload()).getLeastSignificantBits() + (message.retain() ? 1 : 0);
+        this.partition = Math.floorMod(key.getLeastSignificantBits(), lanes.count());
+        this.startedMillis = loop.clusterMillis();
+    }
+
+    /** Suspends an admitted publication until its id has a number. */
+    static void begin(EventLoop loop, Lanes lanes, Publication publication, String id) {
+        IdempotentPublish hook = new IdempotentPublish(loop, lanes, publication, id);
+        publication.attach(hook);
+        Runnable resume = publication.suspend(PublishWait.MESSAGE_ID);
+        lanes.lane(hook.partition).submit(hook.claim(false), true, result -> {
+            hook.claimed(result);
+            resume.run();
+        });
+    }
+
+    private EventCommand claim(boolean complete) {
+        return new EventCommand.ClaimMessageId(key, content, complete);
+    }
+
+    private void claimed(Result result) {
+        if (result instanceof Result.Qos2Received number) {
+            needsCompletion = true;
+            publication.number(
+                    DeduplicationId.ofMessageId(partition, number.number(), number.floor()), number.repeated());
+        } else if (result instanceof Result.Done) {
+            publication.dropAsDuplicate();
+        } else if (result instanceof Result.QuotaExceeded full) {
+            publication.reject(full.quotaReason());
+        } else if (publication.message.isTracked()) { // its receipts would be those of the other message too
+            publication.reject(ID_IN_USE);
+        }
+    }
+
+    @Override
+    public boolean postponesCompletion() {
+        boolean completes = needsCompletion && publication.isAccepted();
+        needsCompletion = false;
+        if (completes && loop.clusterMillis() - startedMillis >= MessageIds.ATTEMPT_MILLIS_MAX) {
+            publication.reject(QuotaReason.BUCKET); // its number may have expired, so the caller must retry
+            return false;
+        }
+        if (completes) {
+            publication.addStep();
+            lanes.lane(partition).submit(claim(true), true, result -> publication.confirmed(null));
+        }
+        return completes;
+    }
+}

@@ -1,0 +1,170 @@
+package io.covey.broker.receipt;
+
+import io.covey.protocol.packet.PingReq;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.broker.TestClient;
+import io.covey.broker.TestCluster;
+import io.covey.broker.publish.SinkInput;
+import io.covey.broker.sink.SinkPort;
+import io.covey.broker.spi.MessageSource;
+import io.covey.broker.spi.NodeSettings;
+import io.covey.bucket.command.DeduplicationId;
+import io.covey.bucket.deduplication.MessageIds;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.connection.settings.DelayedSettings;
+import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.Identity;
+import io.covey.protocol.Message;
+import io.covey.protocol.Properties;
+import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.PubAck;
+import io.covey.protocol.packet.Publish;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A retry keeps its message id, and a REST publish with an id reaches each receiver once [exactly once]. */
+@NullMarked
+class MessageIdsTest {
+    private final TestCluster cluster = new TestCluster()
+            .with(NodeSettings.SINGLE.with(SessionSettings.DEFAULT.with(
+                    new SessionSettings.Extensions(false, false, DelayedSettings.DEFAULT, List.of("cmd"), List.of()))));
+    private final TestCluster.TestNode first = cluster.start(1, 1);
+    private final TestCluster.TestNode second = cluster.start(2, 1);
+    private final TestClient persistent = second.client().connect("persistent", false, 3_600);
+    private final TestClient live = second.client().connect("transient", true, 0);
+    private int requests;
+
+    @BeforeEach
+    void subscribe() {
+        persistent.subscribe("+", QoS.AT_LEAST_ONCE);
+        live.subscribe("+", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+    }
+
+    static IntStream crashMillis() {
+        return IntStream.range(0, 12);
+    }
+
+    @ParameterizedTest
+    @MethodSource("crashMillis")
+    void aRetryAfterACrashAtAnyStepIsDeliveredOnce(int millis) {
+        TestClient request = connect(first);
+        cluster.buckets.latencyMicros = 1_000;
+        cluster.linkMicros = 1_000;
+        request.packet(packet("cmd", "1", "stop"));
+        cluster.time.pass(millis);
+        cluster.kill(first);
+        cluster.time.pass(100);
+        assertThat(publish(second, "cmd", "1", "stop")).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(publish(second, "cmd", "1", "stop")).isEqualTo(ReasonCode.SUCCESS);
+        cluster.time.pass(6_000);
+        assertThat(persistent.payloads()).containsExactly("stop");
+        assertThat(live.payloads()).containsExactly("stop");
+        assertThat(cluster.buckets.replicasAreEqual()).isTrue();
+    }
+
+    @Test
+    void anIdIsFreeAfterItsWindowAndOnAnotherTopic() {
+        publish(first, "cmd", "1", "stop");
+        publish(first, "other", "1", "stop");
+        for (long millis = 0; millis <= MessageIds.WINDOW_MILLIS; millis += 30_000) {
+            cluster.time.pass(30_000);
+            persistent.packet(new PingReq());
+            live.packet(new PingReq());
+        }
+        cluster.tick();
+        cluster.time.pass(100);
+        publish(second, "cmd", "1", "stop");
+        assertThat(persistent.payloads()).hasSize(3);
+        assertThat(live.payloads()).hasSize(3);
+    }
+
+    @Test
+    void otherContentWithTheSameIdIsNeverSwallowed() {
+        for (String topic : List.of("cmd", "other")) {
+            publish(first, topic, "1", "stop");
+            assertThat(publish(first, topic, "1", "start").isError()).isEqualTo(topic.equals("cmd"));
+        }
+        assertThat(persistent.payloads()).containsExactly("stop", "stop", "start");
+    }
+
+    @Test
+    void aKafkaRecordKeepsItsIdOnAnotherNode() {
+        publishRecord(first, 7);
+        cluster.kill(first);
+        persistent.unsubscribe("+");
+        TestClient witness = cluster.start(3, 1).client().connect("witness", true, 0);
+        witness.subscribe("cmd", QoS.AT_LEAST_ONCE);
+        cluster.time.pass(100);
+        publishRecord(second, 7);
+        publishRecord(second, 8);
+        List<String> ids = idsOf(witness);
+        assertThat(ids).hasSize(2).doesNotHaveDuplicates();
+        assertThat(idsOf(persistent)).containsExactly(ids.get(0));
+    }
+
+    private static List<String> idsOf(TestClient client) {
+        return client.deliveries.stream()
+                .map(each -> String.valueOf(Message.idOf(each.message().properties())))
+                .toList();
+    }
+
+    private void publishRecord(TestCluster.TestNode node, long offset) {
+        long nowMillis = cluster.time.loop().clusterMillis();
+        Message message =
+                new Message("cmd", new byte[0], QoS.AT_LEAST_ONCE, false, Properties.EMPTY, nowMillis, Message.NEVER);
+        SinkPort.Numbered record = new SinkPort.Numbered(
+                new DeduplicationId("k:1", 0, offset, 7),
+                new SinkInput(message, "$source/in", Identity.NONE, "", List.of()));
+        cluster.time.turn(
+                () -> node.node.sinkPorts().get(0).publishRecords("$source/in", List.of(record), new Accepted()));
+        cluster.time.pass(100);
+    }
+
+    private static final class Accepted implements SinkPort.RepublishCallback {
+        @Override
+        public void published() {}
+
+        @Override
+        public void rejected(int published, QuotaReason reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public void unavailable(int published, String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public void invalid(int published, String reason) {
+            throw new AssertionError(reason);
+        }
+    }
+
+    private TestClient connect(TestCluster.TestNode node) {
+        TestClient request = node.client();
+        request.source = MessageSource.REST;
+        return request.connect("request" + requests++, true, 0);
+    }
+
+    private static Publish packet(String topic, String id, String payload) {
+        Properties properties =
+                Properties.builder().addUserProperty(Message.ID_PROPERTY, id).build();
+        return new Publish(false, QoS.AT_LEAST_ONCE, false, topic, 1, properties, payload.getBytes(UTF_8));
+    }
+
+    private ReasonCode publish(TestCluster.TestNode node, String topic, String id, String payload) {
+        TestClient request = connect(node);
+        request.packet(packet(topic, id, payload));
+        cluster.time.pass(100);
+        return request.all(PubAck.class).get(0).reason();
+    }
+}

@@ -1,0 +1,156 @@
+package io.covey.bucket.deduplication;
+
+import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.memory.MemoryAccount;
+import io.covey.bucket.model.QuotaReason;
+import io.covey.protocol.ByteReader;
+import io.covey.protocol.ByteWriter;
+import io.covey.protocol.ListCodec;
+import io.covey.protocol.Message;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Numbers the recent message ids of REST publishes, as a session numbers its QoS 2 Packet Identifiers. Receivers then
+ * recognize a retry in their {@link DeduplicationTable}s [exactly once].
+ */
+public final class MessageIds {
+    /** How long an id is kept after its last attempt. */
+    public static final long WINDOW_MILLIS = 600_000;
+
+    /** How long an attempt may take. Receivers drop the number of an id that was evicted as a duplicate. */
+    public static final long ATTEMPT_MILLIS_MAX = 120_000;
+
+    static final int IDS_MAX = 8_192;
+
+    private static final int ID_BYTES = 192;
+    /** Numbers follow the time, so that they grow across periods without ids. */
+    private static final int NUMBERS_PER_MILLISECOND = 128;
+
+    private record Claim(long number, long content, long usedAtMillis) {}
+
+    private final MemoryAccount memoryAccount;
+    // Least recently used first.
+    private final Map<UUID, Claim> unfinished = new LinkedHashMap<>();
+    private final Map<UUID, Claim> complete = new LinkedHashMap<>();
+    private final TreeSet<Long> unfinishedNumbers = new TreeSet<>();
+    private final DeduplicationTable evictions;
+    private long lastNumber;
+
+    /** @param evictions counts the ids that are evicted within their window */
+    public MessageIds(MemoryAccount memoryAccount, DeduplicationTable evictions) {
+        this.memoryAccount = memoryAccount;
+        this.evictions = evictions;
+    }
+
+    public Result claim(EventCommand.ClaimMessageId claim, long nowMillis) {
+        UUID key = claim.key();
+        Claim done = complete.get(key);
+        Claim known = done != null ? done : unfinished.get(key);
+        if (known != null && known.content != claim.content()) {
+            return EmptyResults.FENCED;
+        }
+        if (known == null && (claim.complete() || !makeSpace(nowMillis))) {
+            return new Result.QuotaExceeded(QuotaReason.BUCKET);
+        }
+        if (known == null) {
+            lastNumber = Math.max(lastNumber + 1, nowMillis * NUMBERS_PER_MILLISECOND);
+        } else {
+            remove(key);
+        }
+        long number = known == null ? lastNumber : known.number;
+        boolean isComplete = done != null || claim.complete();
+        put(key, new Claim(number, claim.content(), nowMillis), isComplete);
+        return isComplete
+                ? EmptyResults.DONE
+                : new Result.Qos2Received(number, unfinishedNumbers.first(), known != null);
+    }
+
+    /** Evicts the oldest id that has no attempt in flight, if the table is full. Returns false if there is none. */
+    private boolean makeSpace(long nowMillis) {
+        if (unfinished.size() + complete.size() < IDS_MAX) {
+            return true;
+        }
+        Map<UUID, Claim> from = usedAtMillis(unfinished) <= nowMillis - ATTEMPT_MILLIS_MAX ? unfinished : complete;
+        if (from.isEmpty()) {
+            memoryAccount.countRejected();
+            return false;
+        }
+        remove(from.keySet().iterator().next());
+        evictions.countEvicted();
+        return true;
+    }
+
+    private static long usedAtMillis(Map<UUID, Claim> claims) {
+        return claims.isEmpty() ? Message.NEVER : claims.values().iterator().next().usedAtMillis;
+    }
+
+    private void put(UUID key, Claim claim, boolean isComplete) {
+        (isComplete ? complete : unfinished).put(key, claim);
+        if (!isComplete) {
+            unfinishedNumbers.add(claim.number);
+        }
+        memoryAccount.add(ID_BYTES);
+    }
+
+    private void remove(UUID key) {
+        if (complete.remove(key) == null) {
+            unfinishedNumbers.remove(Objects.requireNonNull(unfinished.remove(key)).number);
+        }
+        memoryAccount.add(-ID_BYTES);
+    }
+
+    /** Removes at most {@code max} ids whose window has passed. */
+    public void expire(long nowMillis, int max) {
+        for (int i = 0; i < max && dueMillis() <= nowMillis; i++) {
+            Map<UUID, Claim> from = usedAtMillis(unfinished) < usedAtMillis(complete) ? unfinished : complete;
+            remove(from.keySet().iterator().next());
+        }
+    }
+
+    /** Returns when {@link #expire} next has work, or {@link Message#NEVER}. */
+    public long dueMillis() {
+        return isEmpty() ? Message.NEVER : Math.min(usedAtMillis(unfinished), usedAtMillis(complete)) + WINDOW_MILLIS;
+    }
+
+    public boolean isEmpty() {
+        return unfinished.isEmpty() && complete.isEmpty();
+    }
+
+    /** Removes all ids, because a backup file may have an id without its message. */
+    public void clear() {
+        expire(Message.NEVER - 1, IDS_MAX);
+    }
+
+    public void write(ByteWriter out) {
+        out.varLong(isEmpty() ? 0 : lastNumber);
+        write(unfinished, out);
+        write(complete, out);
+    }
+
+    private static void write(Map<UUID, Claim> claims, ByteWriter out) {
+        out.varInt(claims.size());
+        claims.forEach((key, claim) -> out.i64(key.getMostSignificantBits())
+                .i64(key.getLeastSignificantBits())
+                .varLong(claim.number)
+                .i64(claim.content)
+                .varLong(claim.usedAtMillis));
+    }
+
+    public void read(ByteReader in) {
+        lastNumber = in.varLong();
+        read(in, false);
+        read(in, true);
+    }
+
+    private void read(ByteReader in, boolean areComplete) {
+        for (int i = ListCodec.count(in); i > 0; i--) {
+            put(new UUID(in.i64(), in.i64()), new Claim(in.varLong(), in.i64(), in.varLong()), areComplete);
+        }
+    }
+}

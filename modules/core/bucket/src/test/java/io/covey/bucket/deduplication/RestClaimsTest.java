@@ -1,0 +1,77 @@
+package io.covey.bucket.deduplication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.TestBucket;
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.Result;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+/** The limits and the snapshots of {@link MessageIds} and {@link ResponseLocks}. */
+@NullMarked
+class RestClaimsTest {
+    private final TestBucket bucket = new TestBucket();
+
+    private static Command claim(int key, boolean complete) {
+        return new EventCommand.ClaimMessageId(new UUID(0, key), 1, complete);
+    }
+
+    private static Command lock(int key, long holder, long seconds) {
+        return new EventCommand.LockResponses(new UUID(0, key), holder, 1_000 * seconds);
+    }
+
+    private void fill(int count, IntFunction<Command> command) {
+        bucket.batch(IntStream.range(0, count).mapToObj(command).toArray(Command[]::new));
+    }
+
+    private void checkAllExpire() {
+        bucket.advanceSeconds(1_000);
+        IntStream.range(0, 9).forEach(i -> bucket.tick());
+        assertThat(bucket.owner.statistics().bytes()).isZero();
+    }
+
+    @Test
+    void aFullTableEvictsOnlyIdsWithoutAnAttemptInFlight() {
+        fill(MessageIds.IDS_MAX, key -> claim(key, false));
+        bucket.restart();
+        assertThat(bucket.answer(claim(-1, false))).isInstanceOf(Result.QuotaExceeded.class);
+        Result.Qos2Received oldest = bucket.run(claim(0, false));
+        assertThat(oldest.repeated()).isTrue();
+        bucket.answer(claim(0, true));
+        assertThat(bucket.answer(claim(0, false))).isEqualTo(EmptyResults.DONE);
+
+        Result.Qos2Received next = bucket.run(claim(-1, false));
+        assertThat(next.floor()).isEqualTo(oldest.number() + 1);
+        assertThat(bucket.owner.statistics().losses().forgottenOrigins()).isEqualTo(1);
+        bucket.advanceSeconds(MessageIds.ATTEMPT_MILLIS_MAX / 1_000);
+        assertThat(bucket.<Result.Qos2Received>run(claim(-2, false)).floor()).isEqualTo(next.floor() + 1);
+        checkAllExpire();
+    }
+
+    @Test
+    void aLockHasOneHolderUntilItIsReleasedOrExpires() {
+        assertThat(bucket.answer(lock(0, 1, 10))).isEqualTo(EmptyResults.DONE);
+        bucket.restart();
+        assertThat(bucket.answer(lock(0, 2, 10))).isEqualTo(EmptyResults.FENCED);
+        assertThat(bucket.answer(lock(0, 1, 0))).isEqualTo(EmptyResults.DONE);
+        assertThat(bucket.answer(lock(0, 2, 10))).isEqualTo(EmptyResults.DONE);
+        bucket.advanceSeconds(10);
+        assertThat(bucket.answer(lock(0, 3, 10))).isEqualTo(EmptyResults.DONE);
+        bucket.answer(lock(0, 3, 0));
+        assertThat(bucket.answer(lock(0, 2, 0)))
+                .as("another holder has come and gone")
+                .isEqualTo(EmptyResults.FENCED);
+
+        fill(ResponseLocks.LOCKS_MAX, key -> lock(key, 1, 10));
+        assertThat(bucket.answer(lock(-1, 1, 10))).isEqualTo(EmptyResults.FENCED);
+        bucket.answer(lock(0, 1, 0));
+        assertThat(bucket.answer(lock(-1, 1, 10))).isEqualTo(EmptyResults.DONE);
+        checkAllExpire();
+    }
+}
