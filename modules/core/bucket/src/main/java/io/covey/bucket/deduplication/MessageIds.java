@@ -28,6 +28,10 @@ public final class MessageIds {
 
     static final int IDS_MAX = 8_192;
 
+    /** A small bucket keeps only the ids that fit into this fraction of its limit, but at least {@link #IDS_MIN}. */
+    private static final int BUCKET_SHARE = 16;
+
+    private static final int IDS_MIN = 256;
     private static final int ID_BYTES = 192;
     /** Numbers follow the time, so that they grow across periods without ids. */
     private static final int NUMBERS_PER_MILLISECOND = 128;
@@ -73,7 +77,8 @@ public final class MessageIds {
 
     /** Evicts the oldest id that has no attempt in flight, if the table is full. Returns false if there is none. */
     private boolean makeSpace(long nowMillis) {
-        if (unfinished.size() + complete.size() < IDS_MAX) {
+        long affordable = memoryAccount.limits().bucketBytesMax() / BUCKET_SHARE / ID_BYTES;
+        if (unfinished.size() + complete.size() < Math.max(IDS_MIN, Math.min(IDS_MAX, affordable))) {
             return true;
         }
         Map<UUID, Claim> from = usedAtMillis(unfinished) <= nowMillis - ATTEMPT_MILLIS_MAX ? unfinished : complete;
