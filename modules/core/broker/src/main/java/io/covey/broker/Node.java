@@ -304,6 +304,14 @@ public final class Node {
         return shards.get(operatorShard()).tracks(topic);
     }
 
+    /**
+     * Returns the client id of the publisher whose QoS 0 delivery a connection of the {@link #operatorShard} is being
+     * sent, or the empty string. Call it from that delivery.
+     */
+    public String deliveringPublisher() {
+        return shards.get(operatorShard()).deliveringPublisher();
+    }
+
     /** Like {@link #findWaits(String, Consumer)}, and also names the full readers of this topic's receipts. */
     public void findWaits(String clientId, String topic, Consumer<ClientWaits> waits) {
         eachShard(shard -> waits.accept(shard.waits(clientId, topic.isEmpty() ? clientId : topic)));

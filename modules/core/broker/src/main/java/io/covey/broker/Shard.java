@@ -362,7 +362,11 @@ final class Shard implements ShardLifecycle {
         return new ClientWaits(willQueues.awaitingUser(clientId), publishes, readers);
     }
 
-    boolean tracks(String topic) {
+    String deliveringPublisher() {
+return local.deliveringPublisher();
+}
+
+boolean tracks(String topic) {
         return TrackedPublishes.tracks(topic, limits.sessionSettings());
     }
 

@@ -42,7 +42,7 @@ public final class MessagesApi {
             .summary("Publish a message, and wait for its acknowledgement or response")
             .description("The timeout is also the message's expiry. After it, the outcome is unknown: the receiver may"
                     + " have the message. Waiting for a response needs the role operate.")
-            .error(409, "The broker has rejected the message")
+            .error(409, "The broker has rejected the message, or its outcome could be mistaken for another")
             .error(429, "Too many requests are waiting on this node")
             .build(WaitRequest.class, WaitResult.class);
 
@@ -95,7 +95,7 @@ public final class MessagesApi {
                     @Default("ack")
                     String until,
             @Range(min = 1, max = 3_600) @Default("30") int timeoutSeconds,
-            @Doc("the receiver whose outcome counts; by default, the first outcome of any") @OmitIfNull @Nullable
+            @Doc("the receiver whose outcome or response counts; needed if the topic has several") @OmitIfNull @Nullable
                     String clientId) {}
 
     /** The response of {@link #PUBLISH_AND_WAIT}. */
@@ -103,8 +103,9 @@ public final class MessagesApi {
             @Doc("the message's id, as in delivery receipts") String id,
             @OneOf({"acknowledged", "responded", "rejected", "dropped", "unknown"}) String outcome,
             @Doc("why the message was dropped, or why the outcome is unknown") @Nullable String reason,
-            @Doc("the receiver, if it is known") @Nullable String clientId,
-            @OmitIfNull @Nullable MessageView response) {}
+            @Doc("the receiver or the client that has responded, if it is known") @Nullable String clientId,
+            @OmitIfNull @Nullable MessageView response,
+@Doc("true if an earlier request had the same topic and id; receivers get the message once") @OmitIfNull @Nullable Boolean duplicate) {}
 
     /** The request of {@link #PUBLISH_BATCH}. */
     @Body

@@ -20,6 +20,7 @@ public final class LocalDelivery {
     private final LocalSink local = new LocalSink();
     private boolean delivering;
     private @Nullable DeduplicationId deliveringOrigin;
+private String deliveringPublisher = "";
     private final List<Receiver> goneWhileDelivering = new ArrayList<>();
 
     /** Delivers one message to the connections whose subscriptions match. */
@@ -80,6 +81,7 @@ public final class LocalDelivery {
         local.receivers = 0;
         delivering = true;
         deliveringOrigin = origin;
+deliveringPublisher = publisher;
         subscriptions.match(message.topic(), message.qos(), publisher, !local.own, local);
         delivering = false;
         deliveringOrigin = null;
@@ -95,6 +97,11 @@ public final class LocalDelivery {
     /** Returns the origin of the publish that is being delivered to this shard's connections, or null. */
     public @Nullable DeduplicationId deliveringOrigin() {
         return deliveringOrigin;
+    }
+
+    /** Returns the publisher's client id of the publish that is being delivered, or the empty string. */
+    public String deliveringPublisher() {
+        return delivering ? deliveringPublisher : "";
     }
 
     /** Delivers one of the broker's own messages to this shard's connections. */

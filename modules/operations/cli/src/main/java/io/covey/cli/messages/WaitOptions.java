@@ -49,7 +49,7 @@ final class WaitOptions {
     }
 
     Duration duration() {
-        return Duration.ofSeconds(until == null ? 0 : Math.max(0, seconds()));
+        return Duration.ofSeconds(until == null ? 0 : 2L * Math.max(0, seconds())); // it may first wait for its turn
     }
 
     MessagesApi.@Nullable MessageProperties properties() {

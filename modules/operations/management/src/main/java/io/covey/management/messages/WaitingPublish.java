@@ -19,34 +19,50 @@ import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
 import io.covey.protocol.topic.TopicFilters;
 import io.vertx.core.Context;
-import java.nio.charset.StandardCharsets;
+import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One REST request that subscribes, publishes and then waits. Confined to the management event loop. */
-final class WaitingPublish {
-    private static final String RESPONSES = "responses/";
+final class WaitingPublish implements AwaitedResponse.Listener {
     private static final String UNKNOWN = "unknown";
+    private static final String DROPPED = "dropped";
+    private static final int CONFLICT = 409;
     private static final long KEEP_ALIVE_MILLIS = 20_000;
+
+    /**
+     * What a request uses of its node.
+     *
+     * @param own the management event loop
+     * @param lingering bounds the subscriptions that outlast their requests
+     */
+    record Environment(
+            Node node,
+            EventLoop loop,
+            Context own,
+            PayloadViews payloads,
+            ReceiverSearch receivers,
+            Semaphore lingering) {}
 
     private final MessagesApi.WaitRequest request;
     private final Reply<MessagesApi.WaitResult> reply;
-    private final PayloadViews payloads;
-    private final Node node;
-    private final EventLoop loop;
+    private final Environment environment;
     private final Context own;
+    private final String id;
     private final Publish message;
-    private final AtomicBoolean responded = new AtomicBoolean();
-    private @Nullable OperatorSubscription responses;
+    private final @Nullable AwaitedResponse response;
+    private @Nullable ExpectedReceivers expected;
     private Runnable cleanup = () -> {};
     private String timeoutReason = "timeout";
+    private String other = "";
     private @Nullable String receiver;
-    private volatile boolean published;
+    private boolean published;
+    private boolean duplicate;
     private boolean finished;
     private long timer;
 
@@ -54,10 +70,30 @@ final class WaitingPublish {
             MessagesApi.WaitRequest request,
             Publish given,
             Reply<MessagesApi.WaitResult> reply,
-            Node node,
-            EventLoop loop,
-            PayloadViews payloads) {
+            Environment environment) {
         String responseTopic = scopedResponseTopic(given);
+        check(given, responseTopic);
+        this.request = request;
+        this.reply = reply;
+        this.environment = environment;
+        this.own = environment.own();
+        List<Properties.Entry> entries = new ArrayList<>(given.properties().entries());
+        String chosen = Message.idOf(given.properties());
+        this.id = chosen == null ? UUID.randomUUID().toString() : chosen;
+        if (chosen == null) {
+            entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(Message.ID_PROPERTY, id)));
+        }
+        this.response = request.until().equals("response")
+                ? new AwaitedResponse(environment, this, given, id, responseTopic)
+                : null;
+        if (response != null) {
+            entries.addAll(response.addedProperties());
+        }
+        this.message =
+                new Publish(false, given.qos(), false, given.topic(), 0, Properties.of(entries), given.payload());
+    }
+
+    private static void check(Publish given, @Nullable String responseTopic) {
         if (given.qos() == QoS.AT_MOST_ONCE
                 || given.retain()
                 || Namespace.local(given.topic()).startsWith("$delayed/")) {
@@ -69,20 +105,6 @@ final class WaitingPublish {
                         || TopicFilters.isShared(TopicFilters.canonical(responseTopic)))) {
             throw new ApiException("responseTopic must be a Topic Name other than topic, not '" + responseTopic + "'");
         }
-        this.request = request;
-        this.reply = reply;
-        this.node = node;
-        this.payloads = payloads;
-        this.loop = loop;
-        this.own = reply.context().vertx().getOrCreateContext();
-        this.message = new Publish(
-                false,
-                given.qos(),
-                false,
-                given.topic(),
-                0,
-                completeProperties(given, awaitsResponse()),
-                given.payload());
     }
 
     /** A tenant's device responds within its tenant, also if the caller has omitted the prefix. */
@@ -93,29 +115,8 @@ final class WaitingPublish {
                 : Namespace.containing(given.topic()).topic(topic);
     }
 
-    /** Adds the id, and for a response its topic and Correlation Data, unless the caller has chosen them. */
-    private static Properties completeProperties(Publish given, boolean awaitsResponse) {
-        String unique = UUID.randomUUID().toString();
-        List<Properties.Entry> entries = new ArrayList<>(given.properties().entries());
-        if (Message.idOf(given.properties()) == null) {
-            entries.add(new Properties.Entry(Property.USER_PROPERTY, new UserProperty(Message.ID_PROPERTY, unique)));
-        }
-        if (awaitsResponse && !given.properties().contains(Property.RESPONSE_TOPIC)) {
-            entries.add(new Properties.Entry(
-                    Property.RESPONSE_TOPIC, Namespace.containing(given.topic()).topic(RESPONSES + unique)));
-        }
-        if (awaitsResponse && !given.properties().contains(Property.CORRELATION_DATA)) {
-            entries.add(new Properties.Entry(Property.CORRELATION_DATA, unique.getBytes(StandardCharsets.UTF_8)));
-        }
-        return Properties.of(entries);
-    }
-
-    private boolean awaitsResponse() {
-        return request.until().equals("response");
-    }
-
     String id() {
-        return Objects.requireNonNull(Message.idOf(message.properties()));
+        return id;
     }
 
     /** Starts the request. {@code done} runs once, also if the HTTP client disconnects. */
@@ -125,38 +126,77 @@ final class WaitingPublish {
             own.owner().cancelTimer(timer);
             done.run();
         };
-        reply.context().addEndHandler(ended -> finish());
-        receipts.whenSubscribed(node, loop, awaitsResponse() ? this::subscribe : this::publish);
+        reply.context().addEndHandler(ended -> finish(false));
+        receipts.whenSubscribed(environment.node(), environment.loop(), this::chooseReceivers);
     }
 
     private void startTimer() {
-        timer = own.owner().setTimer(1_000L * request.timeoutSeconds(), fired -> abandon(timeoutReason));
+        timer = own.owner().setTimer(1_000L * request.timeoutSeconds(), fired -> timedOut());
     }
 
-    private void subscribe() {
-        if (!finished) {
-            String topic = Objects.requireNonNull(scopedResponseTopic(message));
-            responses =
-                    new OperatorSubscription(own, List.of(topic), this::isFirstResponse, this::respond, this::abandon);
-            responses.whenSubscribed(node, loop, this::publish);
+    private void timedOut() {
+        if (!published && response != null && response.awaitsLock()) {
+            busy();
+        } else {
+            abandon(timeoutReason);
         }
     }
 
-    /** A message without Correlation Data counts, because MQTT 3 has none. Runs on the shard's event loop. */
-    private boolean isFirstResponse(Message candidate) {
-        byte[] correlation = candidate.properties().binary(Property.CORRELATION_DATA);
-        return published
-                && (correlation == null
-                        || Arrays.equals(correlation, message.properties().binary(Property.CORRELATION_DATA)))
-                && !responded.getAndSet(true);
+    private void chooseReceivers() {
+        String named = request.clientId();
+        if (named != null) {
+            prepare(ExpectedReceivers.named(named));
+            return;
+        }
+        var unused = findReceivers()
+                .onSuccess(this::prepare)
+                .onFailure(cause ->
+                        abandon("the receivers are unknown: " + cause.getMessage() + ". Retry, or set clientId"));
+    }
+
+    private Future<ExpectedReceivers> findReceivers() {
+        List<String> declared = environment.node().declaredGroups().latest().stream()
+                .map(group -> group.filter())
+                .toList();
+        return Future.succeededFuture()
+                .compose(start -> environment.receivers().find(message.topic(), ExpectedReceivers.SUBSCRIPTIONS_MAX))
+                .map(found -> ExpectedReceivers.of(message.topic(), found, declared));
+    }
+
+    private void prepare(ExpectedReceivers receivers) {
+        expected = receivers;
+        if (finished) {
+            return;
+        }
+        if (receivers.count() > 1 && (response == null || !response.hasOwnTopic())) {
+            reject("the topic has several receivers: " + receivers + ". Name one with clientId or --client");
+        } else if (response == null) {
+            publish();
+        } else {
+            response.open(receivers, message, 1_000L * request.timeoutSeconds(), this::publish);
+        }
+    }
+
+    @Override
+    public void busy() {
+        reject("the receiver has yet to respond to another message on this responseTopic. Retry later");
+    }
+
+    private void reject(String why) {
+        if (finish(false)) {
+            reply.error(CONFLICT, "nothing was published; " + why);
+        }
     }
 
     private void publish() {
-        if (!finished) {
-            published = true;
-            OperatorPublisher.beginTracked(
-                    node, loop, message, outcome -> own.runOnContext(back -> published(outcome)));
-        }
+        published = true;
+        own.owner().cancelTimer(timer);
+        startTimer();
+        OperatorPublisher.beginTracked(
+                environment.node(),
+                environment.loop(),
+                message,
+                outcome -> own.runOnContext(back -> published(outcome)));
     }
 
     private void published(OperatorPublisher.Outcome outcome) {
@@ -164,66 +204,104 @@ final class WaitingPublish {
         if (result == null) {
             abandon(outcome.failure());
         } else if (!result.reason().isError() && !finished) {
+            duplicate = result.isDuplicate();
+            if (duplicate && receiver == null) {
+                timeoutReason = "timeout; an earlier request has published the message, which may have ended before";
+            }
             // The expiry began at admission. A device that connects after the timeout must not get the message.
             own.owner().cancelTimer(timer);
             startTimer();
             Responses.keepAlive(reply.context(), KEEP_ALIVE_MILLIS);
-        } else if (finish()) {
+        } else if (finish(false)) { // some receivers may have a rejected message
             PublishRoutes.reject(reply, result);
         }
     }
 
     /** Handles a delivery receipt of the message. */
-    void receipt(String outcome, @Nullable String reason, @Nullable String clientId) {
-        String wanted = request.clientId();
-        boolean counts = wanted == null
-                || Namespace.local(wanted).equals(clientId)
-                || DeliveryOutcome.NO_SUBSCRIBERS.equals(reason);
-        // The expiry coincides with the timeout, and another receiver may have the message.
-        if (!counts
-                || SinkInput.OPERATOR.equals(clientId)
-                || DropReport.Cause.MESSAGE_EXPIRED.reason().equals(reason)) {
+    void receipt(String outcome, @Nullable String reason, @Nullable String clientId, @Nullable String group) {
+        ExpectedReceivers receivers = expected;
+        // The expiry coincides with the timeout.
+        if (receivers == null || !published || DropReport.Cause.MESSAGE_EXPIRED.reason().equals(reason)) {
             return;
         }
-        receiver = clientId;
-        if (outcome.equals("unconfirmed")) {
-            timeoutReason = "timeout; the message was sent without an acknowledgement: " + reason;
-        } else if (reason == null && awaitsResponse()) {
-            timeoutReason = "timeout; the message was acknowledged, but no response arrived";
-        } else {
+        if (DeliveryOutcome.NO_SUBSCRIBERS.equals(reason)) {
+            send(outcome, reason, null);
+        } else if (SinkInput.OPERATOR.equals(clientId) && DeliveryOutcome.QOS_0.equals(reason)) {
+            checkForOnlyLiveStreams();
+        } else if (receivers.includes(clientId, group)) {
+            receiver = receivers.count() > 1 ? null : clientId;
+            ended(outcome, reason, () -> receivers.allHaveFailed(clientId, group));
+        }
+    }
+
+    private void ended(String outcome, @Nullable String reason, BooleanSupplier isLast) {
+        boolean unconfirmed = outcome.equals("unconfirmed");
+        String sent = "the message was sent without an acknowledgement: " + reason;
+        if (response == null) {
+            send(unconfirmed ? UNKNOWN : outcome, unconfirmed ? sent : reason, null);
+        } else if (unconfirmed || reason == null) {
+            timeoutReason =
+                    "timeout; " + (unconfirmed ? sent : "the message was acknowledged, but no response arrived");
+        } else if (isLast.getAsBoolean()) {
             send(outcome, reason, null);
         }
     }
 
-    private void respond(Message response) {
-        payloads.of(response, response.qos(), response.retain(), response.payload().length, loop.clusterMillis())
+    /** A live stream counts as a subscriber for the broker, but must not change the result. */
+    private void checkForOnlyLiveStreams() {
+        if (Objects.requireNonNull(expected).count() == 0) {
+            var unused = findReceivers().onSuccess(now -> {
+                if (now.count() == 0) {
+                    send(DROPPED, DeliveryOutcome.NO_SUBSCRIBERS, null);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void responded(Message received, String clientId) {
+        receiver = clientId;
+        long nowMillis = environment.loop().clusterMillis();
+        environment
+                .payloads()
+                .of(received, received.qos(), received.retain(), received.payload().length, nowMillis)
                 .onSuccess(view -> send("responded", null, view))
                 .onFailure(reply::fail);
     }
 
+    @Override
+    public void ignored(String clientId) {
+        other = "; a message of the client '" + clientId + "' on the response topic was ignored";
+    }
+
     /** Ends the wait without an outcome. */
-    void abandon(String why) {
+    @Override
+    public void abandon(String why) {
         if (published) {
-            send(UNKNOWN, why, null);
-        } else if (finish()) {
+            send(UNKNOWN, why + other, null);
+        } else if (finish(false)) {
             reply.error(RunningBroker.UNAVAILABLE, "nothing was published: " + why);
         }
     }
 
-    private void send(String outcome, @Nullable String reason, MessagesApi.@Nullable MessageView response) {
-        if (finish()) {
-            reply.send(new MessagesApi.WaitResult(id(), outcome, reason, receiver, response));
+    private void send(String outcome, @Nullable String reason, MessagesApi.@Nullable MessageView view) {
+        if (finish(outcome.equals(DROPPED) || outcome.equals(DeliveryOutcome.REJECTED))) {
+            reply.send(new MessagesApi.WaitResult(id, outcome, reason, receiver, view, duplicate ? true : null));
         }
     }
 
-    /** Releases what the request holds. Returns false if that was done before. */
-    private boolean finish() {
+    /**
+     * Releases what the request holds. Returns false if that was done before.
+     *
+     * @param undelivered whether no receiver will respond
+     */
+    private boolean finish(boolean undelivered) {
         if (finished) {
             return false;
         }
         finished = true;
-        if (responses != null) {
-            responses.close();
+        if (response != null) {
+            response.close(undelivered);
         }
         cleanup.run();
         return true;

@@ -1,5 +1,7 @@
 package io.covey.management.messages;
 
+import java.util.concurrent.Semaphore;
+import io.vertx.core.Context;
 import io.covey.api.MessagesApi;
 import io.covey.broker.Node;
 import io.covey.bucket.model.FormatVersion;
@@ -29,7 +31,10 @@ final class WaitingPublishes {
     /** Each request holds one of the management port's 256 connections, and health checks need some too. */
     static final int COUNT_MAX = 200;
 
-    private static final int CONFLICT = 409;
+    /** Beyond this many ended requests, a late response no longer releases its lock early. */
+private static final int LINGERING_MAX = 1_000;
+
+private static final int CONFLICT = 409;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final List<String> RECEIPTS = Stream.of(EventKind.ACKED, EventKind.DELIVERY_DROPPED)
             .flatMap(kind -> Stream.of(kind.topic(), Namespace.inAllTenants(kind.topic())))
@@ -40,13 +45,16 @@ final class WaitingPublishes {
     private final RunningBroker broker;
     private final PayloadViews payloads;
     private final Meters meters;
+private final ReceiverSearch receivers;
+private final Semaphore lingering = new Semaphore(LINGERING_MAX);
     /** Also read by the shard's event loop, which discards the other receipts. */
     private final Map<Key, WaitingPublish> requests = new ConcurrentHashMap<>();
 
     private @Nullable OperatorSubscription receipts;
 
-    WaitingPublishes(RunningBroker broker, Meters meters, PayloadViews payloads) {
-        this.payloads = payloads;
+    WaitingPublishes(RunningBroker broker, Meters meters, PayloadViews payloads, ReceiverSearch receivers) {
+this.receivers = receivers;
+this.payloads = payloads;
         this.broker = broker;
         this.meters = meters;
     }
@@ -64,15 +72,15 @@ final class WaitingPublishes {
                     "nothing was published; " + COUNT_MAX
                             + " requests are waiting on this node. Retry, or use delivery receipts");
         }
-        WaitingPublish waiting = new WaitingPublish(request, message, reply, node, broker.operatorLoop(), payloads);
+        Context own = reply.context().vertx().getOrCreateContext();
+        WaitingPublish waiting = new WaitingPublish(request, message, reply, new WaitingPublish.Environment(node, broker.operatorLoop(), own, payloads, receivers, lingering));
         Key key = new Key(message.topic(), waiting.id());
         if (requests.putIfAbsent(key, waiting) != null) {
             throw new ApiException(
                     CONFLICT, "nothing was published; another request waits for this topic and message-id");
         }
         if (receipts == null) {
-            receipts = new OperatorSubscription(
-                    reply.context().vertx().getOrCreateContext(),
+            receipts = new OperatorSubscription(own,
                     RECEIPTS,
                     event -> requests.containsKey(keyOf(event)),
                     this::received,
@@ -93,7 +101,7 @@ final class WaitingPublishes {
         WaitingPublish waiting = requests.get(keyOf(event));
         if (waiting != null) {
             JsonObject receipt = fieldsOf(event);
-            waiting.receipt(receipt.getString("outcome"), receipt.getString("reason"), receipt.getString("clientid"));
+            waiting.receipt(receipt.getString("outcome"), receipt.getString("reason"), receipt.getString("clientid"), receipt.getString("group"));
         }
     }
 

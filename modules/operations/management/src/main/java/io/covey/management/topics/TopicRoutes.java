@@ -1,5 +1,7 @@
 package io.covey.management.topics;
 
+import java.util.Objects;
+import io.vertx.core.Promise;
 import io.covey.api.MessagesApi;
 import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.MessagesApi.SubscribeQuery;
@@ -129,6 +131,32 @@ public final class TopicRoutes implements Routes {
                 own.runOnContext(back -> reply.error(UNAVAILABLE, reason));
             }
         });
+    }
+
+    /** Implements {@link io.covey.management.messages.ReceiverSearch}. Call it on the management event loop. */
+    public Future<List<Subscriber>> findAllReceivers(String topic, int max) {
+        Context own = Objects.requireNonNull(Vertx.currentContext());
+        Promise<List<Subscriber>> receivers = Promise.promise();
+        QueryDeadline deadline = new QueryDeadline();
+        broker.requireServing().findReceivers(topic, max, new QueryCallback<>() {
+            @Override
+            public void found(QueryPage<Result.MatchingSubscription> result) {
+                ReceiverQuery query = new ReceiverQuery(topic, max);
+                own.runOnContext(back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
+                    if (result.missing().isEmpty() && nodes.silent().isEmpty()) {
+                        receivers.complete(all);
+                    } else {
+                        receivers.fail("a part of the cluster did not respond");
+                    }
+                }));
+            }
+
+            @Override
+            public void unavailable(String reason) {
+                own.runOnContext(back -> receivers.fail(reason));
+            }
+        });
+        return receivers.future();
     }
 
     /**

@@ -264,6 +264,7 @@ public final class ManagementPort {
 
     private static RuntimeException cannotListen(String address, Throwable cause) {
         String message = "management.port: cannot listen on " + address + ": " + ListenerFailure.reason(cause);
+        TopicRoutes topics = new TopicRoutes(vertx, node, rpc, payloads);
         return ListenerFailure.isAddressMissing(cause)
                 ? new AddressMissingException(
                         message + "; check management.host, or start again when the network is up")
@@ -354,8 +355,8 @@ public final class ManagementPort {
                 new BridgeRoutes(rpc, metrics, bridges, changeable),
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
-                new TopicRoutes(vertx, node, rpc, payloads),
-                new PublishRoutes(node, metrics.meters(), payloads),
+                topics,
+new PublishRoutes(node, metrics.meters(), payloads, topics::findAllReceivers),
                 new ValidationRoutes(reports),
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),

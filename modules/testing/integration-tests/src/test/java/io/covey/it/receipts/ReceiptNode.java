@@ -81,6 +81,11 @@ final class ReceiptNode {
 
     /** Sends a waiting publish, whose JSON has single quotes. The result is the status and the compact body. */
     CompletableFuture<String> await(String json, String... headers) {
+        return await(process, json, headers);
+    }
+
+    /** Like {@link #await(String, String...)}, on any node. */
+    static CompletableFuture<String> await(NodeProcess process, String json, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + process.managementPort() + "/api/v1/publish/wait"))
                 .header("Content-Type", "application/json")

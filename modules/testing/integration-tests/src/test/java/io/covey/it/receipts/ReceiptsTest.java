@@ -1,5 +1,11 @@
 package io.covey.it.receipts;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.net.URI;
+import java.io.InputStream;
+import java.io.IOException;
 import static io.covey.it.receipts.ReceiptNode.nextReceipt;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -178,6 +184,116 @@ class ReceiptsTest {
     }
 
     @Test
+    void aClientCannotPassForTheRestApi() throws Exception {
+        Wire reader = node.connect("backend", "auditor").subscribe("signed/who", 1);
+        node.connect("device", "$operator").publish("signed/who", "x", 1);
+        assertThat(reader.receive("signed/who", "x").all(USER_PROPERTY).toString()).contains("sender-client-id=$client/$operator");
+        node.process.post("/api/v1/publish", "{\"topic\": \"signed/who\"}");
+        assertThat(reader.receive("signed/who", "").all(USER_PROPERTY).toString()).contains("sender-client-id=$operator");
+        reader.disconnect();
+    }
+
+    @Test
+    void aPublishReturnsItsIdAndARetryIsDeliveredOnce() throws Exception {
+        Wire device = node.connect("device", "once").subscribe("cmd/once", 1);
+        Wire observer = node.observe("backend");
+        JsonObject request = JsonObject.of("topic", "cmd/once");
+        String id = new JsonObject(node.process.post("/api/v1/publish", request.encode())).getString("id");
+        device.receive("cmd/once", "");
+        assertThat(nextReceipt(observer)).isEqualTo(id + " once acknowledged");
+        request.put("properties", JsonObject.of("userProperties", List.of(JsonObject.of("name", "message-id", "value", id))));
+        assertThat(new JsonObject(node.process.post("/api/v1/publish", request.encode())).getBoolean("duplicate")).isTrue();
+        assertThat(node.await(request.put("timeoutSeconds", 1).encode()).get()).contains("'outcome':'unknown'", "'duplicate':true");
+        device.quiet();
+    }
+
+    private static CompletableFuture<String> ask(String meter, String question, int seconds) {
+        return node.await(("{'topic': '%s', 'payload': '%s', 'until': 'response', 'timeoutSeconds': %d,"
+                        + " 'properties': {'responseTopic': 'answers'}}").formatted(meter, question, seconds));
+    }
+
+    private static Wire meter(String name) throws IOException {
+        return node.connect("device", Mqtt.V311, new ConnectBytes(Mqtt.V311, name).persistent()).subscribe(name, 1);
+    }
+
+    @Test
+    void callersOfOneMqtt3DeviceTakeTurns() throws Exception {
+        Wire meter = meter("meter");
+        Wire neighbour = meter("neighbour");
+        var results = Stream.of("volts", "amps", "watts").collect(Collectors.toMap(each -> each, each -> ask("meter", each, 60)));
+        for (int i = 0; i < results.size(); i++) {
+            Packet question = meter.next(Packet.PUBLISH);
+            meter.accept(question);
+            neighbour.publish("answers", "foreign", 1);
+            meter.quiet().publish("answers", "re " + question.text(), 1);
+        }
+        for (var each : results.entrySet()) {
+            assertThat(each.getValue().get()).contains("'payload':'re " + each.getKey() + "'", "'clientId':'meter'");
+        }
+    }
+
+    @Test
+    void aLateResponseIsNotTheNextCallers() throws Exception {
+        Wire meter = meter("slow");
+        var first = ask("slow", "volts", 1);
+        meter.receive("slow", "volts");
+        assertThat(first.get()).contains("'outcome':'unknown'");
+        assertThat(ask("slow", "ohms", 1).get()).startsWith("409");
+        var second = ask("slow", "amps", 60);
+        meter.quiet().publish("answers", "re volts", 0);
+        meter.receive("slow", "amps");
+        meter.publish("answers", "re amps", 0);
+        assertThat(second.get()).contains("'payload':'re amps'");
+
+        meter.disconnect();
+        node.connect("backend", "asker").publish("slow", "hertz", 1, Prop.responseTopic("answers"));
+        assertThat(ask("slow", "volts", 60).get()).as("behind a queued request").startsWith("409");
+    }
+
+    @Test
+    void aBystanderDecidesNoWait() throws Exception {
+        Wire left = node.connect("device", "left").subscribe("doors", 1);
+        Wire right = node.connect("device", "right").subscribe("doors", 1);
+        assertThat(node.await("{'topic': 'doors'}").get()).startsWith("409").contains("left, right");
+        for (String named : List.of(", 'clientId': 'right'", "")) {
+            var result = node.await("{'topic': 'doors', 'until': 'response'" + named + "}");
+            Packet question = left.next(Packet.PUBLISH);
+            String topic = (String) question.all(RESPONSE_TOPIC).get(0);
+            left.send(left.make.acknowledge(Packet.PUBACK, question.id(), 0x80));
+            if (!named.isEmpty()) {
+                left.publish(topic, "left", 1);
+            }
+            right.receive("doors", "");
+            right.quiet().publish(topic, "right", 1);
+            assertThat(result.get()).contains("'payload':'right'", "'clientId':'right'");
+        }
+    }
+
+    @Test
+    void aLiveStreamDecidesNoWait() throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + node.process.managementPort() + "/api/v1/subscribe?filter=watched");
+        try (InputStream stream = uri.toURL().openStream()) {
+            assertThat(stream.read()).isPositive();
+            assertThat(node.await("{'topic': 'watched'}").get()).contains("no_subscribers");
+        }
+    }
+
+    @Test
+    void explainNamesAForgottenReaderAndWaitsContinue() throws Exception {
+        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=2"));
+        try {
+            small.connect("backend", "forgotten").subscribe("$events/delivery_dropped", 2).disconnect();
+            Waiting.until("explain names the reader", () -> {
+                small.process.post("/api/v1/publish", "{\"topic\": \"cmd/nobody\"}");
+                return small.process.get("/api/v1/explain?client=app").contains("forgotten is full");
+            });
+            assertThat(small.await("{'topic': 'cmd/nobody'}").get()).contains("no_subscribers");
+        } finally {
+            small.stop();
+        }
+    }
+
+    @Test
     void aTransientSessionHasOutcomes() throws Exception {
         Wire observer = node.observe("backend");
         Wire backend = node.connect("backend", "backend");
@@ -194,7 +310,7 @@ class ReceiptsTest {
         backend.publish("cmd/t", "x", 1, id("c"));
         device.next(Packet.PUBLISH);
         device.drop();
-        assertThat(nextReceipt(observer)).startsWith("c t dropped");
+        assertThat(nextReceipt(observer)).startsWith("c t unconfirmed");
     }
 
     @Test

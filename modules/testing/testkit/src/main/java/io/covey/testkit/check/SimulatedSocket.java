@@ -1,5 +1,6 @@
 package io.covey.testkit.check;
 
+import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
 import io.covey.protocol.Delivery;
@@ -27,6 +28,11 @@ public final class SimulatedSocket implements ClientConnection {
         void arrived(SimulatedSocket socket, ControlPacket packet);
 
         void closed(SimulatedSocket socket);
+
+        /** Returns whether the client stands for an MQTT client or for the REST API. */
+        default MessageSource source() {
+            return MessageSource.CLIENT;
+        }
     }
 
     /** Observes each packet as it is sent. */
@@ -248,5 +254,10 @@ public final class SimulatedSocket implements ClientConnection {
     @Override
     public String listener() {
         return "simulated";
+    }
+
+    @Override
+    public MessageSource source() {
+        return client.source();
     }
 }

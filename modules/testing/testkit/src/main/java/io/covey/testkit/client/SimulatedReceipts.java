@@ -1,5 +1,8 @@
 package io.covey.testkit.client;
 
+import io.covey.testkit.time.EventQueue;
+import io.covey.protocol.packet.PubAck;
+import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
 import io.covey.bucket.command.MaintenanceCommand;
@@ -56,25 +59,44 @@ public final class SimulatedReceipts implements SimulatedFeature {
 
     private final SimulatedClient.Environment world;
     private final Tampering tampering;
-    private final Backend backend;
-    private final Reader reader;
+    private final boolean hasSmallQueues;
+private final Backend backend;
+    private final RestCaller caller;
+private final Reader reader;
     private final Map<String, TrackedDevice> devices = new LinkedHashMap<>();
     private final List<Sent> sent = new ArrayList<>();
 
     /** A published message. Its id is its position in {@link #sent}. */
     private static final class Sent {
-        final String topic;
+        final String id;
+final String topic;
         final boolean expires;
         /** The receivers that were subscribed throughout the publish, with their count of Clean Starts. */
         final Map<String, Integer> required = new TreeMap<>();
 
         final Set<String> reported = new TreeSet<>();
+        /** The receivers whose outcome says that they never got the message. */
+        final Set<String> dropped = new TreeSet<>();
+
+        /** Whether the format version tells a dropped message from an unconfirmed one. */
+        boolean isExact;
+
         int transmissions;
         boolean accepted;
 
-        Sent(String topic, boolean expires) {
+        Sent(String id, String topic, boolean expires) {
+this.id = id;
             this.topic = topic;
             this.expires = expires;
+        }
+
+        Publish packet(QoS qos, int packetId, boolean dup) {
+            Properties.Builder properties = Properties.builder().addUserProperty(Message.ID_PROPERTY, id);
+            if (expires) {
+                properties.add(Property.MESSAGE_EXPIRY_INTERVAL, 2);
+            }
+            transmissions++;
+            return new Publish(dup, qos, false, topic, packetId, properties.build(), new byte[0]);
         }
 
         boolean isComplete() {
@@ -86,17 +108,18 @@ public final class SimulatedReceipts implements SimulatedFeature {
         this.world = world;
         this.tampering = tampering;
         this.backend = new Backend();
-        this.reader = new Reader();
+        this.caller = new RestCaller();
+this.hasSmallQueues = scenario.has(Scenario.Feature.SMALL_QUEUES);
+this.reader = new Reader();
         for (int i = 0; i < WORKERS + Scenario.PARTITIONS * (scenario.audienceMin() + 1); i++) {
             String id = "valve" + i;
             devices.put(id, new TrackedDevice(world, id, i < WORKERS ? List.of(GROUP) : List.of(EVERYONE, ROOT + id)));
         }
     }
 
-    /** Returns whether a run has receipts. Their reader needs a large queue, and a restore may repeat some. */
+    /** Returns whether a run has receipts. A restore may repeat some. */
     public static boolean arePartOf(long seed, Tampering tampering, Scenario scenario, WorkerScenario workers) {
-        return !scenario.has(Scenario.Feature.SMALL_QUEUES)
-                && !workers.has(WorkerScenario.Disruption.RESTORES)
+        return (tampering == Tampering.NONE || !scenario.has(Scenario.Feature.SMALL_QUEUES)) && !workers.has(WorkerScenario.Disruption.RESTORES)
                 && (tampering == Tampering.NONE
                         ? Math.floorMod(seed, 10) == 6
                         : tampering == Tampering.OUTCOME_OMITTED || tampering == Tampering.REJECTION_ACKNOWLEDGED);
@@ -108,11 +131,14 @@ public final class SimulatedReceipts implements SimulatedFeature {
         reader.connect();
         backend.connect();
         backend.publishLater();
-    }
+caller.connect();
+caller.publishLater();
+}
 
     @Override
     public void stopActivity() {
         backend.stop();
+caller.stop();
         devices.values().forEach(TrackedDevice::stop);
     }
 
@@ -135,14 +161,38 @@ public final class SimulatedReceipts implements SimulatedFeature {
     @Override
     public String unsettled() {
         for (Sent message : sent) {
-            if (!message.isComplete()) {
+            message.dropped.forEach(receiver -> checkUnseen(message, receiver));
+if (!message.isComplete()) {
                 return "[one outcome] message " + sent.indexOf(message) + " on " + message.topic + " has outcomes of "
                         + message.reported + ", but needs " + message.required.keySet();
             }
         }
-        return backend.isIdle() && reader.isIdle() && devices.values().stream().allMatch(TrackedDevice::isIdle)
+        return backend.isIdle() && caller.isIdle() && reader.isIdle() && devices.values().stream().allMatch(TrackedDevice::isIdle)
                 ? ""
                 : "a client with tracked messages is busy";
+    }
+
+    private void checkUnseen(Sent message, String receiver) {
+        List<String> clients = receiver.equals(GROUP) ? List.copyOf(devices.keySet()).subList(0, WORKERS) : List.of(receiver);
+        if (clients.stream().map(devices::get).anyMatch(device -> device != null && device.hasSeen(message.id))) {
+            throw new History.InvariantViolated("[one outcome] " + receiver + " got the dropped message " + message.id);
+        }
+    }
+
+    /** Records a message that is about to be published. */
+    private Sent nextMessage() {
+        EventQueue events = world.events();
+        String topic = events.chance(0.1) ? EVERYONE : events.chance(0.3) ? JOBS : ROOT + "valve" + events.between(0, devices.size() - 1);
+        Sent message = new Sent(Integer.toString(sent.size()), topic, events.chance(0.3));
+        message.isExact = world.nodes().hasFormat(FormatVersion.COMPLETE_OUTCOMES);
+        devices.values().stream().filter(device -> device.isSubscribedTo(topic)).forEach(device -> message.required.put(device.id, device.cleanStarts()));
+        sent.add(message);
+        return message;
+    }
+
+    private void accept(Sent message) {
+        message.accepted = true;
+        message.required.entrySet().removeIf(each -> Objects.requireNonNull(devices.get(each.getKey())).cleanStarts() != each.getValue());
     }
 
     private void check(String json) {
@@ -156,10 +206,14 @@ public final class SimulatedReceipts implements SimulatedFeature {
         if (!message.reported.add(fields.group(2).isEmpty() ? fields.group(1) : GROUP)) {
             throw new History.InvariantViolated("[one outcome] a second outcome: " + json);
         }
+        if (message.isExact && fields.group(4).equals("dropped")) {
+            message.dropped.add(fields.group(2).isEmpty() ? fields.group(1) : GROUP);
+        }
         boolean isTrue =
                 switch (fields.group(5)) {
                     case "", "rejected" -> device != null && device.hasResponded(id, fields.group(4));
-                    case "expired" -> message.expires;
+                    case "queue_full" -> hasSmallQueues;
+case "expired" -> message.expires;
                     case "clean_start" -> device != null && device.cleanStarts() > 0;
                     case "no_member", "no_subscribers" -> true; // the required receivers show a false one
                     default -> false;
@@ -183,7 +237,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
                 if (isStopped()) {
                     return;
                 }
-                if (reader.subscribed && nodes.hasFormat(FormatVersion.RECEIPTS)) {
+                if (reader.subscribed && nodes.hasFormat(hasSmallQueues ? FormatVersion.RECEIPT_READERS : FormatVersion.RECEIPTS)) {
                     publish();
                 } else {
                     publishLater();
@@ -192,15 +246,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         }
 
         private void publish() {
-            String topic = events.chance(0.1)
-                    ? EVERYONE
-                    : events.chance(0.3) ? JOBS : ROOT + "valve" + events.between(0, devices.size() - 1);
-            Sent message = new Sent(topic, events.chance(0.3));
-            devices.values().stream()
-                    .filter(device -> device.isSubscribedTo(topic))
-                    .forEach(device -> message.required.put(device.id, device.cleanStarts()));
-            sent.add(message);
-            inFlight = message;
+inFlight = nextMessage();
             transmit();
         }
 
@@ -209,24 +255,9 @@ public final class SimulatedReceipts implements SimulatedFeature {
             if (message == null || !isConnected()) {
                 return;
             }
-            if (message.accepted) {
-                send(new PubRel(sent.size(), ReasonCode.SUCCESS, Properties.EMPTY));
-                return;
-            }
-            Properties.Builder properties =
-                    Properties.builder().addUserProperty(Message.ID_PROPERTY, Integer.toString(sent.size() - 1));
-            if (message.expires) {
-                properties.add(Property.MESSAGE_EXPIRY_INTERVAL, 2);
-            }
-            send(new Publish(
-                    message.transmissions++ > 0,
-                    QoS.EXACTLY_ONCE,
-                    false,
-                    message.topic,
-                    sent.size(),
-                    properties.build(),
-                    new byte[0]));
-        }
+int packetId = Integer.parseInt(message.id) + 1;
+send(message.accepted ? new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY) : message.packet(QoS.EXACTLY_ONCE, packetId, message.transmissions > 0));
+}
 
         @Override
         protected void connected(boolean sessionPresent) {
@@ -236,15 +267,72 @@ public final class SimulatedReceipts implements SimulatedFeature {
         @Override
         protected void packet(ControlPacket packet) {
             if (packet instanceof PubRec received && !received.reason().isError()) {
-                Sent message = Objects.requireNonNull(inFlight);
-                message.accepted = true;
-                message.required
-                        .entrySet()
-                        .removeIf(each -> Objects.requireNonNull(devices.get(each.getKey()))
-                                        .cleanStarts()
-                                != each.getValue());
+accept(Objects.requireNonNull(inFlight));
                 transmit();
             } else if (packet instanceof PubRec || packet instanceof PubComp) {
+                inFlight = null;
+                publishLater();
+            }
+        }
+
+        @Override
+        boolean isIdle() {
+            return isStopped() && inFlight == null;
+        }
+    }
+
+    /** Publishes as the REST API does, without a session, and retries with the same id on any node [exactly once]. */
+    private final class RestCaller extends SimulatedClient {
+        private @Nullable Sent inFlight;
+
+        RestCaller() {
+            super(world, "rest-caller", true);
+        }
+
+        @Override
+        public MessageSource source() {
+            return MessageSource.REST;
+        }
+
+        @Override
+        protected SessionOptions sessionOptions() {
+            return SessionOptions.TRANSIENT;
+        }
+
+        void publishLater() {
+            events.after(events.between(0, 400_000), () -> {
+                if (isStopped()) {
+                    return;
+                }
+                if (reader.subscribed && nodes.hasFormat(FormatVersion.REST_CLAIMS)) {
+                    inFlight = nextMessage();
+                    transmit();
+                } else {
+                    publishLater();
+                }
+            });
+        }
+
+        private void transmit() {
+            if (inFlight != null && isConnected()) {
+                send(inFlight.packet(QoS.AT_LEAST_ONCE, 1, false));
+                if (events.chance(0.2)) { // the caller gives up at any step, and its first attempt continues
+                    events.after(events.between(0, 5_000), this::drop);
+                }
+            }
+        }
+
+        @Override
+        protected void connected(boolean sessionPresent) {
+            transmit();
+        }
+
+        @Override
+        protected void packet(ControlPacket packet) {
+            if (packet instanceof PubAck ack) {
+                if (!ack.reason().isError()) {
+                    accept(Objects.requireNonNull(inFlight));
+                }
                 inFlight = null;
                 publishLater();
             }

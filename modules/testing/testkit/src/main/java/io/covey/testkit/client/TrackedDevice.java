@@ -23,7 +23,8 @@ final class TrackedDevice extends SimulatedClient {
     private final List<String> filters;
     private final QoS qos;
     private final Set<String> responses = new HashSet<>();
-    private int cleanStarts;
+    private final Set<String> seen = new HashSet<>();
+private int cleanStarts;
     private boolean startsClean;
     private boolean subscribed;
     private boolean visiting;
@@ -43,7 +44,11 @@ final class TrackedDevice extends SimulatedClient {
         return subscribed && cleanStarts == 0 && filters.contains(topic);
     }
 
-    boolean hasResponded(String messageId, String outcome) {
+    boolean hasSeen(String messageId) {
+return seen.contains(messageId);
+}
+
+boolean hasResponded(String messageId, String outcome) {
         return responses.contains(outcome + messageId);
     }
 
@@ -73,6 +78,11 @@ final class TrackedDevice extends SimulatedClient {
         } else if (packet instanceof PubRel release) {
             send(new PubComp(release.packetId(), ReasonCode.SUCCESS, Properties.EMPTY));
         } else if (packet instanceof Publish publish) {
+            seen.add(String.valueOf(Message.idOf(publish.properties())));
+            if (!isStopped() && events.chance(0.05)) { // it loses power
+                disconnectFor(events.between(0, 15_000_000));
+                return;
+            }
             boolean rejects = events.chance(0.15);
             ReasonCode reason = rejects ? ReasonCode.UNSPECIFIED_ERROR : ReasonCode.SUCCESS;
             responses.add((rejects ? "rejected" : "acknowledged") + Message.idOf(publish.properties()));
