@@ -31,7 +31,7 @@ final class BitFunctions {
 
     /** Binary data is not copied, so reading many fields of a large payload is cheap. */
     private static byte[] bytes(Arguments a) {
-        return a.get(0) instanceof byte[] bytes ? bytes : a.bytes(0);
+        return a.get(0) instanceof String ? a.bytes(0) : Values.bytes(a.get(0));
     }
 
     /** Reads a field. It is shorter if the data ends within it, and missing if it starts outside of the data. */

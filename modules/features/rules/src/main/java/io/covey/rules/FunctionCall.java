@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionCall {
     private final Arguments arguments;
     private Object result = Nil.MISSING;
+    private boolean decodes;
 
     FunctionCall(Arguments arguments) {
         this.arguments = arguments;
@@ -54,7 +55,7 @@ public final class FunctionCall {
         return arguments.number(index);
     }
 
-    /** Returns an argument in JDK types. Bytes that are valid UTF-8 become a string. */
+    /** Returns an argument in JDK types. Bytes that are valid UTF-8 become a string, unless they were decoded. */
     public @Nullable Object get(int index) {
         return exported(arguments.get(index), 0);
     }
@@ -62,6 +63,13 @@ public final class FunctionCall {
     /** Sets the function's value, given in JDK types. Null stands for a missing value. */
     public void complete(@Nullable Object value) {
         result = value == null ? Nil.MISSING : imported(value, 0);
+    }
+
+    /** Converts the result of a {@link io.covey.payload.PayloadFormat}, whose byte arrays are no text. */
+    static Object ofDecoded(@Nullable Object decoded, Arguments arguments) {
+        FunctionCall conversion = new FunctionCall(arguments);
+        conversion.decodes = true;
+        return conversion.imported(decoded, 0);
     }
 
     Object result() {
@@ -97,7 +105,7 @@ public final class FunctionCall {
             return value;
         }
         if (value instanceof byte[] bytes) {
-            return bytes.clone();
+            return decodes && bytes.length > 0 ? new Binary(bytes) : bytes.clone();
         }
         if (value instanceof Number number) {
             return importedNumber(number);

@@ -52,6 +52,7 @@ final class JsonReader {
     private final Budget budget;
     private final int[] binaries;
     private int strings;
+    private int binariesRead;
 
     private JsonReader(JsonParser parser, Budget budget, int[] binaries) {
         this.parser = parser;
@@ -64,7 +65,7 @@ final class JsonReader {
         return read(json, 0, json.length, NO_BINARIES, budget);
     }
 
-    /** Parses a document in which the string values with the given ascending ordinals are Base64 of binary data. */
+    /** Parses a document whose string values include Base64 at the ordinals of {@link JsonWriter#binaries}. */
     static Object read(byte[] json, int offset, int length, int[] binaries, Budget budget) {
         budget.charge(4 * STEPS_PER_VALUE);
         budget.chargeBytes(length);
@@ -119,14 +120,26 @@ final class JsonReader {
         return switch (token) {
             case START_OBJECT -> object(depth + 1);
             case START_ARRAY -> array(depth + 1);
-            case VALUE_STRING ->
-                Arrays.binarySearch(binaries, strings++) >= 0 ? parser.getBinaryValue() : parser.getText();
+            case VALUE_STRING -> string();
             case VALUE_NUMBER_INT -> integer();
             case VALUE_NUMBER_FLOAT -> fraction();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> Nil.NULL;
             default -> throw invalid("unexpected " + token);
+        };
+    }
+
+    private Object string() throws IOException {
+        int before = binariesRead;
+        while (binariesRead < binaries.length && binaries[binariesRead] == strings) {
+            binariesRead++;
+        }
+        strings++;
+        return switch (binariesRead - before) {
+            case 0 -> parser.getText();
+            case 1 -> parser.getBinaryValue();
+            default -> new Binary(parser.getBinaryValue());
         };
     }
 

@@ -10,12 +10,13 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Writes values as compact JSON within a budget and a size limit. Data that is not UTF-8 becomes a Base64 string; if
- * it is the field {@code x} of an object, the field {@code "x_encoding":"base64"} follows it.
+ * Writes values as compact JSON within a budget and a size limit. A {@link Binary}, and data that is not UTF-8, become
+ * a Base64 string; if that is the field {@code x} of an object, the field {@code "x_encoding":"base64"} follows it.
  */
 final class JsonWriter {
     private static final String HEX = "0123456789abcdef";
@@ -54,7 +55,10 @@ final class JsonWriter {
         checkCapacity(0);
     }
 
-    /** Returns the ordinals, among all string values written, of those that hold Base64 of binary data. */
+    /**
+     * Returns the ordinals, among all string values written, of those that hold Base64 of binary data. That of a
+     * {@link Binary} is listed twice, which earlier releases read like once.
+     */
     List<Integer> binaries() {
         return binaries;
     }
@@ -71,6 +75,8 @@ final class JsonWriter {
             ascii(text);
         } else if (value instanceof byte[] bytes) {
             bytes(bytes);
+        } else if (value instanceof Binary binary) {
+            base64(binary.bytes(), 2);
         } else if (value instanceof Nil) {
             ascii("null");
         } else if (value instanceof BigInteger number) {
@@ -98,7 +104,7 @@ final class JsonWriter {
             out.u8(':');
             int binariesBefore = binaries.size();
             value(field.getValue(), depth);
-            if (binaries.size() > binariesBefore && field.getValue() instanceof byte[]) {
+            if (binaries.size() > binariesBefore && Values.isString(field.getValue())) {
                 encodingField(field.getKey() + "_encoding", fields);
             }
         }
@@ -135,14 +141,19 @@ final class JsonWriter {
         checkCapacity(bytes.length);
         if (Utf8.isWellFormed(bytes)) {
             quoted(bytes);
+            strings++;
         } else {
-            quoted(Base64.getEncoder().encode(bytes));
-            if (binaries.isEmpty()) {
-                binaries = new ArrayList<>();
-            }
-            binaries.add(strings);
+            base64(bytes, 1);
         }
-        strings++;
+    }
+
+    private void base64(byte[] bytes, int listings) {
+        checkCapacity(bytes.length);
+        quoted(Base64.getEncoder().encode(bytes));
+        if (binaries.isEmpty()) {
+            binaries = new ArrayList<>();
+        }
+        binaries.addAll(Collections.nCopies(listings, strings++));
     }
 
     private void quoted(byte[] utf8) {

@@ -72,10 +72,7 @@ final class PayloadFunctions {
     }
 
     private static Object decode(PayloadFormat format, int argument, Arguments a) {
-        Object decoded = format.decode(a.bytes(argument), a.budget());
-        FunctionCall conversion = new FunctionCall(a);
-        conversion.complete(decoded == null ? Nil.NULL : decoded);
-        return conversion.result();
+        return FunctionCall.ofDecoded(format.decode(a.bytes(argument), a.budget()), a);
     }
 
     private static boolean isValid(PayloadFormat format, Arguments a) {

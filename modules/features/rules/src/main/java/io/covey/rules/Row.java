@@ -121,7 +121,7 @@ public final class Row {
 
     /**
      * Returns the row as one JSON object on one line, in UTF-8. A missing value is {@code null}. A field {@code x}
-     * that is not UTF-8 is written in Base64, followed by {@code "x_encoding":"base64"}.
+     * with binary data is written in Base64, followed by {@code "x_encoding":"base64"}.
      */
     public byte[] toJson() {
         if (!isPassThrough()) {
@@ -152,8 +152,16 @@ public final class Row {
         return export(find(path));
     }
 
+    /** Returns whether the value at a path is a {@link Binary}. */
+    boolean isBinary(List<Object> path) {
+        return find(path) instanceof Binary;
+    }
+
     /** Converts a value of rules to a value of {@link Template.Placeholder#value}. */
     static @Nullable Object export(Object value) {
+        if (value instanceof Binary binary) {
+            return binary.bytes();
+        }
         if (value instanceof byte[] bytes) {
             return Utf8.isWellFormed(bytes) ? new String(bytes, UTF_8) : bytes;
         }

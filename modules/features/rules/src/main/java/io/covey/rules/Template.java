@@ -59,7 +59,7 @@ public final class Template {
         /**
          * Returns null for a null or missing value, or else a {@code Boolean}, {@code Long}, {@code BigInteger}, {@code
          * Double}, {@code BigDecimal}, {@code String}, {@link JsonText} for an array or object, or {@code byte[]} for
-         * data that is not UTF-8.
+         * {@linkplain #isDecodedBytes decoded bytes} and data that is not UTF-8.
          */
         public @Nullable Object value(Row row) {
             for (int i = 0; i < alternatives.size(); i++) {
@@ -74,6 +74,14 @@ public final class Template {
                                 + "; write ${" + path + "|OLD_NAME} or ${" + path + "|null}, and replay it");
             }
             return null;
+        }
+
+        /** Returns whether the value is one that its payload format declares to be bytes, whatever their content. */
+        public boolean isDecodedBytes(Row row) {
+            return alternatives.stream()
+                    .filter(each -> row.get(each) != null)
+                    .limit(1)
+                    .anyMatch(row::isBinary);
         }
 
         /** Returns a string as it is, binary data in Base64, and any other value as JSON. */
@@ -91,7 +99,7 @@ public final class Template {
         public String json(Row row) {
             Object value = value(row);
             return value != null && Values.isString(value)
-                    ? new String(JsonWriter.toBytes(value, Budget.unlimited()), UTF_8)
+                    ? new String(JsonWriter.toBytes(textOf(value), Budget.unlimited()), UTF_8)
                     : textOf(value);
         }
 

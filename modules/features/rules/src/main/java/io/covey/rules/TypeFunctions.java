@@ -37,10 +37,10 @@ final class TypeFunctions {
         table.add("map", 1, a -> a.map(0));
     }
 
-    /** Converts a value as {@code str()} does. A string stays as it is, so the result can be binary. */
+    /** Converts a value as {@code str()} does. A string keeps its bytes, so the result need not be UTF-8. */
     static Object string(Object value, Budget budget) {
         if (Values.isString(value)) {
-            return value;
+            return value instanceof Binary binary ? binary.bytes() : value;
         }
         return Values.isFloat(value)
                 ? Numbers.compact((Number) value, STR_DECIMALS, budget)

@@ -16,7 +16,7 @@ import java.util.Map;
  *   <li>a {@link Nil} or a {@code Boolean};
  *   <li>a {@code Long}, a {@code BigInteger} outside the range of {@code long}, or a finite {@code Double};
  *   <li>a {@code BigDecimal}, for a float that was written with more digits than a double preserves;
- *   <li>a {@code String} or a {@code byte[]}, which are the same type to a rule: a string of bytes;
+ *   <li>a {@code String}, a {@code byte[]} or a {@link Binary}, which are the same type to a rule: a string of bytes;
  *   <li>a {@code List<Object>}, or a {@code Map<String, Object>} in insertion order.
  * </ul>
  */
@@ -29,7 +29,7 @@ final class Values {
     private Values() {}
 
     static boolean isString(Object value) {
-        return value instanceof String || value instanceof byte[];
+        return value instanceof String || value instanceof byte[] || value instanceof Binary;
     }
 
     static boolean isFloat(Object value) {
@@ -42,15 +42,15 @@ final class Values {
 
     /** Returns the length of a string in bytes or characters, whichever is known, and 0 for other values. */
     static int stringSize(Object value) {
-        return value instanceof String text ? text.length() : value instanceof byte[] bytes ? bytes.length : 0;
+        return value instanceof String text ? text.length() : isString(value) ? bytes(value).length : 0;
     }
 
     static String text(Object value) {
         if (value instanceof String text) {
             return text;
         }
-        if (value instanceof byte[] bytes && Utf8.isWellFormed(bytes)) {
-            return new String(bytes, UTF_8);
+        if (isString(value) && Utf8.isWellFormed(bytes(value))) {
+            return new String(bytes(value), UTF_8);
         }
         throw expected("a UTF-8 string", value);
     }
@@ -61,6 +61,9 @@ final class Values {
         }
         if (value instanceof String text) {
             return text.getBytes(UTF_8);
+        }
+        if (value instanceof Binary binary) {
+            return binary.bytes();
         }
         throw expected("a string", value);
     }
@@ -121,7 +124,7 @@ final class Values {
         if (value instanceof Nil) {
             return value == Nil.NULL ? "null" : "a missing value";
         }
-        if (value instanceof byte[] bytes && !Utf8.isWellFormed(bytes)) {
+        if (value instanceof Binary || (value instanceof byte[] bytes && !Utf8.isWellFormed(bytes))) {
             return "binary data";
         }
         if (isString(value)) {

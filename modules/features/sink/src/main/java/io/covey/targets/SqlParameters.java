@@ -162,6 +162,9 @@ final class SqlParameters {
         TextTemplate parameter = settings.statement.parameters().get(index);
         Object value = valueOf(parameter, record);
         String type = types[index];
+        if (value instanceof byte[] && holdsText(type) && isDecodedBytes(parameter, record)) {
+            return textOf(Template.textOf(value), type);
+        }
         if (value == null || mysql && (value instanceof byte[] || value instanceof Boolean && !type.equals("json"))) {
             return value;
         }
@@ -192,6 +195,15 @@ final class SqlParameters {
         }
         byte[] bytes = parameter.bytes(record);
         return Utf8.isWellFormed(bytes) ? new String(bytes, UTF_8) : bytes;
+    }
+
+    private boolean holdsText(String type) {
+        return mysql ? type.endsWith("char") || type.endsWith("text") || type.equals("json") : !type.equals("bytea");
+    }
+
+    private static boolean isDecodedBytes(TextTemplate parameter, SinkRecord record) {
+        return parameter.parts().size() == 1
+                && ((Template.Placeholder) parameter.parts().get(0)).isDecodedBytes(record.row());
     }
 
     private static boolean isJsonType(String type) {

@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.protocol.Properties;
+import io.covey.rules.Rule;
 import io.covey.targets.FaultyProxy.Fault;
 import io.covey.targets.WriteResult.Fenced;
 import io.covey.targets.WriteResult.Retry;
@@ -135,6 +136,33 @@ abstract class SqlTargetContract {
                 .containsExactly(
                         HexFormat.of().formatHex(TestSink.everyByte()),
                         HexFormat.of().formatHex("\\x41 looks escaped é".getBytes(UTF_8)));
+    }
+
+    @Test
+    void decodedBytesAreBase64ExceptInABinaryColumn() throws Exception {
+        createTable("n integer, data " + choose("bytea", "blob") + ", txt text, doc " + choose("jsonb", "json"));
+        List<SinkRecord> records = List.of( // a MAC address that is valid UTF-8, and bytes that are not
+                message(1, "1", HexFormat.of().parseHex("a1616d46001122334455"), Properties.EMPTY),
+                message(2, "2", HexFormat.of().parseHex("a1616d41ff"), Properties.EMPTY));
+        Rule rule = Rule.parse("SELECT cbor_decode(payload) AS c FROM \"#\"");
+        try (TestSink sink = sink("statement=INSERT INTO t VALUES (${clientid}, ${c.m}, ${c.m}, ${c})")) {
+            assertThat(sink.write(records.stream()
+                            .map(each -> new SinkRecord(
+                                    each.position(),
+                                    rule.evaluate(each.row().input(() -> 0)).get(0),
+                                    each.topic(),
+                                    each.clientId(),
+                                    each.timestamp(),
+                                    each.properties(),
+                                    List.of()))
+                            .toList()))
+                    .isEqualTo(DELIVERED);
+        }
+        String columns = choose(
+                "encode(data, 'hex'), txt, doc ->> 'm'",
+                "lower(hex(data)), txt, json_unquote(json_extract(doc, '$.m'))");
+        assertThat(database.rows("SELECT concat_ws(' ', " + columns + ") FROM t ORDER BY n"))
+                .containsExactly("001122334455 ABEiM0RV ABEiM0RV", "ff /w== /w==");
     }
 
     @Test
