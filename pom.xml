@@ -83,6 +83,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <tahu.version>1.0.19</tahu.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <commons-text.version>1.15.0</commons-text.version>
@@ -360,6 +361,17 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The parent POM of 1.0.21 could not be resolved. -->
+        <groupId>org.eclipse.tahu</groupId>
+        <artifactId>tahu-core</artifactId>
+        <version>${tahu.version}</version>
       </dependency>
       <dependency>
         <!-- The 3.x releases need Jackson 3. -->

@@ -95,6 +95,13 @@ public final class ProtobufFormat implements PayloadFormat {
         }
     }
 
+    /** Returns a decoder whose results follow Protobuf's canonical JSON mapping. */
+    public PayloadFormat asJson() {
+        requireType();
+        return (payload, budget) ->
+                new ProtobufJson(types, budget).decode(Objects.requireNonNull(selected), payload, 1);
+    }
+
     @Override
     public Map<String, Object> decode(byte[] payload, DecodeBudget budget) {
         requireType();

@@ -22,6 +22,9 @@ final class ProtobufReader {
     private final CodedInputStream in;
     private final DecodeBudget budget;
 
+    /** Whether a message has lacked a required field. A later occurrence may have completed or replaced it. */
+    private boolean mayBeIncomplete;
+
     private ProtobufReader(byte[] payload, DecodeBudget budget) {
         this.in = CodedInputStream.newInstance(payload);
         this.budget = budget;
@@ -30,7 +33,12 @@ final class ProtobufReader {
     static Map<String, Object> read(Descriptor type, byte[] payload, DecodeBudget budget) {
         budget.chargeBytes(2L * payload.length);
         try {
-            return new ProtobufReader(payload, budget).message(type, null, 0, 1);
+            ProtobufReader reader = new ProtobufReader(payload, budget);
+            Map<String, Object> fields = reader.message(type, null, 0, 1);
+            if (reader.mayBeIncomplete) {
+                checkRequired(type, fields);
+            }
+            return fields;
         } catch (IOException e) {
             throw new PayloadException(
                     "invalid Protobuf: " + String.valueOf(e.getMessage()).split("\\. ", 2)[0]);
@@ -57,14 +65,29 @@ final class ProtobufReader {
             }
         }
         for (FieldDescriptor field : declared) {
-            if (field.isRequired() && !fields.containsKey(field.getName())) {
-                throw new InvalidProtocolBufferException("the required field " + field.getName() + " is missing");
-            }
+            mayBeIncomplete |= field.isRequired() && !fields.containsKey(field.getName());
             if (!field.hasPresence()) { // proto3 does not send a temperature of 0
                 valueOrDefault(field, fields);
             }
         }
         return fields;
+    }
+
+    private static void checkRequired(Descriptor type, Map<String, Object> fields) throws IOException {
+        for (FieldDescriptor field : type.getFields()) {
+            Object value = fields.get(field.getName());
+            if (value == null && field.isRequired()) {
+                throw new InvalidProtocolBufferException("the required field " + field.getName() + " is missing");
+            }
+            FieldDescriptor element =
+                    field.isMapField() ? field.getMessageType().findFieldByNumber(2) : field;
+            if (value != null && element.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                for (Object nested :
+                        field.isMapField() ? map(value).values() : field.isRepeated() ? list(value) : List.of(value)) {
+                    checkRequired(element.getMessageType(), map(nested));
+                }
+            }
+        }
     }
 
     private void field(FieldDescriptor field, int wireType, Map<String, Object> fields, int depth) throws IOException {
@@ -78,12 +101,7 @@ final class ProtobufReader {
         } else if (wireType != field.getLiteType().getWireType()) {
             throw new InvalidProtocolBufferException("the field " + field.getName() + " has another type");
         } else if (field.isMapField()) {
-            Map<String, Object> entry = map(value(field, null, depth));
-            Descriptor pair = field.getMessageType();
-            map(valueOrDefault(field, fields))
-                    .put(
-                            valueOrDefault(pair.findFieldByNumber(1), entry).toString(),
-                            valueOrDefault(pair.findFieldByNumber(2), entry));
+            addEntry(field, map(valueOrDefault(field, fields)), depth);
         } else if (field.isRepeated()) {
             list(valueOrDefault(field, fields)).add(value(field, null, depth));
         } else {
@@ -95,6 +113,20 @@ final class ProtobufReader {
             }
             fields.put(field.getName(), value);
         }
+    }
+
+    private void addEntry(FieldDescriptor field, Map<String, Object> entries, int depth) throws IOException {
+        Map<String, Object> entry = map(value(field, null, depth));
+        FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
+        if (value.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !entry.containsKey(value.getName())) {
+            int outer = in.pushLimit(0); // an omitted message is an empty one, which has its defaults
+            entry.put(value.getName(), message(value.getMessageType(), null, 0, depth + 2));
+            in.popLimit(outer);
+        }
+        entries.put(
+                valueOrDefault(field.getMessageType().findFieldByNumber(1), entry)
+                        .toString(),
+                valueOrDefault(value, entry));
     }
 
     private Object value(FieldDescriptor field, @Nullable Object earlier, int depth) throws IOException {
@@ -141,6 +173,11 @@ final class ProtobufReader {
 
     private Object defaultOf(FieldDescriptor field) {
         budget.charge(DecodeBudget.STEPS_PER_VALUE);
+        return emptyValue(field);
+    }
+
+    /** Returns the value of a field that proto3 does not send. */
+    static Object emptyValue(FieldDescriptor field) {
         if (field.isRepeated() && !field.isMapField()) {
             return new ArrayList<>();
         }

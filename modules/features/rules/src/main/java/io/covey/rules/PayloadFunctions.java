@@ -23,12 +23,15 @@ final class PayloadFunctions {
         List<NamedSchema> schemas = table.schemas();
         Function<Arguments, PayloadFormat> named = a -> find(schemas, a.text(0), a.count() > 2 ? a.text(2) : null);
         add(table, "schema_decode", 2, 3, a -> decode(named.apply(a), 1, a));
+        add(table, "schema_decode_json", 2, 3, a -> decode(asJson(named.apply(a)), 1, a));
         add(table, "schema_check", 2, 3, a -> isValid(named.apply(a), a));
         add(table, "spb_decode", 1, 1, PayloadFunctions::decodeSparkplug);
         add(table, "sparkplug_decode", 1, 1, PayloadFunctions::decodeSparkplug);
         add(table, "cbor_decode", 1, 1, a -> decode(new CborFormat(), 0, a));
         add(table, "charset_decode", 2, 2, a -> decode(TextFormat.named(a.text(1)), 0, a));
         table.checkLiterals("schema_decode", literals -> checkNames(schemas, literals));
+        table.checkLiterals(
+                "schema_decode_json", literals -> checkNames(schemas, literals).ifPresent(PayloadFunctions::asJson));
         table.checkLiterals("schema_check", literals -> checkNames(schemas, literals));
         table.checkLiterals("charset_decode", literals -> literals.get(1).ifPresent(TextFormat::named));
     }
@@ -43,14 +46,23 @@ final class PayloadFunctions {
         });
     }
 
-    private static void checkNames(List<NamedSchema> schemas, List<Optional<String>> literals) {
+    /** Returns the format that a call names, unless that depends on the message. */
+    private static Optional<PayloadFormat> checkNames(List<NamedSchema> schemas, List<Optional<String>> literals) {
         if (literals.get(0).isPresent()
                 && (literals.size() == 2 || literals.get(2).isPresent())) {
-            find(
+            return Optional.of(find(
                     schemas,
                     literals.get(0).orElseThrow(),
-                    literals.size() == 2 ? null : literals.get(2).orElseThrow());
+                    literals.size() == 2 ? null : literals.get(2).orElseThrow()));
         }
+        return Optional.empty();
+    }
+
+    private static PayloadFormat asJson(PayloadFormat format) {
+        if (format instanceof ProtobufFormat protobuf) {
+            return protobuf.asJson();
+        }
+        throw new PayloadException("only a Protobuf schema has a JSON mapping; use schema_decode");
     }
 
     private static PayloadFormat find(List<NamedSchema> schemas, String name, @Nullable String messageType) {
