@@ -1,5 +1,6 @@
 package io.covey.payload;
 
+import io.covey.protocol.topic.SparkplugCompression;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -14,8 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sparkplug B, with the field names of its Protobuf schema. Each metric also gets the {@code name} and {@code datatype}
- * that its birth has declared, and a scalar or array gets a {@code value} of that type.
+ * Sparkplug B, with the field names of its Protobuf schema. Each metric and member also gets the {@code name} and
+ * {@code datatype} that its birth has declared, and a scalar or array gets a {@code value} of that type. A compressed
+ * payload is decoded as its content.
  */
 public record SparkplugFormat(SparkplugMetrics declared) implements PayloadFormat {
     /** The data types by number. */
@@ -76,19 +78,62 @@ public record SparkplugFormat(SparkplugMetrics declared) implements PayloadForma
 
     @Override
     public Map<String, Object> decode(byte[] bytes, DecodeBudget budget) {
-        Map<String, Object> payload = SparkplugSchema.PAYLOAD.decode(bytes, budget);
-        for (Map<String, Object> metric : children(payload, "metrics")) {
+        Map<String, Object> payload = SparkplugSchema.PAYLOAD.decode(decompressed(bytes, budget), budget);
+        if (SparkplugCompression.UUID.equals(payload.get("uuid"))) {
+            throw new PayloadException("invalid Sparkplug: the payload is compressed twice");
+        }
+        completeMetrics(payload, declared, budget);
+        return payload;
+    }
+
+    private static byte[] decompressed(byte[] bytes, DecodeBudget budget) {
+        try {
+            return SparkplugCompression.unwrap(bytes, budget::chargeBytes);
+        } catch (IllegalArgumentException malformed) {
+            throw new PayloadException("invalid Sparkplug: " + malformed.getMessage());
+        }
+    }
+
+    /** Completes the metrics of a payload, or the members of a Template. */
+    private static void completeMetrics(Object parent, SparkplugMetrics declared, DecodeBudget budget) {
+        for (Map<String, Object> metric : children(parent, "metrics")) {
             SparkplugMetrics.Metric known = declared.find(
                     (String) metric.get("name"),
                     metric.get("alias") instanceof Number alias ? alias.longValue() : null);
             if (known != null) {
                 budget.chargeBytes(known.name().length());
                 metric.put("name", known.name());
-                metric.putIfAbsent("datatype", Integer.toUnsignedLong(known.datatype()));
+                if (metric.getOrDefault("datatype", 0L).equals(0L)) {
+                    metric.put("datatype", Integer.toUnsignedLong(known.datatype()));
+                }
             }
             addValues(metric, metric.get("datatype"), budget);
+            completeProperties(metric.get("properties"), budget);
+            if (metric.get("template_value") instanceof Map<?, ?> template) {
+                completeMetrics(template, known == null ? SparkplugMetrics.NONE : known.members(), budget);
+                children(template, "parameters").forEach(parameter -> addValueOfOwnType(parameter, budget));
+            }
         }
-        return payload;
+    }
+
+    private static void completeProperties(@Nullable Object set, DecodeBudget budget) {
+        if (set == null) {
+            return;
+        }
+        for (Map<String, Object> property : children(set, "values")) {
+            addValueOfOwnType(property, budget);
+            completeProperties(property.get("propertyset_value"), budget);
+            if (property.get("propertysets_value") instanceof Map<?, ?> sets) {
+                children(sets, "propertyset").forEach(each -> completeProperties(each, budget));
+            }
+        }
+    }
+
+    /** Adds the value of a parameter or property. Without its type, the sign of an integer is unknown. */
+    private static void addValueOfOwnType(Map<String, Object> holder, DecodeBudget budget) {
+        if (holder.containsKey("type")) {
+            addValues(holder, holder.get("type"), budget);
+        }
     }
 
     private static void addValues(Map<String, Object> holder, @Nullable Object datatype, DecodeBudget budget) {
@@ -98,9 +143,6 @@ public record SparkplugFormat(SparkplugMetrics declared) implements PayloadForma
             if (raw != null && !Objects.equals(holder.get("is_null"), true)) {
                 holder.put("value", typed(raw, typeName(datatype), budget));
             }
-        }
-        if (holder.get("template_value") instanceof Map<?, ?> template) {
-            children(template, "metrics").forEach(member -> addValues(member, member.get("datatype"), budget));
         }
         if (holder.get("dataset_value") instanceof Map<?, ?> table) {
             List<Object> types = repeated(table, "types");
@@ -124,7 +166,7 @@ public record SparkplugFormat(SparkplugMetrics declared) implements PayloadForma
             case "Int8" -> (long) bits.byteValue();
             case "Int16" -> (long) bits.shortValue();
             case "Int32" -> (long) bits.intValue();
-            case "Int64" -> bits.longValue();
+            case "Int64", "DateTime" -> bits.longValue();
             default -> raw;
         };
     }

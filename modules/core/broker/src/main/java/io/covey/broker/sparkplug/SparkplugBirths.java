@@ -63,7 +63,7 @@ final class SparkplugBirths {
     /** Caches a birth that is being dispatched. */
     void record(SessionHandle connection, Message message) {
         if (status.hasFormat(FormatVersion.SPARKPLUG_ALIASES)) {
-            put(certificateOf(message), connection, SparkplugMetrics.ofBirth(message.payload()), Message.NEVER);
+            put(certificateOf(message), connection, declaredBy(message), Message.NEVER);
         }
     }
 
@@ -83,13 +83,17 @@ final class SparkplugBirths {
     void read(SessionHandle connection, Message message, Consumer<SparkplugMetrics> done) {
         String topic = certificateOf(message);
         retained.readOne(topic, birth -> {
-            SparkplugMetrics metrics =
-                    birth == null ? SparkplugMetrics.NONE : SparkplugMetrics.ofBirth(birth.payload());
+            SparkplugMetrics metrics = birth == null ? SparkplugMetrics.NONE : declaredBy(birth);
             if (!SparkplugTopics.isCommand(Namespace.local(message.topic()))) {
                 put(topic, connection, metrics, clock.nowMillis() + (birth == null ? ABSENT_MILLIS : FOUND_MILLIS));
             }
             done.accept(metrics);
         });
+    }
+
+    private SparkplugMetrics declaredBy(Message birth) {
+        SparkplugMetrics metrics = SparkplugMetrics.ofBirth(birth.payload());
+        return status.hasFormat(FormatVersion.SPARKPLUG_MEMBERS) ? metrics : metrics.withoutMembers();
     }
 
     private static String certificateOf(Message message) {

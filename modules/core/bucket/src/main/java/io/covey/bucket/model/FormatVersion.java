@@ -147,6 +147,9 @@ public final class FormatVersion {
     /** A queue that has overflowed while its broadcasts were on disk drops the oldest before it dispatches any. */
     public static final int DROPS_BEFORE_DISPATCH = 14;
 
+    /** Stored Sparkplug declarations can have the members of Templates. */
+    public static final int SPARKPLUG_MEMBERS = 14;
+
     /** Small updates of retained messages may use a reserve, and a rejected update can delete the old value. */
     public static final int RETAINED_UPDATES = 14;
 

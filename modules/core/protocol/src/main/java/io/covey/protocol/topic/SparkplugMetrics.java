@@ -2,40 +2,51 @@ package io.covey.protocol.topic;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The names, aliases and data types that a Sparkplug birth declares, and later messages omit. Immutable. */
+/**
+ * The names, aliases and data types that a Sparkplug birth or one of its Templates declares, and later messages omit.
+ * Immutable.
+ */
 public final class SparkplugMetrics {
 
-    /** Further metrics of a payload are ignored. A rule's step limit allows about as many. */
+    /** Further metrics of a payload, including members, are ignored. A rule's step limit allows about as many. */
     static final int COUNT_MAX = 50_000;
 
+    /** The members of deeper Templates are ignored. No rule can decode them. */
+    private static final int DEPTH_MAX = 64;
+
     private static final int METRIC_BYTES = 104;
+    private static final int TEMPLATE_BYTES = 128;
     private static final Comparator<Metric> BY_NAME = Comparator.comparing(Metric::name);
     private static final Comparator<Metric> BY_ALIAS =
             Comparator.comparingLong(metric -> Objects.requireNonNull(metric.alias));
 
     public static final SparkplugMetrics NONE = new SparkplugMetrics(List.of());
 
-    // Protobuf tags, which consist of the field number and the wire type.
-    private static final int METRICS = 2 << 3 | 2;
-    private static final int NAME = 1 << 3 | 2;
-    private static final int ALIAS = 2 << 3;
-    private static final int DATATYPE = 4 << 3;
+    // The flags of a stored declaration.
+    private static final int WITH_ALIAS = 1;
+    private static final int WITH_MEMBERS = 2;
 
     private final List<Metric> byName;
     private final List<Metric> byAlias;
 
-    /** One declaration. */
-    public record Metric(String name, @Nullable Long alias, int datatype) {}
+    /**
+     * One declaration.
+     *
+     * @param members those of a Template, whose names and aliases need to be unique only within it
+     */
+    public record Metric(String name, @Nullable Long alias, int datatype, SparkplugMetrics members) {}
+
+    /** A metric as a payload has it. The name may be empty. */
+    private record Scanned(String name, @Nullable Long alias, int datatype, List<Scanned> members) {}
 
     private SparkplugMetrics(List<Metric> metrics) {
         byName = metrics.stream()
@@ -48,17 +59,34 @@ public final class SparkplugMetrics {
                 .toList();
     }
 
-    /** Reads an NBIRTH or DBIRTH. A malformed one declares nothing. */
+    private static SparkplugMetrics of(List<Metric> metrics) {
+        return metrics.isEmpty() ? NONE : new SparkplugMetrics(metrics);
+    }
+
+    /** Reads an NBIRTH or DBIRTH, which may be compressed. A malformed one declares nothing. */
     public static SparkplugMetrics ofBirth(byte[] payload) {
-        return new SparkplugMetrics(scan(payload));
+        return declaring(Scan.of(payload));
+    }
+
+    private static SparkplugMetrics declaring(List<Scanned> metrics) {
+        return of(metrics.stream()
+                .map(each -> new Metric(each.name, each.alias, each.datatype, declaring(each.members)))
+                .toList());
+    }
+
+    /** Returns these declarations without the members of Templates, which format version 13 cannot store. */
+    public SparkplugMetrics withoutMembers() {
+        return of(byName.stream()
+                .map(each -> new Metric(each.name, each.alias, each.datatype, NONE))
+                .toList());
     }
 
     /** Returns the declaration of a metric by its name or, if it has none, by its alias. */
     public @Nullable Metric find(@Nullable String name, @Nullable Long alias) {
         if (name != null && !name.isEmpty()) {
-            return search(byName, new Metric(name, null, 0), BY_NAME);
+            return search(byName, new Metric(name, null, 0, NONE), BY_NAME);
         }
-        return alias == null ? null : search(byAlias, new Metric("", alias, 0), BY_ALIAS);
+        return alias == null ? null : search(byAlias, new Metric("", alias, 0, NONE), BY_ALIAS);
     }
 
     /** A key that the birth declares twice is ambiguous, and has no result. */
@@ -77,117 +105,122 @@ public final class SparkplugMetrics {
     /** Returns the estimated heap size. */
     public long bytes() {
         return byName.stream()
-                .mapToLong(metric -> METRIC_BYTES + (long) metric.name.length())
+                .mapToLong(metric -> METRIC_BYTES
+                        + (long) metric.name.length()
+                        + (metric.members.isEmpty() ? 0 : TEMPLATE_BYTES + metric.members.bytes()))
                 .sum();
     }
 
     /** Appends the declarations that a payload uses to the end of a stored record. Without any, it writes nothing. */
     public void writeUsedBy(byte[] payload, ByteWriter out) {
-        if (isEmpty()) {
-            return;
+        if (!isEmpty()) {
+            usedBy(Scan.of(payload)).forEach(metric -> write(metric, out));
         }
-        Set<Metric> written = new HashSet<>();
-        for (Metric used : scan(payload)) {
+    }
+
+    private List<Metric> usedBy(List<Scanned> payload) {
+        Map<Metric, List<Scanned>> membersOf = new LinkedHashMap<>();
+        for (Scanned used : payload) {
             Metric known = find(used.name, used.alias);
-            if (known != null && written.add(known)) {
-                out.string(known.name).i32(known.datatype).bool(known.alias != null);
-                if (known.alias != null) {
-                    out.i64(known.alias);
-                }
+            if (known != null) {
+                membersOf.computeIfAbsent(known, first -> new ArrayList<>()).addAll(used.members);
             }
+        }
+        List<Metric> used = new ArrayList<>();
+        membersOf.forEach((known, members) -> used.add(new Metric(
+                known.name,
+                find(null, known.alias) == null ? null : known.alias, // it would no longer be ambiguous
+                known.datatype,
+                of(known.members.usedBy(members)))));
+        return used;
+    }
+
+    private static void write(Metric metric, ByteWriter out) {
+        out.string(metric.name)
+                .i32(metric.datatype)
+                .u8((metric.alias == null ? 0 : WITH_ALIAS) | (metric.members.isEmpty() ? 0 : WITH_MEMBERS));
+        if (metric.alias != null) {
+            out.i64(metric.alias);
+        }
+        if (!metric.members.isEmpty()) {
+            out.varInt(metric.members.byName.size());
+            metric.members.byName.forEach(member -> write(member, out));
         }
     }
 
     /** Reads the rest of a record, which {@link #writeUsedBy} has written. */
     public static SparkplugMetrics read(ByteReader in) {
-        if (in.remaining() == 0) {
-            return NONE;
-        }
         List<Metric> metrics = new ArrayList<>();
         while (in.remaining() > 0) {
-            String name = in.string();
-            int datatype = in.i32();
-            metrics.add(new Metric(name, in.bool() ? in.i64() : null, datatype));
+            metrics.add(readMetric(in));
         }
-        return new SparkplugMetrics(metrics);
+        return of(metrics);
     }
 
-    private static List<Metric> scan(byte[] payload) {
-        List<Metric> metrics = new ArrayList<>();
-        Fields outer = new Fields(payload, 0, payload.length);
-        while (metrics.size() < COUNT_MAX && outer.next()) {
-            if (outer.tag == METRICS) {
-                Fields fields = new Fields(payload, outer.at - (int) outer.value, outer.at);
-                metrics.add(metricOf(fields));
-                outer.malformed = fields.malformed;
-            }
+    private static Metric readMetric(ByteReader in) {
+        String name = in.string();
+        int datatype = in.i32();
+        int flags = in.u8();
+        Long alias = (flags & WITH_ALIAS) == 0 ? null : in.i64();
+        List<Metric> members = new ArrayList<>();
+        for (int count = (flags & WITH_MEMBERS) == 0 ? 0 : in.varInt(); count > 0; count--) {
+            members.add(readMetric(in));
         }
-        return outer.malformed ? List.of() : metrics;
+        return new Metric(name, alias, datatype, of(members));
     }
 
-    private static Metric metricOf(Fields fields) {
-        String name = "";
-        Long alias = null;
-        int datatype = 0;
-        while (fields.next()) {
-            if (fields.tag == NAME) {
-                name = new String(
-                        fields.bytes, fields.at - (int) fields.value, (int) fields.value, StandardCharsets.UTF_8);
-            } else if (fields.tag == ALIAS) {
-                alias = fields.value;
-            } else if (fields.tag == DATATYPE) {
-                datatype = (int) fields.value;
+    /** Reads the metrics of one payload, without their values. */
+    private static final class Scan {
+        /** The number of this field in a payload and in a Template. */
+        private static final int METRICS = 2;
+
+        // The numbers of the fields of a metric.
+        private static final int NAME = 1;
+        private static final int ALIAS = 2;
+        private static final int DATATYPE = 4;
+        private static final int TEMPLATE_VALUE = 18;
+
+        private int count;
+
+        /** Returns no metrics for a malformed payload. The rule or validation that decodes it reports why. */
+        static List<Scanned> of(byte[] payload) {
+            ProtobufFields fields;
+            try {
+                fields = new ProtobufFields(SparkplugCompression.unwrap(payload, bytes -> {}));
+            } catch (IllegalArgumentException malformed) {
+                return List.of();
             }
-        }
-        return new Metric(name, alias, datatype);
-    }
-
-    /** Iterates over the fields of a Protobuf message, for which the core has no library. */
-    private static final class Fields {
-        private final byte[] bytes;
-        private final int end;
-        private int at;
-        private long tag;
-        /** The integer, or the length of the content that ends at {@link #at}. */
-        private long value;
-
-        private boolean malformed;
-
-        Fields(byte[] bytes, int from, int end) {
-            this.bytes = bytes;
-            this.at = from;
-            this.end = end;
+            List<Scanned> metrics = new ArrayList<>();
+            new Scan().addMetrics(fields, metrics, 0);
+            return fields.isMalformed() ? List.of() : metrics;
         }
 
-        boolean next() {
-            if (malformed || at == end) {
-                return false;
-            }
-            tag = varint();
-            int wireType = (int) tag & 7;
-            value = switch (wireType) {
-                case 0, 2 -> varint();
-                case 1 -> Long.BYTES;
-                case 5 -> Integer.BYTES;
-                default -> -1;
-            };
-            if (wireType != 0) {
-                malformed |= value < 0 || value > end - at;
-                at += (int) value;
-            }
-            return !malformed;
-        }
-
-        private long varint() {
-            long result = 0;
-            for (int shift = 0; shift < Long.SIZE && at < end; shift += 7) {
-                result |= (bytes[at] & 0x7FL) << shift;
-                if (bytes[at++] >= 0) {
-                    return result;
+        private void addMetrics(ProtobufFields parent, List<Scanned> metrics, int depth) {
+            while (count < COUNT_MAX && parent.next()) {
+                if (parent.isDelimited(METRICS)) {
+                    count++;
+                    metrics.add(metricOf(parent.message(), depth));
                 }
             }
-            malformed = true;
-            return 0;
+        }
+
+        private Scanned metricOf(ProtobufFields fields, int depth) {
+            String name = "";
+            Long alias = null;
+            int datatype = 0;
+            List<Scanned> members = new ArrayList<>();
+            while (fields.next()) {
+                if (fields.isDelimited(NAME)) {
+                    name = fields.text();
+                } else if (fields.isInteger(ALIAS)) {
+                    alias = fields.integer();
+                } else if (fields.isInteger(DATATYPE)) {
+                    datatype = (int) fields.integer();
+                } else if (fields.isDelimited(TEMPLATE_VALUE) && depth < DEPTH_MAX) {
+                    addMetrics(fields.message(), members, depth + 1);
+                }
+            }
+            return new Scanned(name, alias, datatype, members);
         }
     }
 }
