@@ -262,7 +262,7 @@ final class Shard implements ShardLifecycle {
         this.publishing = new InternalPublisher.Context(loop, status, tracing, drops, path);
         PublishFeatures features = new PublishFeatures(
                 tracked,
-                new SparkplugPublishes(publishing, clock, retained(), sinkAppends::selects),
+                new SparkplugPublishes(publishing, clock, memory, retained(), sinkAppends::selects),
                 new Deferrals(tenants, lanes, channels, fanOut, sinkAppends, loop::uniqueLong));
         TenantAdmission tenantAdmission = new TenantAdmission(tenants, status, limits, drops, features.deferral());
         this.admission = new Admission(state, limits, tenantAdmission, events, drops, tracing, features);

@@ -12,7 +12,7 @@ public enum MemoryKind {
     CONNECTIONS,
     /** The messages of persistent sessions, groups, sinks and bridges that are not on disk. */
     QUEUES,
-    /** What connections hold outside the buckets, mostly messages that wait for their clients. */
+    /** What connections hold outside the buckets, mostly messages that wait for their clients, and cached births. */
     BUFFERS,
     /** Publishes and records of sources that are not stored yet. */
     INCOMING;

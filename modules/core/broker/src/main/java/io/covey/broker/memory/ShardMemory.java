@@ -35,9 +35,14 @@ public final class ShardMemory {
     private final List<ClientMemory> watched = new ArrayList<>();
 
     private NodeAccount account = NodeAccount.unlimited();
+    private Cache cache = bytes -> {};
     private boolean sweeping;
     private boolean rechecking;
     private long bufferBytes;
+
+    /** The part of {@link #bufferBytes} that the cache holds. */
+    private long cachedBytes;
+
     private long incomingBytes;
 
     /** The size at which buffers drop messages, because the pending {@link #relieve} has not run yet. */
@@ -49,6 +54,12 @@ public final class ShardMemory {
     private volatile long connectionBytes;
 
     private volatile Survey survey = new Survey(List.of(), 0, List.of());
+
+    /** Data that can be read again. It counts as buffers, and is evicted before any client is disconnected. */
+    public interface Cache {
+        /** Frees at least this many bytes, or all, and reports them to {@link #addCached}. */
+        void evict(long bytes);
+    }
 
     /** The result of a sweep. */
     record Survey(List<MemoryHolder> largest, int silent, List<String> silentIds) {}
@@ -139,6 +150,20 @@ public final class ShardMemory {
         addBuffered(-messages.remove(message));
     }
 
+    /** Sets the shard's cache. */
+    public void evictFrom(Cache shardCache) {
+        cache = shardCache;
+    }
+
+    /** Counts bytes that the cache has added or removed. */
+    public void addCached(long added) {
+        cachedBytes += added;
+        addBuffered(added);
+        if (!account.shards().isEmpty()) {
+            scheduleSweep(); // other kinds may grow while no client holds anything
+        }
+    }
+
     void addBuffered(long added) {
         bufferBytes += added;
         if ((bufferBytes & -STEP_BYTES) == sharedBufferBytes) {
@@ -160,7 +185,7 @@ public final class ShardMemory {
     }
 
     private void scheduleRecheck() {
-        if (!rechecking && bufferBytes * account.shards().size() > account.workingBytes()) {
+        if (!rechecking && (bufferBytes - cachedBytes) * account.shards().size() > account.workingBytes()) {
             rechecking = true;
             loop.schedule(RECHECK_MICROS, this::recheck);
         }
@@ -186,7 +211,8 @@ public final class ShardMemory {
         // The margin keeps the next messages from sorting the clients again.
         long margin = account.workingBytes() / NodeAccount.RESERVE_DIVISOR;
         long equalPart = (account.bufferBytesMax() - margin) / account.shards().size();
-        if (bufferBytes <= equalPart) {
+        cache.evict(excessBytes() + margin);
+        if (bufferBytes <= equalPart || excessBytes() <= 0) {
             return;
         }
         long now = clock.nowMillis();
@@ -228,7 +254,7 @@ public final class ShardMemory {
     }
 
     private void scheduleSweep() {
-        if (!sweeping && !watched.isEmpty()) {
+        if (!sweeping && (!watched.isEmpty() || cachedBytes > 0)) {
             sweeping = true;
             loop.schedule(SWEEP_MICROS, this::sweep);
         }

@@ -1,5 +1,6 @@
 package io.covey.broker.sparkplug;
 
+import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.registry.SessionHandle;
 import io.covey.broker.retained.RetainedMessages;
 import io.covey.broker.runtime.ShardClock;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * serves only one connection, because an edge node may have been reborn elsewhere before it connected here. Confined to
  * the shard's event loop.
  */
-final class SparkplugBirths {
+final class SparkplugBirths implements ShardMemory.Cache {
     static final long BYTES_MAX = 8 << 20;
 
     /** How long a connection that has not published the birth itself relies on a certificate, or on its absence. */
@@ -33,6 +34,7 @@ final class SparkplugBirths {
 
     private final ShardClock clock;
     private final ShardStatus status;
+    private final ShardMemory memory;
     private final RetainedMessages retained;
     private final Predicate<String> selectedBySink;
 
@@ -44,9 +46,15 @@ final class SparkplugBirths {
     /** A birth for one connection. It never expires if that connection has published it. */
     private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
 
-    SparkplugBirths(ShardClock clock, ShardStatus status, RetainedMessages retained, Predicate<String> selectedBySink) {
+    SparkplugBirths(
+            ShardClock clock,
+            ShardStatus status,
+            ShardMemory memory,
+            RetainedMessages retained,
+            Predicate<String> selectedBySink) {
         this.clock = clock;
         this.status = status;
+        this.memory = memory;
         this.retained = retained;
         this.selectedBySink = selectedBySink;
     }
@@ -104,9 +112,23 @@ final class SparkplugBirths {
         long size = ENTRY_BYTES + 2L * (topic.length() + connection.clientId().length()) + metrics.bytes();
         Cached replaced =
                 cache.put(topic, new Cached(connection.clientId(), connection.epoch(), metrics, expiresAtMillis, size));
-        bytes += size - (replaced == null ? 0 : replaced.bytes);
-        for (Iterator<Cached> oldest = cache.values().iterator(); bytes > BYTES_MAX; oldest.remove()) {
-            bytes -= oldest.next().bytes;
+        count(size - (replaced == null ? 0 : replaced.bytes));
+        evict(bytes - BYTES_MAX);
+    }
+
+    @Override
+    public void evict(long wanted) {
+        long freed = 0;
+        for (Iterator<Cached> oldest = cache.values().iterator(); freed < wanted && oldest.hasNext(); oldest.remove()) {
+            freed += oldest.next().bytes;
         }
+        if (freed > 0) {
+            count(-freed);
+        }
+    }
+
+    private void count(long added) {
+        bytes += added;
+        memory.addCached(added);
     }
 }

@@ -1,5 +1,6 @@
 package io.covey.broker.sparkplug;
 
+import io.covey.broker.memory.ShardMemory;
 import io.covey.broker.publish.Admission;
 import io.covey.broker.publish.InternalPublisher;
 import io.covey.broker.publish.Publication;
@@ -27,9 +28,11 @@ public final class SparkplugPublishes implements PublishFeatures.Sparkplug {
     public SparkplugPublishes(
             InternalPublisher.Context context,
             ShardClock clock,
+            ShardMemory memory,
             RetainedMessages retained,
             Predicate<String> selectedBySink) {
-        this.births = new SparkplugBirths(clock, context.status(), retained, selectedBySink);
+        this.births = new SparkplugBirths(clock, context.status(), memory, retained, selectedBySink);
+        memory.evictFrom(births);
         this.certificates = new SparkplugCertificates(context);
     }
 

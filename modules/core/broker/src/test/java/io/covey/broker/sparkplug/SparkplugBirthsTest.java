@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.broker.TestClient;
 import io.covey.broker.TestCluster;
+import io.covey.broker.memory.MemoryKind;
+import io.covey.broker.memory.NodeAccount;
+import io.covey.broker.memory.StoredMemory;
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
@@ -72,6 +75,35 @@ class SparkplugBirthsTest implements MessageValidator {
             cluster.time.pass(100);
         }
         assertThat(names).isEqualTo(expected);
+    }
+
+    @Test
+    void theCacheCountsInTheMemoryAccountAndIsEvictedBeforeAnyClient() {
+        long limit = 4 << 20;
+        long[] retainedBytes = {0};
+        NodeAccount account = new NodeAccount(limit, limit, new StoredMemory() {
+            @Override
+            public long bytes(MemoryKind kind) {
+                return kind == MemoryKind.RETAINED ? retainedBytes[0] : 0;
+            }
+        });
+        TestCluster.TestNode node = start(1);
+        node.node.accountTo(account);
+        TestClient edge = node.client().connect("edge", true, 0);
+        edge.publish("spBv1.0/g/NBIRTH/n", birth("first"), QoS.AT_LEAST_ONCE);
+        for (int device = 0; device < 7; device++) {
+            edge.publish("spBv1.0/g/DBIRTH/n/" + device, birth("x").repeat(10_000), QoS.AT_LEAST_ONCE);
+            cluster.time.pass(100);
+            assertThat(account.bytes(MemoryKind.BUFFERS)).isBetween(1_000_000L, limit);
+        }
+
+        retainedBytes[0] = limit;
+        cluster.time.pass(2_000);
+        assertThat(account.bytes(MemoryKind.BUFFERS)).isZero();
+
+        edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
+        cluster.time.pass(100);
+        assertThat(names).containsExactly("first");
     }
 
     @Test
