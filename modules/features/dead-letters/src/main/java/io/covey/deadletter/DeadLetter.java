@@ -15,7 +15,7 @@ public record DeadLetter(long failedAtMillis, String reason, @Nullable Content c
     /**
      * What was rejected.
      *
-     * @param clientId the publisher, or the empty string if it is unknown
+     * @param clientId the publisher or, in a group, the member of the last delivery; the empty string if it is unknown
      * @param timestamp when the broker received the message, in milliseconds since 1970
      * @param original whether the body is the payload of the message, and not the output of a rule
      */

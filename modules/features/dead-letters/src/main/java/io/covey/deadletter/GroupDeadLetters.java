@@ -39,7 +39,7 @@ public final class GroupDeadLetters {
         return new DeadLetter(
                 stored.publishedAtMillis(),
                 letter.reason(),
-                new DeadLetter.Content("", message.topic(), publishedAt, message.payload(), true));
+                new DeadLetter.Content(letter.member(), message.topic(), publishedAt, message.payload(), true));
     }
 
     private CompletableFuture<ReplayResult> replay(Node node, String filter, long max) {

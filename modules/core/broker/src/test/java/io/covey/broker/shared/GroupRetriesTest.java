@@ -56,6 +56,7 @@ class GroupRetriesTest {
         assertThat(counts("bad", worker))
                 .containsExactly("covey-delivery-count=1", "covey-delivery-count=2", "covey-delivery-count=3");
         assertThat(fixture.describeDeadLetters()).containsExactly(TIMED_OUT);
+        assertThat(fixture.deadLetters()).map(GroupDeadLetter::member).containsExactly("worker");
         assertThat(worker.payloads()).containsOnlyOnceElementsOf(jobs(0, 110));
         assertThat(worker.closed).isFalse();
         assertThat(fixture.list().get(0).backlog()).isZero();

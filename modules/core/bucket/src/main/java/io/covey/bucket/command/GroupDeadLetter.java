@@ -12,11 +12,15 @@ import io.covey.protocol.QoS;
  *
  * @param tag see {@link LoanTag}; it includes the last failure
  * @param cause why the last delivery failed
+ * @param member the client id of that delivery's member, or the empty string before format version 14
  */
-public record GroupDeadLetter(int tag, Cause cause, Message message) {
+public record GroupDeadLetter(int tag, Cause cause, String member, Message message) {
 
     private static final int VERSION = 1;
     private static final int OVERHEAD_BYTES = 64;
+
+    /** Stored beside the cause if the member follows the message. */
+    private static final int WITH_MEMBER = 0x80;
 
     /** Why a delivery has failed. The ordinals are serialized, so do not reorder the constants. */
     public enum Cause {
@@ -35,6 +39,11 @@ public record GroupDeadLetter(int tag, Cause cause, Message message) {
         static Cause read(ByteReader in) {
             return values()[in.u8()];
         }
+    }
+
+    /** Creates a letter whose member is unknown. */
+    public GroupDeadLetter(int tag, Cause cause, Message message) {
+        this(tag, cause, "", message);
     }
 
     /** Describes the failure for an operator. */
@@ -68,10 +77,18 @@ public record GroupDeadLetter(int tag, Cause cause, Message message) {
     }
 
     static void write(ByteWriter out, GroupDeadLetter letter) {
-        letter.message.write(out.varInt(letter.tag).u8(letter.cause.ordinal()));
+        boolean named = !letter.member.isEmpty();
+        letter.message.write(out.varInt(letter.tag).u8(letter.cause.ordinal() | (named ? WITH_MEMBER : 0)));
+        if (named) {
+            out.string(letter.member);
+        }
     }
 
     static GroupDeadLetter read(ByteReader in) {
-        return new GroupDeadLetter(in.varInt(), Cause.read(in), Message.read(in));
+        int tag = in.varInt();
+        int cause = in.u8();
+        Message message = Message.read(in);
+        return new GroupDeadLetter(
+                tag, Cause.values()[cause & ~WITH_MEMBER], (cause & WITH_MEMBER) == 0 ? "" : in.string(), message);
     }
 }

@@ -149,7 +149,8 @@ public sealed interface OutboxEffect {
 
         @Override
         public long bytes() {
-            return 2L * from.name().length() + letter.message().sizeBytes();
+            return 2L * (from.name().length() + letter.member().length())
+                    + letter.message().sizeBytes();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.group.Loan.State;
 import io.covey.bucket.memory.RefCountedMessage;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration.Retries;
 import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.queue.QueuedMessage;
@@ -90,7 +91,9 @@ final class FailedLoans {
 
     private void store(LoanHolder holder, Loan loan, int tag, Cause cause, Retries retries, boolean repeatable) {
         QueuedMessage entry = loan.entry();
-        GroupDeadLetter letter = new GroupDeadLetter(tag, cause, entry.held().message());
+        String member = context.memory().hasFormat(FormatVersion.DEAD_LETTER_OWNERS) ? holder.clientId() : "";
+        GroupDeadLetter letter =
+                new GroupDeadLetter(tag, cause, member, entry.held().message());
         loan.state = State.TRANSFERRING;
         loan.entry = null;
         loan.transfer = context.outbox()

@@ -144,6 +144,9 @@ public final class FormatVersion {
     /** Eviction from memory takes broadcasts only where that frees memory. */
     public static final int EFFECTIVE_EVICTION = 14;
 
+    /** A group's dead letter names the member, and the dead letters of one tenant can be purged. */
+    public static final int DEAD_LETTER_OWNERS = 14;
+
     /** A queue that has overflowed while its broadcasts were on disk drops the oldest before it dispatches any. */
     public static final int DROPS_BEFORE_DISPATCH = 14;
 

@@ -164,7 +164,7 @@ public final class SinkQueues {
         memoryAccount
                 .outcomes()
                 .record(
-                        "",
+                        letter.member(),
                         store.effect().from().name(),
                         letter.message(),
                         letter.cause() == GroupDeadLetter.Cause.REJECTED

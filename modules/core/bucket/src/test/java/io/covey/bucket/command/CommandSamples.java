@@ -153,6 +153,8 @@ final class CommandSamples extends Samples<Command> {
         add(new DeclarationCommand.Undeclare(GROUP, true));
         add(new DeclarationCommand.StoreDeadLetter(new OutboxEffect.StoreDeadLetter(QUEUE, letter, 302, true), ORIGIN));
         add(new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(letter, letter)));
+        GroupDeadLetter named = new GroupDeadLetter(301, GroupDeadLetter.Cause.STOPPED, "w", message);
+        add("member", new DeclarationCommand.ReplayDeadLetters(GROUP, "s", 302, List.of(named, letter)));
     }
 
     private static Command settle(long[] overdue, List<LoanReport.Failure> failed) {

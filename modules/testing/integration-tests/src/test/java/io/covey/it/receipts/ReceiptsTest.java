@@ -323,7 +323,7 @@ class ReceiptsTest {
         assertThat(nextReceipt(observer)).isEqualTo("good worker acknowledged");
         backend.publish("cmd/jobs", "bad", 1, id("bad"));
         worker.next(Packet.PUBLISH);
-        assertThat(nextReceipt(observer)).isEqualTo("bad dropped dead_letter");
+        assertThat(nextReceipt(observer)).isEqualTo("bad worker dropped dead_letter");
         worker.drop();
 
         worker = node.connect("device", Mqtt.V5, new ConnectBytes(Mqtt.V5, "worker"))
