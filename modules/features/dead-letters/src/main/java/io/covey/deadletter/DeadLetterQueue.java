@@ -5,7 +5,9 @@ import io.covey.bucket.command.Command;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.command.SessionSelection;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.protocol.Message;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,7 +25,11 @@ public final class DeadLetterQueue {
     /** The most dead letters that one request lists. */
     public static final int LISTED_MAX = 1_000;
 
+    /** A purge starts no step after this time, so that its response precedes the timeouts of clients and proxies. */
+    private static final Duration PURGE_SLICE = Duration.ofSeconds(8);
+
     private static final String NOT_SERVING = "this node is not serving";
+    private static final String REPLAY_RUNNING = "a replay is running; retry when it has finished";
     private static final Logger LOG = LoggerFactory.getLogger("io.covey.sink.DeadLetterQueue"); // a released name
 
     private final String id;
@@ -33,6 +39,14 @@ public final class DeadLetterQueue {
 
     /** The oldest dead letters, and the number of all. */
     public record Listing(List<DeadLetter> oldest, long total) {}
+
+    /**
+     * The progress of {@link #purgeTenant}.
+     *
+     * @param remaining the requested dead letters, of any tenant, that have not been examined
+     * @param left the tenant's dead letters that the queue still has
+     */
+    public record TenantPurge(long purged, long remaining, long left) {}
 
     /** Provides the node's incarnation, or null while it is not serving. */
     public interface ServingNode {
@@ -83,9 +97,47 @@ public final class DeadLetterQueue {
         });
     }
 
+    /**
+     * Deletes a tenant's dead letters among the oldest {@code max}, for at most a few seconds. The other examined ones
+     * move to the end of the queue, so a caller continues with the remaining number until they are in order again.
+     */
+    public CompletableFuture<TenantPurge> purgeTenant(String tenant, long max) {
+        Node node = serving.get();
+        if (node != null && node.state().members().formatVersion() < FormatVersion.DEAD_LETTER_OWNERS) {
+            return CompletableFuture.failedFuture(new DeadLetterException("a purge of one tenant needs format version "
+                    + FormatVersion.DEAD_LETTER_OWNERS + "; complete the upgrade"));
+        }
+        long deadlineNanos = System.nanoTime() + PURGE_SLICE.toNanos();
+        return describe()
+                .thenApply(
+                        queue -> queue == null ? 0 : Math.min(max, queue.queue().messages()))
+                .thenCompose(wanted -> continuePurge(tenant, new TenantPurge(0, wanted, 0), deadlineNanos))
+                .thenApply(done -> {
+                    LOG.info("dead letters purged; queue={} tenant={} count={}", id, tenant, done.purged);
+                    return done;
+                });
+    }
+
+    private CompletableFuture<TenantPurge> continuePurge(String tenant, TenantPurge before, long deadlineNanos) {
+        return command(new MaintenanceCommand.PurgeTenantLetters(id, tenant, before.remaining))
+                .thenCompose(result -> {
+                    if (!(result instanceof Result.TenantLettersPurged step)) {
+                        throw new DeadLetterException(
+                                result instanceof Result.Fenced
+                                        ? REPLAY_RUNNING
+                                        : "a failover has interrupted the purge; repeat it");
+                    }
+                    long remaining = step.examined() == 0 ? 0 : before.remaining - step.examined();
+                    TenantPurge now = new TenantPurge(before.purged + step.purged(), remaining, step.left());
+                    return remaining == 0 || System.nanoTime() - deadlineNanos > 0
+                            ? CompletableFuture.completedFuture(now)
+                            : continuePurge(tenant, now, deadlineNanos);
+                });
+    }
+
     private long purged(Result.SessionDescription before, Result.@Nullable SessionDescription after) {
         if (after != null && (after.owner() != null || after.epoch() == before.epoch())) {
-            throw new DeadLetterException("a replay is running; retry when it has finished");
+            throw new DeadLetterException(REPLAY_RUNNING);
         }
         LOG.info("dead letters purged; queue={} count={}", id, before.queue().messages());
         return before.queue().messages();

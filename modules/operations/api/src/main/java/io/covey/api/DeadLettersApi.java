@@ -46,6 +46,12 @@ public final class DeadLettersApi {
                 Endpoint.delete(path)
                         .id("delete" + id)
                         .summary("Delete all dead letters of a " + owner)
+                        .description(
+                                owner.equals("source")
+                                        ? "They are Kafka records, which have no tenant."
+                                        : "With tenant, one request runs for about 8 seconds, and moves the other dead letters"
+                                                + " to the end. If remaining is above 0, repeat it with that number as limit,"
+                                                + " which restores their order.")
                         .error(404, notFound)
                         .build(PurgeRequest.class, Purged.class),
                 Endpoint.post(path + "/replay")
@@ -77,7 +83,10 @@ public final class DeadLettersApi {
             @Doc("when the row became a dead letter (RFC 3339); absent for a bridge") @OmitIfNull @Nullable
                     Instant failedAt,
             @PayloadData(PayloadData.HIDDEN) String reason,
-            @OmitIfNull @Nullable String clientId,
+            @Doc("the publisher or, for a group, the member of the last delivery; empty if it is unknown")
+                    @OmitIfNull
+                    @Nullable
+                    String clientId,
             @OmitIfNull @Nullable String topic,
             @Doc("the time of the source message (RFC 3339)") @OmitIfNull @Nullable Instant publishedAt,
             @Doc("the full size of the row") @OmitIfNull @Nullable Integer bytes,
@@ -94,10 +103,19 @@ public final class DeadLettersApi {
                     String kind) {}
 
     /** The request of {@link DeadLetterEndpoints#purge}. */
-    public record PurgeRequest(String name) {}
+    public record PurgeRequest(
+            String name,
+            @Doc("delete only the dead letters on this tenant's topics") @Nullable String tenant,
+            @Doc("with tenant: examine only this many of the oldest dead letters") @Range(min = 1) @Nullable
+                    Long limit) {}
 
     /** The response of {@link DeadLetterEndpoints#purge}. */
-    public record Purged(long purged) {}
+    public record Purged(
+            long purged,
+            @Doc("with tenant: the requested dead letters that this request has not examined") @OmitIfNull @Nullable
+                    Long remaining,
+            @Doc("with tenant: its dead letters that the queue still has, including new ones") @OmitIfNull @Nullable
+                    Long left) {}
 
     /** The request of {@link DeadLetterEndpoints#replay}. */
     public record ReplayRequest(

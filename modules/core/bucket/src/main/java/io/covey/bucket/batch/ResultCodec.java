@@ -79,6 +79,7 @@ public final class ResultCodec {
             case TRANSFER_RESULT -> writeTransferResult(out, (Result.TransferResult) result);
             case MESSAGES_DROPPED -> writeMessagesDropped(out, (Result.MessagesDropped) result);
             case SESSION_LIST -> writeSessionList(out, (Result.SessionList) result);
+            case TENANT_LETTERS_PURGED -> writeLettersPurged(out, (Result.TenantLettersPurged) result);
             case SESSIONS_DELETED -> writeSessionsDeleted(out, (Result.SessionsDeleted) result);
             case SUBSCRIPTION_LIST -> writeSubscriptionList(out, (Result.SubscriptionList) result);
             case QUEUE_CONTENTS -> writeQueueContents(out, (Result.QueueContents) result);
@@ -157,6 +158,7 @@ public final class ResultCodec {
             case TRANSFER_RESULT -> readTransferResult(in);
             case MESSAGES_DROPPED -> new Result.MessagesDropped(in.varInt());
             case SESSION_LIST -> new Result.SessionList(in.varInt(), ListCodec.read(in, Result.SessionSummary::read));
+            case TENANT_LETTERS_PURGED -> new Result.TenantLettersPurged(in.varInt(), in.varInt(), in.varLong());
             case SESSIONS_DELETED -> new Result.SessionsDeleted(in.varInt(), in.bool());
             case SUBSCRIPTION_LIST -> readSubscriptionList(in);
             case QUEUE_CONTENTS -> readQueueContents(in);
@@ -374,6 +376,10 @@ public final class ResultCodec {
         out.varInt(sessions.selected());
         ListCodec.write(sessions.first(), (to, session) -> session.write(to), out);
         return out;
+    }
+
+    private static ByteWriter writeLettersPurged(ByteWriter out, Result.TenantLettersPurged result) {
+        return out.varInt(result.examined()).varInt(result.purged()).varLong(result.left());
     }
 
     private static ByteWriter writeSessionsDeleted(ByteWriter out, Result.SessionsDeleted ended) {

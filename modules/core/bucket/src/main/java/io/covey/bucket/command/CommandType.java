@@ -86,6 +86,7 @@ public enum CommandType {
     RANK_SLICE(115),
     READ_TENANTS(116),
     TRIM_TENANT(117),
+    PURGE_TENANT_LETTERS(127),
     DELETE_TENANT(118);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */
@@ -253,6 +254,7 @@ public enum CommandType {
             case RANK_SLICE -> MaintenanceCommand.RankSlice.read(in);
             case READ_TENANTS -> MaintenanceCommand.ReadTenants.read(in);
             case TRIM_TENANT -> MaintenanceCommand.TrimTenant.read(in);
+            case PURGE_TENANT_LETTERS -> MaintenanceCommand.PurgeTenantLetters.read(in);
             case DELETE_TENANT -> MaintenanceCommand.DeleteTenant.read(in);
         };
     }

@@ -630,6 +630,32 @@ public sealed interface MaintenanceCommand extends Command.MaintenanceBase {
         }
     }
 
+    /**
+     * Examines up to {@code max} of the oldest dead letters: deletes those on a tenant's topics, and moves the others to
+     * the end of the queue. The work per command is bounded. Returns {@link Result.TenantLettersPurged},
+     * {@link Result.QueueOnDisk}, or {@link Result.Fenced} during a replay.
+     */
+    record PurgeTenantLetters(String queue, String tenant, long max) implements MaintenanceCommand {
+        @Override
+        public CommandType type() {
+            return CommandType.PURGE_TENANT_LETTERS;
+        }
+
+        @Override
+        public int formatMin() {
+            return FormatVersion.DEAD_LETTER_OWNERS;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.string(queue).string(tenant).varLong(max);
+        }
+
+        static PurgeTenantLetters read(ByteReader in) {
+            return new PurgeTenantLetters(in.string(), in.string(), in.varLong());
+        }
+    }
+
     /** The sort order of a session list. The ordinals are serialized, so do not reorder the constants. */
     enum SortOrder {
         /** Offline sessions first, starting with the one offline longest, then connected sessions. */

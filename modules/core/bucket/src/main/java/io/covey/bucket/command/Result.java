@@ -607,6 +607,23 @@ public sealed interface Result {
     }
 
     /**
+     * The result of {@link MaintenanceCommand.PurgeTenantLetters}.
+     *
+     * @param left the tenant's dead letters that the queue still has
+     */
+    record TenantLettersPurged(int examined, int purged, long left) implements MaintenanceResult {
+        @Override
+        public ResultType type() {
+            return ResultType.TENANT_LETTERS_PURGED;
+        }
+
+        @Override
+        public Result placeholder() {
+            return EmptyResults.DONE;
+        }
+    }
+
+    /**
      * The result of {@link MaintenanceCommand.FindSubscriptions}.
      *
      * @param selected the number of matching subscriptions, which can exceed the size of the list

@@ -3,6 +3,7 @@ package io.covey.bucket.eviction;
 import io.covey.bucket.broadcast.BroadcastReader;
 import io.covey.bucket.chunk.QueuePart;
 import io.covey.bucket.chunk.QueueRead;
+import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.delayed.DelayedStore;
@@ -13,6 +14,8 @@ import io.covey.bucket.memory.TenantLedger;
 import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.GroupDeclaration;
+import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.queue.QueueRotation;
 import io.covey.bucket.queue.SpillableQueue;
 import io.covey.bucket.queue.SpilledQueue;
 import io.covey.bucket.retained.RetainedStore;
@@ -194,6 +197,29 @@ public final class TenantMaintenance {
             deleted += retained.deleteBelow(prefix, max);
         }
         return new Result.SessionsDeleted(deleted, ledger.has(delete.tenant()));
+    }
+
+    public Result purge(MaintenanceCommand.PurgeTenantLetters purge) {
+        SessionState session = sessions.find(purge.queue());
+        DurableState durable = session == null ? null : session.durable();
+        if (session == null
+                || durable == null
+                || !(session.isSinkQueue() || session.kind() == SessionKind.BRIDGE_DEAD_LETTERS)) {
+            return new Result.TenantLettersPurged(0, 0, 0);
+        }
+        if (session.owner() != null) {
+            return EmptyResults.FENCED;
+        }
+        QueueRotation rotation = new QueueRotation(
+                durable.queue(), letter -> Namespace.tenantOf(letter.topic()).equals(purge.tenant()));
+        rotation.run(purge.max());
+        sessions.reschedule(session);
+        if (rotation.examined() == 0 && purge.max() > 0 && durable.queue().messages() > 0) {
+            return new Result.QueueOnDisk();
+        }
+        long left =
+                ledger.shared().getOrDefault(purge.queue(), TenantSizes.NONE).messages(purge.tenant());
+        return new Result.TenantLettersPurged(rotation.examined(), rotation.deleted(), left);
     }
 
     private static boolean owns(Namespace tenant, SessionState session) {

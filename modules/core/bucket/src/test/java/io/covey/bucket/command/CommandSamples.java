@@ -192,6 +192,7 @@ final class CommandSamples extends Samples<Command> {
         add(new MaintenanceCommand.IndexRetained());
         add(new MaintenanceCommand.TrimTenant("acme", 301, 302));
         add(new MaintenanceCommand.DeleteTenant("acme"));
+        add(new MaintenanceCommand.PurgeTenantLetters("queue", "acme", 301));
     }
 
     private void queries() {

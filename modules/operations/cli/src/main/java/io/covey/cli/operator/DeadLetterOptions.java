@@ -14,6 +14,7 @@ import io.covey.cli.rest.ApiResponse;
 import io.covey.cli.rest.ManagementClient;
 import io.covey.cli.terminal.Table;
 import io.covey.config.ConfigurationException;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,6 +26,9 @@ final class DeadLetterOptions {
     /** The exit status when replayed dead letters have failed again. */
     private static final int FAILED_AGAIN = 1;
 
+    /** The exit status when a tenant still has dead letters after a purge. */
+    private static final int INCOMPLETE = 1;
+
     @Option(names = "--dead-letters", description = "list the oldest dead letters")
     boolean list;
 
@@ -33,6 +37,13 @@ final class DeadLetterOptions {
 
     @Option(names = "--purge", description = "delete all dead letters")
     boolean purge;
+
+    @Option(
+            names = "--purge-tenant",
+            paramLabel = "TENANT",
+            description = "delete one tenant's dead letters; not for a source")
+    @Nullable
+    String purgedTenant;
 
     @Option(
             names = "--limit",
@@ -46,7 +57,9 @@ final class DeadLetterOptions {
         if (limit != null && !list && !replay) {
             throw new ConfigurationException("--limit applies only to --dead-letters and --replay");
         }
-        return Stream.of(list, replay, purge).filter(given -> given).count();
+        return Stream.of(list, replay, purge, purgedTenant != null)
+                .filter(given -> given)
+                .count();
     }
 
     /** Runs the one action that was given. Returns the exit status. */
@@ -56,8 +69,11 @@ final class DeadLetterOptions {
             System.out.println(command.json() ? ApiJson.format(total) : summary(total));
             return total.failed() > 0 ? FAILED_AGAIN : 0;
         }
+        if (purgedTenant != null) {
+            return purgeInSlices(command, endpoints, name, purgedTenant);
+        }
         if (purge) {
-            ApiResponse<Purged> response = command.client().send(endpoints.purge(), new PurgeRequest(name));
+            ApiResponse<Purged> response = command.client().send(endpoints.purge(), new PurgeRequest(name, null, null));
             command.print(response, response.value().purged() + " dead letters purged");
         } else {
             int max = limit == null ? LISTED : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, limit));
@@ -75,6 +91,29 @@ final class DeadLetterOptions {
             reportTruncation(response.value());
         }
         return 0;
+    }
+
+    /** Sends several requests, because each one runs for only a few seconds. Returns the exit status. */
+    private static int purgeInSlices(OperatorCommand command, DeadLetterEndpoints endpoints, String name, String tenant)
+            throws InterruptedException {
+        if (tenant.isEmpty()) { // a request without a tenant deletes all
+            throw new ConfigurationException("--purge-tenant needs the name of a tenant");
+        }
+        long purged = 0;
+        Purged slice = new Purged(0, null, null);
+        do {
+            slice = command.client()
+                    .send(endpoints.purge(), new PurgeRequest(name, tenant, slice.remaining()))
+                    .value();
+            purged += slice.purged();
+        } while (Objects.requireNonNullElse(slice.remaining(), 0L) > 0);
+        long left = Objects.requireNonNullElse(slice.left(), 0L);
+        System.out.println(
+                command.json()
+                        ? ApiJson.format(new Purged(purged, 0L, left))
+                        : purged + " dead letters of " + tenant + " purged"
+                                + (left > 0 ? "; " + left + " arrived or moved meanwhile, so repeat the command" : ""));
+        return left > 0 ? INCOMPLETE : 0;
     }
 
     private static @Nullable String payload(DeadLetterView letter) {

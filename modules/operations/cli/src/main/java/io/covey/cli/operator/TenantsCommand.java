@@ -172,7 +172,7 @@ public final class TenantsCommand extends AdminCommand {
                 "some data of " + name + " is left; retry when "
                         + (result.queues().isEmpty()
                                 ? "its clients are disconnected"
-                                : "its messages are consumed, and its dead letters are replayed or purged")
+                                : "its messages are consumed, and its dead letters are replayed or purged (--purge-tenant)")
                         + remaining("queues", result.queues()));
         reportMissing(response.value().missing());
         return INCOMPLETE;

@@ -21,6 +21,7 @@ import io.covey.management.http.Routes;
 import io.covey.management.messages.PayloadText;
 import io.covey.management.query.ClusterTime;
 import io.covey.management.query.RunningBroker;
+import io.covey.protocol.topic.Namespace;
 import io.vertx.core.Future;
 import io.vertx.ext.web.Router;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that list, replay and purge the dead letters of sinks, bridges or groups. */
 public final class DeadLetterRoutes implements Routes {
+    private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
 
     private final DeadLetterEndpoints endpoints;
@@ -135,9 +137,30 @@ public final class DeadLetterRoutes implements Routes {
     }
 
     private void purge(PurgeRequest request, Reply<Purged> reply) {
+        if (request.tenant() != null) {
+            purgeTenant(request, request.tenant(), reply);
+            return;
+        }
+        if (request.limit() != null) {
+            throw new ApiException(BAD_REQUEST, "limit needs tenant");
+        }
         await(reply, queue(request.name()).purge(), count -> {
             AuditLog.setWhat(reply.context(), "purged " + count + " dead letters");
-            reply.send(new Purged(count));
+            reply.send(new Purged(count, null, null));
+        });
+    }
+
+    private void purgeTenant(PurgeRequest request, String tenant, Reply<Purged> reply) {
+        if (endpoints.equals(DeadLettersApi.OF_SOURCES)) {
+            throw new ApiException(BAD_REQUEST, "the dead letters of a source are Kafka records, which have no tenant");
+        }
+        if (!Namespace.isValidName(tenant)) {
+            throw new ApiException(BAD_REQUEST, "tenant must have " + Namespace.NAME_SYNTAX);
+        }
+        long limit = Objects.requireNonNullElse(request.limit(), Long.MAX_VALUE);
+        await(reply, queue(request.name()).purgeTenant(tenant, limit), done -> {
+            AuditLog.setWhat(reply.context(), "purged " + done.purged() + " dead letters of the tenant " + tenant);
+            reply.send(new Purged(done.purged(), done.remaining(), done.left()));
         });
     }
 

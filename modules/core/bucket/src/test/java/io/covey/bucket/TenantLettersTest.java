@@ -1,0 +1,156 @@
+package io.covey.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.covey.bucket.command.Command;
+import io.covey.bucket.command.EmptyResults;
+import io.covey.bucket.command.MaintenanceCommand;
+import io.covey.bucket.command.Result;
+import io.covey.bucket.model.QueueEntry;
+import io.covey.bucket.model.QueueLimits;
+import io.covey.bucket.model.SessionKind;
+import io.covey.bucket.publish.SinkQueues;
+import io.covey.protocol.Message;
+import io.covey.protocol.QoS;
+import io.covey.protocol.topic.Namespace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares purges of one tenant's dead letters with a list, in memory, on disk, and after partial replays. */
+@NullMarked
+class TenantLettersTest {
+    private static final String OF_SINK = "$sink/out/dead-letters";
+    private static final List<String> TENANTS = List.of("acme", "acme2", "beta", "");
+
+    private TestBucket bucket = new TestBucket();
+    private final List<String> model = new ArrayList<>();
+
+    private static String describe(Message letter) {
+        return letter.topic() + " " + TestBucket.text(letter) + " " + letter.publishedAtMillis();
+    }
+
+    private void append(String queue, String tenant, String text) {
+        Message letter = bucket.message(Namespace.of(tenant).topic("t"), text, QoS.AT_LEAST_ONCE);
+        bucket.runQuietly(
+                queue.equals(OF_SINK)
+                        ? new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row(queue, letter)), null)
+                        : new Command.EnqueueRetained(
+                                queue,
+                                bucket.describe(queue).epoch(),
+                                List.of(new Command.EnqueueRetained.Item(
+                                        letter, QoS.AT_LEAST_ONCE, false, new int[0]))));
+        model.add(describe(letter));
+    }
+
+    private Result.SessionOpened openForReplay(int window) {
+        String token = bucket.<Result.SinkQueueList>run(new MaintenanceCommand.ListSinkQueues())
+                .queues()
+                .get(0)
+                .token();
+        return bucket.run(new Command.OpenSession(
+                OF_SINK,
+                TestBucket.SHARD_A,
+                false,
+                SinkQueues.EXPIRY_SECONDS,
+                window,
+                null,
+                Command.OpenSession.IMMEDIATE,
+                QueueLimits.SINK,
+                token));
+    }
+
+    /** Reads a window of letters, which a replay needs without gaps, and removes only some of them. */
+    private void replaySome(Random random) {
+        Result.SessionOpened opened = openForReplay(8);
+        List<QueueEntry> entries = opened.entries();
+        assertThat(entries).map(entry -> describe(entry.message())).isEqualTo(model.subList(0, entries.size()));
+        assertThat(TestBucket.sequences(entries))
+                .isEqualTo(LongStream.range(opened.nextSequence() - entries.size(), opened.nextSequence())
+                        .boxed()
+                        .toList());
+        for (QueueEntry entry : entries.subList(0, random.nextInt(entries.size() + 1))) {
+            bucket.acknowledge(OF_SINK, opened.epoch(), entry.sequence());
+            model.remove(0);
+        }
+        bucket.closeQuietly(OF_SINK, opened.epoch());
+    }
+
+    private void purge(String queue, String tenant, Random random) {
+        int purged = 0;
+        long left = 0;
+        for (int remaining = model.size(); remaining > 0; ) {
+            if (random.nextInt(4) == 0) {
+                bucket.spillAll(512);
+            }
+            Result result =
+                    bucket.run(new MaintenanceCommand.PurgeTenantLetters(queue, tenant, 1 + random.nextInt(remaining)));
+            if (result instanceof Result.TenantLettersPurged step) {
+                assertThat(step.examined()).isPositive();
+                remaining -= step.examined();
+                purged += step.purged();
+                left = step.left();
+            } else {
+                assertThat(result).isInstanceOf(Result.QueueOnDisk.class);
+                load(queue);
+            }
+        }
+        int before = model.size();
+        model.removeIf(letter -> Namespace.tenantOf(letter).equals(tenant));
+        assertThat(purged).isEqualTo(before - model.size());
+        assertThat(left).isZero();
+    }
+
+    private void load(String queue) {
+        bucket.run(new MaintenanceCommand.PinQueue(queue));
+        bucket.loadAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theOtherLettersKeepTheirOrderAndTheirTimes(boolean ofSink) {
+        String queue = ofSink ? OF_SINK : SessionKind.BRIDGE_DEAD_LETTERS.clientId("hub");
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            bucket = new TestBucket();
+            model.clear();
+            if (!ofSink) {
+                bucket.closeQuietly(
+                        queue,
+                        bucket.openQuietly(queue, SinkQueues.EXPIRY_SECONDS).epoch());
+            }
+            for (int round = 0; round < 5; round++) {
+                for (int i = random.nextInt(20); i >= 0; i--) {
+                    bucket.advanceSeconds(10); // a pin ends
+                    append(queue, TENANTS.get(random.nextInt(TENANTS.size())), round + "-" + i);
+                }
+                if (ofSink && random.nextBoolean()) {
+                    replaySome(random);
+                }
+                purge(queue, TENANTS.get(random.nextInt(3)), random);
+                bucket.restart();
+                load(queue);
+                assertThat(bucket.<Result.QueueContents>run(new MaintenanceCommand.ReadQueue(queue, false, 1_000))
+                                .first())
+                        .as("seed %d", seed)
+                        .map(entry -> describe(entry.message()))
+                        .isEqualTo(model);
+            }
+        }
+    }
+
+    @Test
+    void aPurgeReportsWhatIsLeftAndWaitsForAReplay() {
+        append(OF_SINK, "acme", "1");
+        append(OF_SINK, "acme", "2");
+        Command purge = new MaintenanceCommand.PurgeTenantLetters(OF_SINK, "acme", 1);
+        assertThat(bucket.<Result>run(purge)).isEqualTo(new Result.TenantLettersPurged(1, 1, 1));
+        openForReplay(1);
+        assertThat(bucket.<Result>run(purge)).isEqualTo(EmptyResults.FENCED);
+    }
+}
