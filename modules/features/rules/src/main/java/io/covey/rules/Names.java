@@ -1,6 +1,8 @@
 package io.covey.rules;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -17,6 +19,7 @@ final class Names {
     private final Map<String, Boolean> selected = new HashMap<>();
 
     private final Map<String, Boolean> itemColumns = new HashMap<>();
+    private final Set<String> columns = new LinkedHashSet<>();
     private @Nullable String item;
     private boolean isSelectComplete;
 
@@ -39,6 +42,11 @@ final class Names {
         item = name;
     }
 
+    /** Returns the names that the statement has used so far, and that can only refer to columns of the message. */
+    List<String> columns() {
+        return List.copyOf(columns);
+    }
+
     boolean isDefined(String name) {
         return name.equals(item) || selected.containsKey(name) || itemColumns.containsKey(name);
     }
@@ -56,6 +64,9 @@ final class Names {
                 : scope -> path.get(scope.input().column(name, scope.budget), scope);
         Boolean isWhole = selected.get(name);
         if (isWhole == null) {
+            if (!itemColumns.containsKey(name)) {
+                columns.add(name);
+            }
             return column;
         }
         Expression alias = alias(scope -> scope.selected, name, path);

@@ -16,19 +16,21 @@ final class OutputColumns {
     /** Whether the rule selects from client events, whose fields vary. */
     private final boolean ofEvents;
 
+    private final List<String> topicFilters;
     private final List<String> inputs;
 
     private boolean hasStar;
 
     /** @param inputs the columns of the rule's input */
     OutputColumns(List<String> topicFilters, List<String> inputs) {
+        this.topicFilters = topicFilters;
         this.inputs = inputs;
         this.ofEvents = topicFilters.stream().anyMatch(EventTopics::isUnderEvents);
     }
 
     /** Returns whether a message can have a column of this name. */
     boolean isInput(String name) {
-        return ofEvents || inputs.contains(name);
+        return ofEvents ? !EventColumns.isMissing(name, topicFilters) : inputs.contains(name);
     }
 
     /** Adds a column, up to its first array position. */
@@ -69,7 +71,9 @@ final class OutputColumns {
     }
 
     List<String> names() {
-        return Stream.concat(columns.stream().map(OutputColumns::nameOf), hasStar ? inputs.stream() : Stream.empty())
+        return Stream.concat(
+                        columns.stream().map(OutputColumns::nameOf),
+                        hasStar ? inputs.stream().filter(this::isInput) : Stream.empty())
                 .distinct()
                 .toList();
     }

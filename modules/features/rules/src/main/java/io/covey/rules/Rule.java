@@ -13,12 +13,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Selects messages by topic and turns each into zero or more rows. Immutable and thread-safe. */
 public final class Rule {
+    /** Completes a warning that begins with one of the {@link #missingEventFields}. */
+    public static final String MISSING_EVENT_FIELD = "never has a value, because the selected events lack this field";
+
     private final List<String> topicFilters;
     private final Function<RuleInput, List<Row>> statement;
 
     private final OutputColumns output;
 
-    private Rule(List<String> topicFilters, OutputColumns output, Function<RuleInput, List<Row>> statement) {
+    /** The columns of the message that the statement reads. */
+    private final List<String> read;
+
+    private Rule(
+            List<String> topicFilters,
+            List<String> read,
+            OutputColumns output,
+            Function<RuleInput, List<Row>> statement) {
+        this.read = read;
         this.output = output;
         this.topicFilters =
                 topicFilters.stream().map(EventTopics::canonical).distinct().toList();
@@ -53,7 +64,7 @@ public final class Rule {
     public static Rule ofRecords(List<String> topics) {
         OutputColumns output = new OutputColumns(topics, RuleInput.RECORD_COLUMNS);
         output.addStar();
-        return new Rule(topics, output, input -> List.of(Row.ofRecord(input)));
+        return new Rule(topics, List.of(), output, input -> List.of(Row.ofRecord(input)));
     }
 
     private static Rule parse(String sql, ZoneId localZone, FunctionTable functions, List<String> inputs) {
@@ -61,7 +72,7 @@ public final class Rule {
         List<String> filters = StatementCompiler.topicFilters(tree);
         StatementCompiler compiler = new StatementCompiler(localZone, filters, inputs, functions);
         Statement statement = compiler.statement(tree);
-        return new Rule(filters, compiler.output(), statement::run);
+        return new Rule(filters, compiler.inputColumns(), compiler.output(), statement::run);
     }
 
     /**
@@ -81,7 +92,7 @@ public final class Rule {
         }
         OutputColumns output = new OutputColumns(topicFilters, RuleInput.COLUMNS);
         output.addStar();
-        return new Rule(topicFilters, output, input -> List.of(Row.ofMessage(input)));
+        return new Rule(topicFilters, List.of(), output, input -> List.of(Row.ofMessage(input)));
     }
 
     /** Returns why a rule cannot select from this Topic Filter, or null if it can. */
@@ -112,6 +123,13 @@ public final class Rule {
     /** Returns the names of the columns that can have a value. */
     public List<String> columns() {
         return output.names();
+    }
+
+    /** Returns the fields of EMQX's events that this rule reads, and that none of its events has. */
+    public List<String> missingEventFields() {
+        return read.stream()
+                .filter(name -> EventColumns.isMissing(name, topicFilters))
+                .toList();
     }
 
     /** Returns whether any row of this rule can have a value for a placeholder. */

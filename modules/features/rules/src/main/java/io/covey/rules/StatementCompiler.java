@@ -56,6 +56,11 @@ final class StatementCompiler {
         return item == null ? selected : perItem;
     }
 
+    /** Returns the columns of the message that the compiled statement reads. */
+    List<String> inputColumns() {
+        return names.columns();
+    }
+
     Statement statement(StatementContext context) {
         if (context.FOREACH() != null) {
             return forEach(context);

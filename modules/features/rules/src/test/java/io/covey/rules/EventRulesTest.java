@@ -29,6 +29,22 @@ class EventRulesTest {
     }
 
     @Test
+    void aRuleKnowsWhichOfEmqxsFieldsItsEventsLack() {
+        String fields = "SELECT from_clientid, node, payload.temp, 1 AS headers, headers FROM ";
+        assertThat(Rule.parse(fields + "\"$events/message/acked\" WHERE flags.retain")
+                        .missingEventFields())
+                .containsExactly("payload", "flags");
+        assertThat(Rule.parse(fields + "\"$events/message_dropped\"").missingEventFields())
+                .containsExactly("from_clientid");
+        assertThat(Rule.parse(fields + "\"$events/#\"").missingEventFields()).isEmpty();
+        assertThat(Rule.parse(fields + "\"$events/message_acked\", \"t\"").missingEventFields())
+                .isEmpty();
+        assertThat(Rule.parse("SELECT * FROM \"$events/message_acked\"").canSupply((Template.Placeholder)
+                        Template.parse("${payload}").parts().get(0)))
+                .isFalse();
+    }
+
+    @Test
     void theNamespacedTopicsOfNewerEmqxReleasesWork() {
         assertThat(run("SELECT event FROM \"$events/client/disconnected\"", event("client_disconnected", LOST)))
                 .containsExactly("{\"event\":\"client.disconnected\"}");

@@ -215,6 +215,7 @@ final class SinkReader {
                 warn(key, filter, "never matches; expected the topic that follows the delay");
             }
         }
+        rule.missingEventFields().forEach(field -> warn(key, field, Rule.MISSING_EVENT_FIELD));
     }
 
     /** Checks a template against the rule, and makes it fail on the rows of an earlier rule that lack a column. */

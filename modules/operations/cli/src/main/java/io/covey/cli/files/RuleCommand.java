@@ -121,6 +121,9 @@ public final class RuleCommand implements Callable<Integer> {
         Template format = parse("--template", template, Template::parse);
         RuleInput input = input();
         CommandLine command = Terminal.commandLine(spec);
+        for (String field : rule.missingEventFields()) {
+            command.getErr().println("covey: '" + field + "' " + Rule.MISSING_EVENT_FIELD);
+        }
         List<String> lines;
         try {
             List<Row> rows = rule.evaluate(input);
