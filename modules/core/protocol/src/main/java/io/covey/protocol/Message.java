@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Response Topic, Correlation Data and User Properties, in the publisher's order [MQTT-3.3.2-17..20]. Topic Alias and
  * Subscription Identifiers belong to one connection. The Message Expiry Interval is stored as {@link #expiresAtMillis}.
  */
-public final class Message {
+public sealed class Message {
     /** {@link #expiresAtMillis} of a message that never expires. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -32,6 +32,7 @@ public final class Message {
     // Flags of the serialized format.
     private static final int TRACKED = 8;
     private static final int SENT = 16;
+    private static final int WITH_SENDER = 32;
 
     private static final int[] NO_SUBSCRIPTION_IDS = {};
 
@@ -78,7 +79,7 @@ public final class Message {
             Properties properties,
             long publishedAtMillis,
             long expiresAtMillis) {
-        this(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, 0);
+        this(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, 0, 0);
     }
 
     private Message(
@@ -89,7 +90,8 @@ public final class Message {
             Properties properties,
             long publishedAtMillis,
             long expiresAtMillis,
-            int tracking) {
+            int tracking,
+            int senderBytes) {
         this.tracking = (byte) tracking;
         this.topic = topic;
         this.payload = payload;
@@ -98,7 +100,38 @@ public final class Message {
         this.properties = properties;
         this.publishedAtMillis = publishedAtMillis;
         this.expiresAtMillis = expiresAtMillis;
-        this.sizeBytes = 96 + 2 * topic.length() + payload.length + properties.sizeBytes();
+        this.sizeBytes = 96 + 2 * topic.length() + payload.length + properties.sizeBytes() + senderBytes;
+    }
+
+    /** A tracked message with its sender. As a field of all messages, it would make each one 8 bytes larger. */
+    private static final class Attributed extends Message {
+        private final Sender sender;
+
+        Attributed(Message message, Sender sender) {
+            super(
+                    message.topic,
+                    message.payload,
+                    message.qos,
+                    message.retain,
+                    message.properties,
+                    message.publishedAtMillis,
+                    message.expiresAtMillis,
+                    message.tracking | TRACKED,
+                    sender.bytes());
+            this.sender = sender;
+        }
+
+        @Override
+        public Sender sender() {
+            return sender;
+        }
+    }
+
+    private Message copy(String newTopic, Properties newProperties, long newExpiryMillis, int newTracking) {
+        Message copy = new Message(
+                newTopic, payload, qos, retain, newProperties, publishedAtMillis, newExpiryMillis, newTracking, 0);
+        Sender sender = copy.isTracked() ? sender() : null;
+        return sender == null ? copy : new Attributed(copy, sender);
     }
 
     public String topic() {
@@ -158,7 +191,7 @@ public final class Message {
 
     /** Returns a copy that uses the given equal topic string, so that many stored messages can share one instance. */
     public Message withEqualTopic(String sameTopic) {
-        return new Message(sameTopic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, tracking);
+        return copy(sameTopic, properties, expiresAtMillis, tracking);
     }
 
     /** Returns whether each receiver's outcome is recorded for a delivery receipt. */
@@ -170,8 +203,7 @@ public final class Message {
     public Message withTracking(boolean on) {
         return on == isTracked()
                 ? this
-                : new Message(
-                        topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, on ? TRACKED : 0);
+                : copy(topic, properties, expiresAtMillis, on ? TRACKED : 0);
     }
 
     /** Returns whether this tracked message has returned to its group from a member that may have received it. */
@@ -181,13 +213,22 @@ public final class Message {
 
     /** Returns a copy of a tracked message for which {@link #wasSent} is true. */
     public Message asSent() {
-        return new Message(topic, payload, qos, retain, properties, publishedAtMillis, expiresAtMillis, TRACKED | SENT);
+        return copy(topic, properties, expiresAtMillis, TRACKED | SENT);
+    }
+
+    /** Returns the publisher of a tracked message, or null if it was not recorded. */
+    public @Nullable Sender sender() {
+        return null;
+    }
+
+    /** Returns a tracked copy with a sender, or this message if it already has one. */
+    public Message trackedFrom(Sender sender) {
+        return sender() == null ? new Attributed(this, sender) : this;
     }
 
     /** Returns a copy with another topic and other properties. */
     public Message withTopic(String otherTopic, Properties otherProperties) {
-        return new Message(
-                otherTopic, payload, qos, retain, otherProperties, publishedAtMillis, expiresAtMillis, tracking);
+        return copy(otherTopic, otherProperties, expiresAtMillis, tracking);
     }
 
     /** Returns a tenant's message as its clients see it. They share the cached result, and so its encoded headers. */
@@ -202,9 +243,7 @@ public final class Message {
 
     /** Returns this message, or a copy that expires at the given time if that is earlier. */
     public Message expiringBy(long millis) {
-        return expiresAtMillis <= millis
-                ? this
-                : new Message(topic, payload, qos, retain, properties, publishedAtMillis, millis, tracking);
+        return expiresAtMillis <= millis ? this : copy(topic, properties, millis, tracking);
     }
 
     /** Returns the estimated heap size of the message in bytes, for quotas. */
@@ -248,11 +287,17 @@ public final class Message {
     }
 
     public void write(ByteWriter out) {
-        out.string(topic).payload(payload).u8(qos.value() | (retain ? 4 : 0) | tracking);
+        Sender sender = isTracked() ? sender() : null;
+        out.string(topic)
+                .payload(payload)
+                .u8(qos.value() | (retain ? 4 : 0) | tracking | (sender == null ? 0 : WITH_SENDER));
         PropertyCodec.write(properties, out);
         out.varLong(publishedAtMillis).bool(expiresAtMillis != NEVER);
         if (expiresAtMillis != NEVER) {
             out.varLong(expiresAtMillis);
+        }
+        if (sender != null) {
+            sender.write(out);
         }
     }
 
@@ -263,7 +308,7 @@ public final class Message {
         Properties properties = PropertyCodec.read(in);
         long publishedAt = in.varLong();
         long expiresAt = in.bool() ? in.varLong() : NEVER;
-        return new Message(
+        Message message = new Message(
                 topic,
                 payload,
                 QoS.of(flags & 3),
@@ -271,7 +316,9 @@ public final class Message {
                 properties,
                 publishedAt,
                 expiresAt,
-                flags & (TRACKED | SENT));
+                flags & (TRACKED | SENT),
+                0);
+        return (flags & WITH_SENDER) == 0 ? message : new Attributed(message, Sender.read(in));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
+import io.covey.protocol.Sender;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
 import java.util.Base64;
@@ -37,9 +38,10 @@ final class EventJson {
      * Renders an event.
      *
      * @param system whether to add the fields that EMQX has only under {@code $SYS/}
+     * @param ownNode the name of this node, for a receipt without a connection
      * @param wallMillis converts a cluster time to the system's time
      */
-    static byte[] of(ClientEvent event, boolean system, LongUnaryOperator wallMillis) {
+    static byte[] of(ClientEvent event, boolean system, String ownNode, LongUnaryOperator wallMillis) {
         EventJson json = new EventJson(event.tenant(), wallMillis);
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
@@ -49,11 +51,11 @@ final class EventJson {
         }
         if (event.detail() instanceof DeliveryOutcome outcome) {
             json.outcome(outcome);
+            json.client(client);
+            json.text("node", event.node().isEmpty() ? ownNode : event.node());
             return json.finish(event);
         }
-        json.identity(client == null ? Identity.NONE : Identity.decode(client.identity()));
-        json.text("peername", client == null ? null : client.peerAddress());
-        json.text("peerhost", client == null ? null : host(client.peerAddress()));
+        json.client(client);
         json.detail(event);
         if (system) {
             json.systemFields(event);
@@ -77,6 +79,15 @@ final class EventJson {
         localName("topic", message.topic());
         name("qos").append(message.qos().value());
         time("publish_received_at", message.publishedAtMillis());
+        Sender sender = message.sender();
+        localName("from_clientid", sender == null ? "" : sender.clientId());
+        text("from_username", sender == null ? null : sender.user());
+    }
+
+    private void client(@Nullable ClientDetails client) {
+        identity(client == null ? Identity.NONE : Identity.decode(client.identity()));
+        text("peername", client == null ? null : client.peerAddress());
+        text("peerhost", client == null ? null : host(client.peerAddress()));
     }
 
     private void identity(Identity identity) {

@@ -66,7 +66,7 @@ public final class EventPublisher extends InternalPublisher {
             Context context, Admission admission, EventInterest interest, LongUnaryOperator wallMillis) {
         return (partition, entryNumber, page, done, abandoned) -> new EventPublisher(
                         context, admission, wallMillis, partition, entryNumber, page, done, abandoned)
-                .publish(interest.selected());
+                .publish(interest.selected(), interest.nodeName());
     }
 
     private EventPublisher(
@@ -89,7 +89,7 @@ public final class EventPublisher extends InternalPublisher {
         this.abandoned = abandoned;
     }
 
-    private void publish(int interest) {
+    private void publish(int interest, String ownNode) {
         if (!context.status().mayServe()) {
             return;
         }
@@ -97,7 +97,7 @@ public final class EventPublisher extends InternalPublisher {
             EventKind kind = eventAt(index).detail().kind();
             boolean system = index % FORMS == 1;
             if ((interest & (system ? kind.systemBit() : kind.bit())) != 0) {
-                admit(index, system);
+                admit(index, system, ownNode);
             }
         }
         resume();
@@ -107,14 +107,14 @@ public final class EventPublisher extends InternalPublisher {
         return page.events().get((int) (index / FORMS));
     }
 
-    private void admit(int index, boolean system) {
+    private void admit(int index, boolean system, String ownNode) {
         ClientEvent event = eventAt(index);
         EventKind kind = event.detail().kind();
         String node = event.node().isEmpty() ? UNKNOWN_NODE : event.node();
         String local = system ? EventTopics.systemTopic(kind, node, Namespace.local(event.clientId())) : kind.topic();
         String topic = Namespace.of(event.tenant()).topic(local); // [tenant isolation]
 
-        byte[] json = EventJson.of(event, system, wallMillis);
+        byte[] json = EventJson.of(event, system, ownNode, wallMillis);
         Message message =
                 new Message(topic, json, QoS.EXACTLY_ONCE, false, Properties.EMPTY, event.timeMillis(), Message.NEVER);
         DeduplicationId origin = event.detail() instanceof DeliveryOutcome
@@ -185,7 +185,7 @@ public final class EventPublisher extends InternalPublisher {
     public SinkInput sinkInput(Publication publication) {
         ClientEvent event = eventAt(publication.token);
         ClientDetails client = event.client();
-        return client == null
+        return client == null || event.detail() instanceof DeliveryOutcome
                 ? new SinkInput(
                         publication.message,
                         event.clientId(),

@@ -18,6 +18,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.Sender;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.Utf8;
 import io.covey.protocol.topic.Namespace;
@@ -81,6 +82,10 @@ final class MessageStamps {
         boolean supported = status.hasFormat(FormatVersion.RECEIPTS);
         Message stamped =
                 message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
+        if (stamped.isTracked() && status.hasFormat(FormatVersion.RECEIPT_PARTIES)) {
+            String clientId = SelfTestClient.matches(original.publisher) ? SinkInput.OPERATOR : original.publisher;
+            stamped = stamped.trackedFrom(new Sender(clientId, sender.identity().user()));
+        }
         Publication publication = original.withMessage(stamped);
         // Wills and delayed messages were accepted earlier, so they must not be dropped now.
         if (tracks && source != MessageSource.WILL && source != MessageSource.DELAYED) {

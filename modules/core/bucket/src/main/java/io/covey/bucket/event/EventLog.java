@@ -5,6 +5,7 @@ import io.covey.bucket.command.OutboxEffect;
 import io.covey.bucket.memory.MemoryAccount;
 import io.covey.bucket.memory.OutcomeRecorder;
 import io.covey.bucket.model.DropReport;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.Partitions;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.outbox.Outbox;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The client events that a bucket has recorded and not yet passed to its outbox. The outbox holds one page of events at
@@ -69,11 +71,16 @@ public final class EventLog {
         memoryAccount.add(event.bytes());
     }
 
-    /** Appends the recorded outcomes of tracked messages. None is dropped: their queues apply back-pressure. */
-    public void collectOutcomes() {
+    /**
+     * Appends the recorded outcomes of tracked messages. None is dropped: their queues apply back-pressure.
+     *
+     * @param withReceiver adds the details of the receiver's connection
+     */
+    void collectOutcomes(UnaryOperator<ClientEvent> withReceiver) {
+        boolean namesReceivers = memoryAccount.hasFormat(FormatVersion.RECEIPT_PARTIES);
         List<ClientEvent> outcomes = memoryAccount.outcomes().takeOutcomes();
         for (int i = 0; i < outcomes.size(); i++) {
-            restore(outcomes.get(i));
+            restore(namesReceivers ? withReceiver.apply(outcomes.get(i)) : outcomes.get(i));
         }
         List<OutcomeRecorder.Broadcasts> dropped = memoryAccount.outcomes().takeBroadcasts();
         for (int i = 0; i < dropped.size(); i++) {
@@ -130,7 +137,7 @@ public final class EventLog {
 
     /** Groups the events, including the page in the outbox, by their partitions, for {@link #readSnapshot}. */
     public FragmentSection<?> split(int count) {
-        collectOutcomes(); // taking the bucket apart may have dropped messages
+        collectOutcomes(UnaryOperator.identity()); // taking the bucket apart may have dropped messages
         FragmentSection<ClientEvent> section = new FragmentSection<>((event, to) -> EventCodec.write(to.out(), event));
         Consumer<ClientEvent> add = event -> section.add(Partitions.ofClient(event.clientId(), count), event);
         for (OutboxEffect effect : outbox.entries().values()) {

@@ -7,12 +7,14 @@ import io.covey.bucket.model.DropReport;
 import io.covey.bucket.model.SessionKind;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
+import io.covey.bucket.model.event.DeliveryOutcome;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.EventTopics;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ public final class EventRecorder {
      */
     private final Map<DropKey, ClientEvent.Dropped> drops =
             new TreeMap<>(Comparator.comparing(DropKey::receiver).thenComparing(DropKey::reason));
+
+    private final UnaryOperator<ClientEvent> withReceiver = this::withReceiver;
 
     private int interest;
     private String node = "";
@@ -55,9 +59,20 @@ public final class EventRecorder {
     public void finishBatch(long batchMillis) {
         flushDrops();
         interest = 0;
-        log.collectOutcomes();
+        log.collectOutcomes(withReceiver);
         log.release(batchMillis);
         log.measureBacklog(batchMillis);
+    }
+
+    /** Adds the receiver's latest connection to an outcome, unless a group's queue in any bucket has recorded it. */
+    private ClientEvent withReceiver(ClientEvent outcome) {
+        boolean ofSession = !outcome.clientId().isEmpty()
+                && ((DeliveryOutcome) outcome.detail()).group().isEmpty();
+        EventSubject session = ofSession ? sessions.apply(outcome.clientId()) : null;
+        ClientDetails client = session == null ? null : session.client();
+        return client == null
+                ? outcome
+                : new ClientEvent(outcome.timeMillis(), outcome.clientId(), 0, client.node(), client, outcome.detail());
     }
 
     public boolean wants(EventKind kind) {

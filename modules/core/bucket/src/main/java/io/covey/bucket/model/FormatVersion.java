@@ -138,6 +138,9 @@ public final class FormatVersion {
     /** Overlapping filters and unique subscription options keep fewer sessions out of their audiences. */
     public static final int STABLE_AUDIENCES = 14;
 
+    /** A tracked message has its sender, and an outcome has the details of its receiver's connection. */
+    public static final int RECEIPT_PARTIES = 14;
+
     /** A slice of a sweep also ends after a number of outcomes. */
     public static final int BOUNDED_SWEEPS = 14;
 

@@ -12,6 +12,7 @@ import io.covey.bucket.model.QueueLimits;
 import io.covey.bucket.model.Will;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.protocol.QoS;
+import io.covey.protocol.Sender;
 import io.covey.routing.RouteRequest;
 import io.covey.routing.Subscription;
 import java.util.List;
@@ -67,6 +68,7 @@ final class CommandSamples extends Samples<Command> {
 
     private void messages() {
         add(new Command.Append(message, "p", null));
+        add("sender", new Command.Append(message.trackedFrom(new Sender("c", "u")), "p", null));
         add("fenced", new Command.Append(message.withTracking(true), "p", ORIGIN, List.of(GROUP), 301));
         add(new Command.AppendToSinks(List.of(new Command.AppendToSinks.Row("$sink/a/0", message)), ORIGIN));
         add(new Command.ChoosePaths("q", true, List.of(Optional.empty(), Optional.of(ORIGIN))));

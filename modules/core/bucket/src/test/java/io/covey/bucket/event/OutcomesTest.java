@@ -22,6 +22,7 @@ import io.covey.bucket.model.event.TrackedMessage;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.Sender;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -252,6 +253,7 @@ class OutcomesTest {
                     }
                 });
         return bucket.publish(bucket.message(topic, id, QoS.of(1 + published % 2), false, expiresAtMillis)
+                .trackedFrom(new Sender("backend", id))
                 .withTopic(topic, properties)
                 .withTracking(tracked));
     }
@@ -267,6 +269,8 @@ class OutcomesTest {
             OutboxEntry page = bucket.outbox.remove(0);
             for (ClientEvent event : ((OutboxEffect.PublishEvents) page.effect()).events()) {
                 DeliveryOutcome outcome = (DeliveryOutcome) event.detail();
+                assertThat(outcome.message().sender())
+                        .isEqualTo(new Sender("backend", outcome.message().id()));
                 assertThat(outcomes.put(
                                 event.clientId() + " " + outcome.message().id(), outcome.reason()))
                         .as("an earlier outcome for %s", event)
