@@ -40,15 +40,16 @@ public final class ShardMemory {
     private boolean rechecking;
     private long bufferBytes;
 
-    /** The part of {@link #bufferBytes} that the cache holds. */
-    private long cachedBytes;
-
     private long incomingBytes;
 
     /** The size at which buffers drop messages, because the pending {@link #relieve} has not run yet. */
     private long dropAtBytes = Long.MAX_VALUE;
 
     private volatile long sharedBufferBytes;
+
+    /** The part of {@link #bufferBytes} that the cache holds. */
+    private volatile long cachedBytes;
+
     private volatile long sharedIncomingBytes;
     private volatile long subscriptionBytes;
     private volatile long connectionBytes;
@@ -156,6 +157,7 @@ public final class ShardMemory {
     }
 
     /** Counts bytes that the cache has added or removed. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only this loop writes it
     public void addCached(long added) {
         cachedBytes += added;
         addBuffered(added);
@@ -212,12 +214,15 @@ public final class ShardMemory {
         long margin = account.workingBytes() / NodeAccount.RESERVE_DIVISOR;
         long equalPart = (account.bufferBytesMax() - margin) / account.shards().size();
         cache.evict(excessBytes() + margin);
-        if (bufferBytes <= equalPart || excessBytes() <= 0) {
+        // The other shards evict their caches when they are asked to relieve the account, or in their next sweep.
+        long evictable =
+                account.shards().stream().mapToLong(shard -> shard.cachedBytes).sum();
+        if (bufferBytes <= equalPart || excessBytes() <= evictable) {
             return;
         }
         long now = clock.nowMillis();
         for (ClientMemory client : largestFirst(each -> each.weight(now))) {
-            if (bufferBytes <= equalPart || excessBytes() <= -margin) {
+            if (bufferBytes <= equalPart || excessBytes() <= evictable - margin) {
                 break;
             }
             client.disconnect();
