@@ -44,7 +44,13 @@ final class SparkplugBirths implements ShardMemory.Cache {
     private long bytes;
 
     /** A birth for one connection. It never expires if that connection has published it. */
-    private record Cached(String clientId, long epoch, SparkplugMetrics metrics, long expiresAtMillis, long bytes) {}
+    private record Cached(
+            String clientId,
+            long epoch,
+            SparkplugMetrics metrics,
+            boolean withMembers,
+            long expiresAtMillis,
+            long bytes) {}
 
     SparkplugBirths(
             ShardClock clock,
@@ -82,6 +88,7 @@ final class SparkplugBirths implements ShardMemory.Cache {
         return entry != null
                         && entry.epoch == connection.epoch()
                         && entry.clientId.equals(connection.clientId())
+                        && entry.withMembers == storesMembers()
                         && clock.lastMillis() < entry.expiresAtMillis
                 ? entry.metrics
                 : null;
@@ -101,7 +108,11 @@ final class SparkplugBirths implements ShardMemory.Cache {
 
     private SparkplugMetrics declaredBy(Message birth) {
         SparkplugMetrics metrics = SparkplugMetrics.ofBirth(birth.payload());
-        return status.hasFormat(FormatVersion.SPARKPLUG_MEMBERS) ? metrics : metrics.withoutMembers();
+        return storesMembers() ? metrics : metrics.withoutMembers();
+    }
+
+    private boolean storesMembers() {
+        return status.hasFormat(FormatVersion.SPARKPLUG_MEMBERS);
     }
 
     private static String certificateOf(Message message) {
@@ -110,8 +121,9 @@ final class SparkplugBirths implements ShardMemory.Cache {
 
     private void put(String topic, SessionHandle connection, SparkplugMetrics metrics, long expiresAtMillis) {
         long size = ENTRY_BYTES + 2L * (topic.length() + connection.clientId().length()) + metrics.bytes();
-        Cached replaced =
-                cache.put(topic, new Cached(connection.clientId(), connection.epoch(), metrics, expiresAtMillis, size));
+        Cached replaced = cache.put(
+                topic,
+                new Cached(connection.clientId(), connection.epoch(), metrics, storesMembers(), expiresAtMillis, size));
         count(size - (replaced == null ? 0 : replaced.bytes));
         evict(bytes - BYTES_MAX);
     }

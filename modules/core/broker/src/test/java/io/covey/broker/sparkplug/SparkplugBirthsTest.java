@@ -12,12 +12,16 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.broker.publish.Violation;
 import io.covey.broker.spi.NodeSettings;
 import io.covey.broker.spi.Tracer;
+import io.covey.bucket.model.FormatVersion;
 import io.covey.connection.settings.DelayedSettings;
 import io.covey.connection.settings.SessionSettings;
+import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.SparkplugMetrics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -38,7 +42,9 @@ class SparkplugBirthsTest implements MessageValidator {
     @Override
     public @Nullable Violation validate(SinkInput input, @Nullable Tracer tracer) {
         SparkplugMetrics.Metric metric = input.sparkplugMetrics().find(null, 1L);
-        names.add(metric == null ? "unknown" : metric.name());
+        SparkplugMetrics.Metric member =
+                metric == null ? null : metric.members().find(null, 1L);
+        names.add(metric == null ? "unknown" : metric.name() + (member == null ? "" : "/" + member.name()));
         return null;
     }
 
@@ -104,6 +110,21 @@ class SparkplugBirthsTest implements MessageValidator {
         edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
         cluster.time.pass(100);
         assertThat(names).containsExactly("first");
+    }
+
+    @Test
+    void membersAreResolvedOnceTheUpgradeIsComplete() {
+        cluster.atFormat(FormatVersion.SPARKPLUG_MEMBERS - 1);
+        TestClient edge = start(1).client().connect("edge", true, 0);
+        // The metric t with a Template that has the member m.
+        byte[] birth = HexFormat.of().parseHex("120f0a01741001" + "92010712050a016d1001");
+        edge.packet(new Publish(false, QoS.AT_MOST_ONCE, false, "spBv1.0/g/NBIRTH/n", 0, Properties.EMPTY, birth));
+        for (int format : List.of(FormatVersion.SPARKPLUG_MEMBERS - 1, FormatVersion.SPARKPLUG_MEMBERS)) {
+            cluster.atFormat(format).time.pass(1_000);
+            edge.publish("spBv1.0/g/NDATA/n", "", QoS.AT_MOST_ONCE);
+            cluster.time.pass(100);
+        }
+        assertThat(names).containsExactly("t", "t/m");
     }
 
     @Test
