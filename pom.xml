@@ -372,6 +372,12 @@
         <groupId>org.eclipse.tahu</groupId>
         <artifactId>tahu-core</artifactId>
         <version>${tahu.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <!-- The 3.x releases need Jackson 3. -->
