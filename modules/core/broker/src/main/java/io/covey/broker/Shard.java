@@ -363,10 +363,10 @@ final class Shard implements ShardLifecycle {
     }
 
     String deliveringPublisher() {
-return local.deliveringPublisher();
-}
+        return local.deliveringPublisher();
+    }
 
-boolean tracks(String topic) {
+    boolean tracks(String topic) {
         return TrackedPublishes.tracks(topic, limits.sessionSettings());
     }
 

@@ -201,9 +201,7 @@ public sealed class Message {
 
     /** Returns this message, or a copy for which {@link #isTracked} differs. */
     public Message withTracking(boolean on) {
-        return on == isTracked()
-                ? this
-                : copy(topic, properties, expiresAtMillis, on ? TRACKED : 0);
+        return on == isTracked() ? this : copy(topic, properties, expiresAtMillis, on ? TRACKED : 0);
     }
 
     /** Returns whether this tracked message has returned to its group from a member that may have received it. */

@@ -105,7 +105,10 @@ public final class MessagesApi {
             @Doc("why the message was dropped, or why the outcome is unknown") @Nullable String reason,
             @Doc("the receiver or the client that has responded, if it is known") @Nullable String clientId,
             @OmitIfNull @Nullable MessageView response,
-@Doc("true if an earlier request had the same topic and id; receivers get the message once") @OmitIfNull @Nullable Boolean duplicate) {}
+            @Doc("true if an earlier request had the same topic and id; receivers get the message once")
+                    @OmitIfNull
+                    @Nullable
+                    Boolean duplicate) {}
 
     /** The request of {@link #PUBLISH_BATCH}. */
     @Body

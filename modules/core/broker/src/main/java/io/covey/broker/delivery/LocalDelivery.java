@@ -20,7 +20,7 @@ public final class LocalDelivery {
     private final LocalSink local = new LocalSink();
     private boolean delivering;
     private @Nullable DeduplicationId deliveringOrigin;
-private String deliveringPublisher = "";
+    private String deliveringPublisher = "";
     private final List<Receiver> goneWhileDelivering = new ArrayList<>();
 
     /** Delivers one message to the connections whose subscriptions match. */
@@ -81,7 +81,7 @@ private String deliveringPublisher = "";
         local.receivers = 0;
         delivering = true;
         deliveringOrigin = origin;
-deliveringPublisher = publisher;
+        deliveringPublisher = publisher;
         subscriptions.match(message.topic(), message.qos(), publisher, !local.own, local);
         delivering = false;
         deliveringOrigin = null;

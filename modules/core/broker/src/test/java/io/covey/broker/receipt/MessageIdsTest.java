@@ -1,6 +1,5 @@
 package io.covey.broker.receipt;
 
-import io.covey.protocol.packet.PingReq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
+import io.covey.protocol.packet.PingReq;
 import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.Publish;
 import java.util.List;

@@ -68,7 +68,7 @@ final class AwaitedResponse {
     private String responder = "";
     private long lockedUntilNanos;
     private boolean closed;
-private boolean awaitsLock;
+    private boolean awaitsLock;
     private boolean lingers;
 
     /** @param topic the caller's Response Topic, or null */
@@ -107,10 +107,10 @@ private boolean awaitsLock;
     }
 
     boolean awaitsLock() {
-return awaitsLock;
-}
+        return awaitsLock;
+    }
 
-/** Runs {@code publish} once the response would be recognized. */
+    /** Runs {@code publish} once the response would be recognized. */
     void open(ExpectedReceivers expected, Publish message, long timeoutMillis, Runnable publish) {
         if (hasOwnTopic || environment.node().state().members().formatVersion() < FormatVersion.REST_CLAIMS) {
             subscribe(() -> begin(expected, publish));
@@ -119,11 +119,11 @@ return awaitsLock;
         ResponseLock wanted = new ResponseLock(
                 environment.node(), environment.own(), topic, expected.clients(), request.getLeastSignificantBits());
         awaitsLock = true;
-long giveUpNanos = System.nanoTime() + Math.min(timeoutMillis, TURN_MILLIS_MAX) * 1_000_000;
+        long giveUpNanos = System.nanoTime() + Math.min(timeoutMillis, TURN_MILLIS_MAX) * 1_000_000;
         var unused = wanted.acquire(timeoutMillis + LATE_MILLIS, () -> !closed && System.nanoTime() - giveUpNanos < 0)
                 .onSuccess(acquired -> {
                     awaitsLock = false;
-if (acquired) {
+                    if (acquired) {
                         lock = wanted;
                         lockFor(timeoutMillis + LATE_MILLIS);
                         subscribe(() -> checkQueue(wanted, expected, message, publish));
@@ -146,7 +146,8 @@ if (acquired) {
     /** A receiver that has lost power gets its unacknowledged message again, and responds to that first. */
     private void checkQueue(ResponseLock held, ExpectedReceivers expected, Publish message, Runnable publish) {
         List<Future<Boolean>> queues = expected.sessions().stream()
-                .flatMap(id -> Stream.of(id, Namespace.containing(message.topic()).topic(Namespace.local(id))))
+                .flatMap(id ->
+                        Stream.of(id, Namespace.containing(message.topic()).topic(Namespace.local(id))))
                 .distinct()
                 .map(id -> hasOtherRequest(id, Message.idOf(message.properties())))
                 .toList();
@@ -199,7 +200,9 @@ if (acquired) {
         }
         String publisher = environment.node().deliveringPublisher();
         String clientId = SelfTestClient.matches(publisher) ? SinkInput.OPERATOR : Namespace.local(publisher);
-        if (isIdentified(candidate) ? !expected.mayRespond(clientId) : !expected.clients().contains(clientId)) {
+        if (isIdentified(candidate)
+                ? !expected.mayRespond(clientId)
+                : !expected.clients().contains(clientId)) {
             if (!hasIgnored.getAndSet(true)) {
                 environment.own().runOnContext(back -> listener.ignored(clientId));
             }

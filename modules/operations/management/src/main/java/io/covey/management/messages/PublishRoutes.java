@@ -54,7 +54,7 @@ public final class PublishRoutes implements Routes {
     private final WaitingPublishes waiting;
 
     public PublishRoutes(RunningBroker broker, Meters meters, PayloadViews payloads, ReceiverSearch receivers) {
-this.waiting = new WaitingPublishes(broker, meters, payloads, receivers);
+        this.waiting = new WaitingPublishes(broker, meters, payloads, receivers);
         this.broker = broker;
     }
 

@@ -221,7 +221,9 @@ final class WaitingPublish implements AwaitedResponse.Listener {
     void receipt(String outcome, @Nullable String reason, @Nullable String clientId, @Nullable String group) {
         ExpectedReceivers receivers = expected;
         // The expiry coincides with the timeout.
-        if (receivers == null || !published || DropReport.Cause.MESSAGE_EXPIRED.reason().equals(reason)) {
+        if (receivers == null
+                || !published
+                || DropReport.Cause.MESSAGE_EXPIRED.reason().equals(reason)) {
             return;
         }
         if (DeliveryOutcome.NO_SUBSCRIBERS.equals(reason)) {

@@ -1,7 +1,5 @@
 package io.covey.management.messages;
 
-import java.util.concurrent.Semaphore;
-import io.vertx.core.Context;
 import io.covey.api.MessagesApi;
 import io.covey.broker.Node;
 import io.covey.bucket.model.FormatVersion;
@@ -14,12 +12,14 @@ import io.covey.protocol.Message;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.EventKind;
 import io.covey.protocol.topic.Namespace;
+import io.vertx.core.Context;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +32,9 @@ final class WaitingPublishes {
     static final int COUNT_MAX = 200;
 
     /** Beyond this many ended requests, a late response no longer releases its lock early. */
-private static final int LINGERING_MAX = 1_000;
+    private static final int LINGERING_MAX = 1_000;
 
-private static final int CONFLICT = 409;
+    private static final int CONFLICT = 409;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final List<String> RECEIPTS = Stream.of(EventKind.ACKED, EventKind.DELIVERY_DROPPED)
             .flatMap(kind -> Stream.of(kind.topic(), Namespace.inAllTenants(kind.topic())))
@@ -45,16 +45,16 @@ private static final int CONFLICT = 409;
     private final RunningBroker broker;
     private final PayloadViews payloads;
     private final Meters meters;
-private final ReceiverSearch receivers;
-private final Semaphore lingering = new Semaphore(LINGERING_MAX);
+    private final ReceiverSearch receivers;
+    private final Semaphore lingering = new Semaphore(LINGERING_MAX);
     /** Also read by the shard's event loop, which discards the other receipts. */
     private final Map<Key, WaitingPublish> requests = new ConcurrentHashMap<>();
 
     private @Nullable OperatorSubscription receipts;
 
     WaitingPublishes(RunningBroker broker, Meters meters, PayloadViews payloads, ReceiverSearch receivers) {
-this.receivers = receivers;
-this.payloads = payloads;
+        this.receivers = receivers;
+        this.payloads = payloads;
         this.broker = broker;
         this.meters = meters;
     }
@@ -73,18 +73,21 @@ this.payloads = payloads;
                             + " requests are waiting on this node. Retry, or use delivery receipts");
         }
         Context own = reply.context().vertx().getOrCreateContext();
-        WaitingPublish waiting = new WaitingPublish(request, message, reply, new WaitingPublish.Environment(node, broker.operatorLoop(), own, payloads, receivers, lingering));
+        WaitingPublish waiting = new WaitingPublish(
+                request,
+                message,
+                reply,
+                new WaitingPublish.Environment(node, broker.operatorLoop(), own, payloads, receivers, lingering));
         Key key = new Key(message.topic(), waiting.id());
         if (requests.putIfAbsent(key, waiting) != null) {
             throw new ApiException(
                     CONFLICT, "nothing was published; another request waits for this topic and message-id");
         }
         if (receipts == null) {
-            receipts = new OperatorSubscription(own,
-                    RECEIPTS,
-                    event -> requests.containsKey(keyOf(event)),
-                    this::received,
-                    why -> List.copyOf(requests.values()).forEach(each -> each.abandon(why)));
+            receipts = new OperatorSubscription(
+                    own, RECEIPTS, event -> requests.containsKey(keyOf(event)), this::received, why -> List.copyOf(
+                                    requests.values())
+                            .forEach(each -> each.abandon(why)));
         }
         waiting.start(receipts, () -> remove(key));
     }
@@ -101,7 +104,11 @@ this.payloads = payloads;
         WaitingPublish waiting = requests.get(keyOf(event));
         if (waiting != null) {
             JsonObject receipt = fieldsOf(event);
-            waiting.receipt(receipt.getString("outcome"), receipt.getString("reason"), receipt.getString("clientid"), receipt.getString("group"));
+            waiting.receipt(
+                    receipt.getString("outcome"),
+                    receipt.getString("reason"),
+                    receipt.getString("clientid"),
+                    receipt.getString("group"));
         }
     }
 

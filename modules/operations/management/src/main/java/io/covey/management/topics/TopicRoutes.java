@@ -1,7 +1,5 @@
 package io.covey.management.topics;
 
-import java.util.Objects;
-import io.vertx.core.Promise;
 import io.covey.api.MessagesApi;
 import io.covey.api.MessagesApi.MessageView;
 import io.covey.api.MessagesApi.SubscribeQuery;
@@ -42,12 +40,14 @@ import io.covey.rpc.RpcMethod;
 import io.covey.rpc.RpcResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -142,13 +142,14 @@ public final class TopicRoutes implements Routes {
             @Override
             public void found(QueryPage<Result.MatchingSubscription> result) {
                 ReceiverQuery query = new ReceiverQuery(topic, max);
-                own.runOnContext(back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
-                    if (result.missing().isEmpty() && nodes.silent().isEmpty()) {
-                        receivers.complete(all);
-                    } else {
-                        receivers.fail("a part of the cluster did not respond");
-                    }
-                }));
+                own.runOnContext(
+                        back -> addTransientReceivers(clusterRpc, query, result.first(), deadline, (all, nodes) -> {
+                            if (result.missing().isEmpty() && nodes.silent().isEmpty()) {
+                                receivers.complete(all);
+                            } else {
+                                receivers.fail("a part of the cluster did not respond");
+                            }
+                        }));
             }
 
             @Override

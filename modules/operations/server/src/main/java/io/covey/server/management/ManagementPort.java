@@ -356,7 +356,7 @@ public final class ManagementPort {
                 DeadLetterRoutes.ofBridges(node, bridgeDeadLetters),
                 history(rpc, load, health),
                 topics,
-new PublishRoutes(node, metrics.meters(), payloads, topics::findAllReceivers),
+                new PublishRoutes(node, metrics.meters(), payloads, topics::findAllReceivers),
                 new ValidationRoutes(reports),
                 new TopicTreeRoutes(vertx, node, rpc, roster, metrics.traffic(), node::clusterMillis, payloads),
                 new TrafficRoutes(rpc, metrics.traffic(), node::clusterMillis),

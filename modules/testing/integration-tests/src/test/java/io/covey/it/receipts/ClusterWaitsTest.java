@@ -1,16 +1,16 @@
 package io.covey.it.receipts;
 
-import io.covey.it.NodeProcess;
-import io.covey.it.group.GroupClients;
-import io.covey.it.Wire;
-import io.covey.it.Waiting;
-import io.covey.it.Packet;
-import io.covey.it.Mqtt;
-import io.covey.it.ConnectBytes;
-import io.covey.it.ClusterProcesses;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.it.ClusterProcesses;
+import io.covey.it.ConnectBytes;
+import io.covey.it.Mqtt;
+import io.covey.it.NodeProcess;
+import io.covey.it.Packet;
+import io.covey.it.Waiting;
+import io.covey.it.Wire;
+import io.covey.it.group.GroupClients;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -43,9 +43,13 @@ class ClusterWaitsTest {
     void eachCallerGetsItsOwnResponse() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of());
                 Wire meter = GroupClients.connect(
-                        cluster.node(0), Mqtt.V311, new ConnectBytes(Mqtt.V311, "meter").persistent().keepAlive(0))) {
+                        cluster.node(0),
+                        Mqtt.V311,
+                        new ConnectBytes(Mqtt.V311, "meter").persistent().keepAlive(0))) {
             meter.subscribe("meter", 1);
-            var results = IntStream.range(0, 3).mapToObj(i -> ask(cluster.node(i), "q" + i)).toList();
+            var results = IntStream.range(0, 3)
+                    .mapToObj(i -> ask(cluster.node(i), "q" + i))
+                    .toList();
             for (int i = 0; i < results.size(); i++) {
                 respond(meter);
             }
@@ -57,7 +61,9 @@ class ClusterWaitsTest {
             meter.receive("meter", "volts");
             cluster.node(2).kill();
             assertThat(lost).failsWithin(Duration.ofSeconds(60));
-            Waiting.until("the other caller gets 409", () -> ask(cluster.node(0), "amps").get().startsWith("409"));
+            Waiting.until(
+                    "the other caller gets 409",
+                    () -> ask(cluster.node(0), "amps").get().startsWith("409"));
             var retry = ask(cluster.node(1), "volts");
             Waiting.until("the retry has the response", () -> {
                 meter.publish("answers", "re volts", 1);

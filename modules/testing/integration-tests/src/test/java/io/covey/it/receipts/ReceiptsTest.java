@@ -1,11 +1,5 @@
 package io.covey.it.receipts;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.net.URI;
-import java.io.InputStream;
-import java.io.IOException;
 import static io.covey.it.receipts.ReceiptNode.nextReceipt;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,8 +14,14 @@ import io.covey.it.Wire;
 import io.covey.it.group.GroupClients;
 import io.covey.it.messaging.PreparedFleet;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -187,9 +187,11 @@ class ReceiptsTest {
     void aClientCannotPassForTheRestApi() throws Exception {
         Wire reader = node.connect("backend", "auditor").subscribe("signed/who", 1);
         node.connect("device", "$operator").publish("signed/who", "x", 1);
-        assertThat(reader.receive("signed/who", "x").all(USER_PROPERTY).toString()).contains("sender-client-id=$client/$operator");
+        assertThat(reader.receive("signed/who", "x").all(USER_PROPERTY).toString())
+                .contains("sender-client-id=$client/$operator");
         node.process.post("/api/v1/publish", "{\"topic\": \"signed/who\"}");
-        assertThat(reader.receive("signed/who", "").all(USER_PROPERTY).toString()).contains("sender-client-id=$operator");
+        assertThat(reader.receive("signed/who", "").all(USER_PROPERTY).toString())
+                .contains("sender-client-id=$operator");
         reader.disconnect();
     }
 
@@ -201,26 +203,33 @@ class ReceiptsTest {
         String id = new JsonObject(node.process.post("/api/v1/publish", request.encode())).getString("id");
         device.receive("cmd/once", "");
         assertThat(nextReceipt(observer)).isEqualTo(id + " once acknowledged");
-        request.put("properties", JsonObject.of("userProperties", List.of(JsonObject.of("name", "message-id", "value", id))));
-        assertThat(new JsonObject(node.process.post("/api/v1/publish", request.encode())).getBoolean("duplicate")).isTrue();
-        assertThat(node.await(request.put("timeoutSeconds", 1).encode()).get()).contains("'outcome':'unknown'", "'duplicate':true");
+        request.put(
+                "properties",
+                JsonObject.of("userProperties", List.of(JsonObject.of("name", "message-id", "value", id))));
+        assertThat(new JsonObject(node.process.post("/api/v1/publish", request.encode())).getBoolean("duplicate"))
+                .isTrue();
+        assertThat(node.await(request.put("timeoutSeconds", 1).encode()).get())
+                .contains("'outcome':'unknown'", "'duplicate':true");
         device.quiet();
     }
 
     private static CompletableFuture<String> ask(String meter, String question, int seconds) {
         return node.await(("{'topic': '%s', 'payload': '%s', 'until': 'response', 'timeoutSeconds': %d,"
-                        + " 'properties': {'responseTopic': 'answers'}}").formatted(meter, question, seconds));
+                        + " 'properties': {'responseTopic': 'answers'}}")
+                .formatted(meter, question, seconds));
     }
 
     private static Wire meter(String name) throws IOException {
-        return node.connect("device", Mqtt.V311, new ConnectBytes(Mqtt.V311, name).persistent()).subscribe(name, 1);
+        return node.connect("device", Mqtt.V311, new ConnectBytes(Mqtt.V311, name).persistent())
+                .subscribe(name, 1);
     }
 
     @Test
     void callersOfOneMqtt3DeviceTakeTurns() throws Exception {
         Wire meter = meter("meter");
         Wire neighbour = meter("neighbour");
-        var results = Stream.of("volts", "amps", "watts").collect(Collectors.toMap(each -> each, each -> ask("meter", each, 60)));
+        var results = Stream.of("volts", "amps", "watts")
+                .collect(Collectors.toMap(each -> each, each -> ask("meter", each, 60)));
         for (int i = 0; i < results.size(); i++) {
             Packet question = meter.next(Packet.PUBLISH);
             meter.accept(question);
@@ -282,7 +291,9 @@ class ReceiptsTest {
     void explainNamesAForgottenReaderAndWaitsContinue() throws Exception {
         ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=2"));
         try {
-            small.connect("backend", "forgotten").subscribe("$events/delivery_dropped", 2).disconnect();
+            small.connect("backend", "forgotten")
+                    .subscribe("$events/delivery_dropped", 2)
+                    .disconnect();
             Waiting.until("explain names the reader", () -> {
                 small.process.post("/api/v1/publish", "{\"topic\": \"cmd/nobody\"}");
                 return small.process.get("/api/v1/explain?client=app").contains("forgotten is full");

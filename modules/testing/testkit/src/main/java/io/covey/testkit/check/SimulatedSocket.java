@@ -1,8 +1,8 @@
 package io.covey.testkit.check;
 
-import io.covey.broker.spi.MessageSource;
 import io.covey.broker.spi.ClientConnection;
 import io.covey.broker.spi.ClientInput;
+import io.covey.broker.spi.MessageSource;
 import io.covey.protocol.Delivery;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;

@@ -1,7 +1,5 @@
 package io.covey.testkit.client;
 
-import io.covey.testkit.time.EventQueue;
-import io.covey.protocol.packet.PubAck;
 import io.covey.broker.spi.MessageSource;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
@@ -15,6 +13,7 @@ import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
 import io.covey.protocol.ReasonCode;
 import io.covey.protocol.packet.ControlPacket;
+import io.covey.protocol.packet.PubAck;
 import io.covey.protocol.packet.PubComp;
 import io.covey.protocol.packet.PubRec;
 import io.covey.protocol.packet.PubRel;
@@ -27,6 +26,7 @@ import io.covey.testkit.check.History;
 import io.covey.testkit.scenario.Scenario;
 import io.covey.testkit.scenario.Tampering;
 import io.covey.testkit.scenario.WorkerScenario;
+import io.covey.testkit.time.EventQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -60,16 +60,16 @@ public final class SimulatedReceipts implements SimulatedFeature {
     private final SimulatedClient.Environment world;
     private final Tampering tampering;
     private final boolean hasSmallQueues;
-private final Backend backend;
+    private final Backend backend;
     private final RestCaller caller;
-private final Reader reader;
+    private final Reader reader;
     private final Map<String, TrackedDevice> devices = new LinkedHashMap<>();
     private final List<Sent> sent = new ArrayList<>();
 
     /** A published message. Its id is its position in {@link #sent}. */
     private static final class Sent {
         final String id;
-final String topic;
+        final String topic;
         final boolean expires;
         /** The receivers that were subscribed throughout the publish, with their count of Clean Starts. */
         final Map<String, Integer> required = new TreeMap<>();
@@ -85,7 +85,7 @@ final String topic;
         boolean accepted;
 
         Sent(String id, String topic, boolean expires) {
-this.id = id;
+            this.id = id;
             this.topic = topic;
             this.expires = expires;
         }
@@ -109,8 +109,8 @@ this.id = id;
         this.tampering = tampering;
         this.backend = new Backend();
         this.caller = new RestCaller();
-this.hasSmallQueues = scenario.has(Scenario.Feature.SMALL_QUEUES);
-this.reader = new Reader();
+        this.hasSmallQueues = scenario.has(Scenario.Feature.SMALL_QUEUES);
+        this.reader = new Reader();
         for (int i = 0; i < WORKERS + Scenario.PARTITIONS * (scenario.audienceMin() + 1); i++) {
             String id = "valve" + i;
             devices.put(id, new TrackedDevice(world, id, i < WORKERS ? List.of(GROUP) : List.of(EVERYONE, ROOT + id)));
@@ -119,7 +119,8 @@ this.reader = new Reader();
 
     /** Returns whether a run has receipts. A restore may repeat some. */
     public static boolean arePartOf(long seed, Tampering tampering, Scenario scenario, WorkerScenario workers) {
-        return (tampering == Tampering.NONE || !scenario.has(Scenario.Feature.SMALL_QUEUES)) && !workers.has(WorkerScenario.Disruption.RESTORES)
+        return (tampering == Tampering.NONE || !scenario.has(Scenario.Feature.SMALL_QUEUES))
+                && !workers.has(WorkerScenario.Disruption.RESTORES)
                 && (tampering == Tampering.NONE
                         ? Math.floorMod(seed, 10) == 6
                         : tampering == Tampering.OUTCOME_OMITTED || tampering == Tampering.REJECTION_ACKNOWLEDGED);
@@ -131,14 +132,14 @@ this.reader = new Reader();
         reader.connect();
         backend.connect();
         backend.publishLater();
-caller.connect();
-caller.publishLater();
-}
+        caller.connect();
+        caller.publishLater();
+    }
 
     @Override
     public void stopActivity() {
         backend.stop();
-caller.stop();
+        caller.stop();
         devices.values().forEach(TrackedDevice::stop);
     }
 
@@ -162,18 +163,22 @@ caller.stop();
     public String unsettled() {
         for (Sent message : sent) {
             message.dropped.forEach(receiver -> checkUnseen(message, receiver));
-if (!message.isComplete()) {
+            if (!message.isComplete()) {
                 return "[one outcome] message " + sent.indexOf(message) + " on " + message.topic + " has outcomes of "
                         + message.reported + ", but needs " + message.required.keySet();
             }
         }
-        return backend.isIdle() && caller.isIdle() && reader.isIdle() && devices.values().stream().allMatch(TrackedDevice::isIdle)
+        return backend.isIdle()
+                        && caller.isIdle()
+                        && reader.isIdle()
+                        && devices.values().stream().allMatch(TrackedDevice::isIdle)
                 ? ""
                 : "a client with tracked messages is busy";
     }
 
     private void checkUnseen(Sent message, String receiver) {
-        List<String> clients = receiver.equals(GROUP) ? List.copyOf(devices.keySet()).subList(0, WORKERS) : List.of(receiver);
+        List<String> clients =
+                receiver.equals(GROUP) ? List.copyOf(devices.keySet()).subList(0, WORKERS) : List.of(receiver);
         if (clients.stream().map(devices::get).anyMatch(device -> device != null && device.hasSeen(message.id))) {
             throw new History.InvariantViolated("[one outcome] " + receiver + " got the dropped message " + message.id);
         }
@@ -182,17 +187,24 @@ if (!message.isComplete()) {
     /** Records a message that is about to be published. */
     private Sent nextMessage() {
         EventQueue events = world.events();
-        String topic = events.chance(0.1) ? EVERYONE : events.chance(0.3) ? JOBS : ROOT + "valve" + events.between(0, devices.size() - 1);
+        String topic = events.chance(0.1)
+                ? EVERYONE
+                : events.chance(0.3) ? JOBS : ROOT + "valve" + events.between(0, devices.size() - 1);
         Sent message = new Sent(Integer.toString(sent.size()), topic, events.chance(0.3));
         message.isExact = world.nodes().hasFormat(FormatVersion.COMPLETE_OUTCOMES);
-        devices.values().stream().filter(device -> device.isSubscribedTo(topic)).forEach(device -> message.required.put(device.id, device.cleanStarts()));
+        devices.values().stream()
+                .filter(device -> device.isSubscribedTo(topic))
+                .forEach(device -> message.required.put(device.id, device.cleanStarts()));
         sent.add(message);
         return message;
     }
 
     private void accept(Sent message) {
         message.accepted = true;
-        message.required.entrySet().removeIf(each -> Objects.requireNonNull(devices.get(each.getKey())).cleanStarts() != each.getValue());
+        message.required
+                .entrySet()
+                .removeIf(each ->
+                        Objects.requireNonNull(devices.get(each.getKey())).cleanStarts() != each.getValue());
     }
 
     private void check(String json) {
@@ -213,7 +225,7 @@ if (!message.isComplete()) {
                 switch (fields.group(5)) {
                     case "", "rejected" -> device != null && device.hasResponded(id, fields.group(4));
                     case "queue_full" -> hasSmallQueues;
-case "expired" -> message.expires;
+                    case "expired" -> message.expires;
                     case "clean_start" -> device != null && device.cleanStarts() > 0;
                     case "no_member", "no_subscribers" -> true; // the required receivers show a false one
                     default -> false;
@@ -237,7 +249,8 @@ case "expired" -> message.expires;
                 if (isStopped()) {
                     return;
                 }
-                if (reader.subscribed && nodes.hasFormat(hasSmallQueues ? FormatVersion.RECEIPT_READERS : FormatVersion.RECEIPTS)) {
+                if (reader.subscribed
+                        && nodes.hasFormat(hasSmallQueues ? FormatVersion.RECEIPT_READERS : FormatVersion.RECEIPTS)) {
                     publish();
                 } else {
                     publishLater();
@@ -246,7 +259,7 @@ case "expired" -> message.expires;
         }
 
         private void publish() {
-inFlight = nextMessage();
+            inFlight = nextMessage();
             transmit();
         }
 
@@ -255,9 +268,12 @@ inFlight = nextMessage();
             if (message == null || !isConnected()) {
                 return;
             }
-int packetId = Integer.parseInt(message.id) + 1;
-send(message.accepted ? new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY) : message.packet(QoS.EXACTLY_ONCE, packetId, message.transmissions > 0));
-}
+            int packetId = Integer.parseInt(message.id) + 1;
+            send(
+                    message.accepted
+                            ? new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPTY)
+                            : message.packet(QoS.EXACTLY_ONCE, packetId, message.transmissions > 0));
+        }
 
         @Override
         protected void connected(boolean sessionPresent) {
@@ -267,7 +283,7 @@ send(message.accepted ? new PubRel(packetId, ReasonCode.SUCCESS, Properties.EMPT
         @Override
         protected void packet(ControlPacket packet) {
             if (packet instanceof PubRec received && !received.reason().isError()) {
-accept(Objects.requireNonNull(inFlight));
+                accept(Objects.requireNonNull(inFlight));
                 transmit();
             } else if (packet instanceof PubRec || packet instanceof PubComp) {
                 inFlight = null;

@@ -24,7 +24,7 @@ final class TrackedDevice extends SimulatedClient {
     private final QoS qos;
     private final Set<String> responses = new HashSet<>();
     private final Set<String> seen = new HashSet<>();
-private int cleanStarts;
+    private int cleanStarts;
     private boolean startsClean;
     private boolean subscribed;
     private boolean visiting;
@@ -45,10 +45,10 @@ private int cleanStarts;
     }
 
     boolean hasSeen(String messageId) {
-return seen.contains(messageId);
-}
+        return seen.contains(messageId);
+    }
 
-boolean hasResponded(String messageId, String outcome) {
+    boolean hasResponded(String messageId, String outcome) {
         return responses.contains(outcome + messageId);
     }
 
