@@ -38,6 +38,7 @@ public final class RandomCommands {
     private long lastNode = 102;
     private int messages;
     private int readerQueries;
+    private int tenantCommands;
 
     public RandomCommands(long seed) {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
@@ -165,7 +166,10 @@ public final class RandomCommands {
         return switch (random.nextInt(21)) {
             case 18 -> new MaintenanceCommand.ReadTenants(random.nextLong());
             case 19 -> new MaintenanceCommand.TrimTenant("acme", random.nextInt(900), 1_000);
-            case 20 -> new MaintenanceCommand.DeleteTenant("acme");
+            case 20 ->
+                tenantCommands++ % 2 == 0
+                        ? new MaintenanceCommand.DeleteTenant("acme")
+                        : new MaintenanceCommand.PurgeTenantLetters("b", "acme", 9);
             case 16 -> new MaintenanceCommand.ListPendingSessions(shard());
             case 15 -> new MaintenanceCommand.IndexRetained();
             case 14 -> new MaintenanceCommand.ReadWills(random.nextInt(3), random.nextLong());

@@ -86,7 +86,7 @@ public enum CommandType {
     RANK_SLICE(115),
     READ_TENANTS(116),
     TRIM_TENANT(117),
-    PURGE_TENANT_LETTERS(127),
+    PURGE_TENANT_LETTERS(121),
     DELETE_TENANT(118);
 
     /** The tag of an {@link #OPEN_SESSION} command that also carries queue limits. */

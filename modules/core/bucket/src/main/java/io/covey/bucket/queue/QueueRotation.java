@@ -49,7 +49,7 @@ public final class QueueRotation {
         bytes += entry.queueBytes();
         if (unwanted.test(entry.held().message())) {
             deleted++;
-            queue.recordOutcome(entry, DropReport.Cause.DELETED.reason());
+            queue.outcomes().record(entry, DropReport.Cause.DELETED.reason(), false);
         } else {
             queue.add(new QueuedMessage(entry.held(), entry.qos(), entry.retain(), entry.subscriptionIds()), 0);
         }
