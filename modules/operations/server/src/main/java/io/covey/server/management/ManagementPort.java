@@ -264,7 +264,6 @@ public final class ManagementPort {
 
     private static RuntimeException cannotListen(String address, Throwable cause) {
         String message = "management.port: cannot listen on " + address + ": " + ListenerFailure.reason(cause);
-        TopicRoutes topics = new TopicRoutes(vertx, node, rpc, payloads);
         return ListenerFailure.isAddressMissing(cause)
                 ? new AddressMissingException(
                         message + "; check management.host, or start again when the network is up")
@@ -325,6 +324,7 @@ public final class ManagementPort {
         ValidationReports reports = new ValidationReports(rpc, validations, node::clusterMillis);
         PayloadViews payloads =
                 new PayloadViews(vertx, node, settings.plugins().functions().schemas());
+        TopicRoutes topics = new TopicRoutes(vertx, node, rpc, payloads);
         ClusterRoutes status = new ClusterRoutes(
                 cluster,
                 node,

@@ -10,6 +10,8 @@ import io.covey.it.Packet;
 import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.it.group.GroupClients;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,14 @@ class ClusterWaitsTest {
         meter.quiet().publish("answers", "re " + question.text(), 1);
     }
 
+    private static void publishResponse(Wire meter, String payload) {
+        try {
+            meter.publish("answers", payload, 1);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     @Test
     void eachCallerGetsItsOwnResponse() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.start(3, List.of());
@@ -63,10 +73,10 @@ class ClusterWaitsTest {
             assertThat(lost).failsWithin(Duration.ofSeconds(60));
             Waiting.until(
                     "the other caller gets 409",
-                    () -> ask(cluster.node(0), "amps").get().startsWith("409"));
+                    () -> ask(cluster.node(0), "amps").join().startsWith("409"));
             var retry = ask(cluster.node(1), "volts");
             Waiting.until("the retry has the response", () -> {
-                meter.publish("answers", "re volts", 1);
+                publishResponse(meter, "re volts");
                 return retry.isDone();
             });
             assertThat(retry.get()).contains("'payload':'re volts'");
