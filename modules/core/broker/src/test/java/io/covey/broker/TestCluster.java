@@ -388,7 +388,15 @@ public final class TestCluster {
         TestNode other = nodes.values().iterator().next();
         time.turn(() -> {
             for (int partition = 0; partition < buckets.count(); partition++) {
-                other.commands.submit(partition, new Command.NodeDeparted(node.incarnation), true, result -> {});
+                notifyDeparture(other, partition, node.incarnation);
+            }
+        });
+    }
+
+    private static void notifyDeparture(TestNode sender, int partition, long departed) {
+        sender.commands.submit(partition, new Command.NodeDeparted(departed), true, result -> {
+            if (result instanceof Result.NodeList) {
+                notifyDeparture(sender, partition, departed);
             }
         });
     }
@@ -434,8 +442,7 @@ public final class TestCluster {
             int partition = each;
             Arrays.stream(buckets.owner(partition).nodes())
                     .filter(former -> former != incarnation)
-                    .forEach(former -> time.turn(() ->
-                            node.commands.submit(partition, new Command.NodeDeparted(former), true, result -> {})));
+                    .forEach(former -> time.turn(() -> notifyDeparture(node, partition, former)));
         }
         time.pass(20);
         return node;

@@ -211,11 +211,11 @@ public final class WireOutput implements PacketOutput {
         return wire.listener();
     }
 
-    /** Returns about how many bytes of an incomplete packet the client has sent. */
     int transportBytes() {
         return wire.transportBytes();
     }
 
+    /** Returns about how many bytes of an incomplete packet the client has sent. */
     int partialPacketBytes() {
         return wire.partialPacketBytes();
     }

@@ -55,6 +55,9 @@ public final class Outbox {
      */
     private static final int PAGE_ENTRIES_MAX = 128;
 
+    /** Replaces {@link #PAGE_ENTRIES_MAX} before {@link FormatVersion#SLICED_DEPARTURES}. */
+    private static final int UNSLICED_PAGE_ENTRIES_MAX = 1_024;
+
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
     private static final int ENTRY_BYTES = 128;
@@ -283,6 +286,8 @@ public final class Outbox {
         List<OutboxEntry> page = new ArrayList<>();
         long bytes = 0;
         int examined = 0;
+        int examinedMax =
+                memoryAccount.hasFormat(FormatVersion.SLICED_DEPARTURES) ? PAGE_ENTRIES_MAX : UNSLICED_PAGE_ENTRIES_MAX;
         for (Map.Entry<Long, OutboxEffect> entry :
                 entries.tailMap(read.after(), false).entrySet()) {
             if (entry.getValue() instanceof OutboxEffect.PublishWill will
@@ -291,7 +296,7 @@ public final class Outbox {
                 page.add(new OutboxEntry(entry.getKey(), entries.firstKey(), will));
                 bytes += bytes(will);
             }
-            if (++examined == PAGE_ENTRIES_MAX || bytes >= PAGE_BYTES_MAX) {
+            if (++examined == examinedMax || bytes >= PAGE_BYTES_MAX) {
                 return new Result.WillPage(page, entry.getKey());
             }
         }
