@@ -103,6 +103,10 @@ final class BucketSnapshot {
         }
 
         state.memoryAccount().read(in);
-        assert state.index().routes().isDigestCorrect() : "the stored digest differs from that of the routes";
+        // The check visits every subscription, so only tests run it.
+        if (BucketSnapshot.class.desiredAssertionStatus()
+                && !state.index().routes().isDigestCorrect()) {
+            throw new IllegalStateException("the stored digest differs from that of the routes");
+        }
     }
 }

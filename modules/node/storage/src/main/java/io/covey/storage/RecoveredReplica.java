@@ -2,7 +2,6 @@ package io.covey.storage;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
-import io.covey.storage.format.EncodedReplica;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +15,7 @@ public final class RecoveredReplica {
 
     private final int partition;
     private volatile State state;
+    private volatile @Nullable ReplicaVersion undecodable;
 
     /** At most one of {@code bucket} and {@code encoded} is set. */
     private record State(
@@ -76,6 +76,11 @@ public final class RecoveredReplica {
         return now.bucket == null ? null : now.bucket.replicaVersion();
     }
 
+    /** Returns the state of intact files that have failed to decode, or null. No older replica may replace them. */
+    public @Nullable ReplicaVersion undecodableVersion() {
+        return undecodable;
+    }
+
     /** Returns the cluster time of the last batch, or 0. */
     public long timeMillis() {
         State now = state;
@@ -125,7 +130,11 @@ public final class RecoveredReplica {
                 before.encoded.replay(bucket, synced -> {});
                 state = new State(bucket, null, before.damage, System.nanoTime() - startNanos);
             } catch (RuntimeException failure) {
-                LOG.error("storage: a replica cannot be decoded; partition={}", partition, failure);
+                LOG.error(
+                        "storage: a replica cannot be decoded; partition={}. Keep the data directory, and report this internal error",
+                        partition,
+                        failure);
+                undecodable = before.damage == null ? before.encoded.version() : null;
                 state = new State(null, null, "it cannot be decoded: " + failure, 0);
             }
         }

@@ -490,9 +490,7 @@ public final class LostPartitionRecovery {
         String self = String.valueOf(publishedAs);
         for (RecoveredReplica copy : recovered.all()) {
             int partition = copy.partition();
-            if (copy.bucket() != null
-                    && missing.contains(partition)
-                    && self.equals(plan.sources().get(partition))) {
+            if (missing.contains(partition) && self.equals(plan.sources().get(partition)) && copy.bucket() != null) {
                 points.record(partition, copy.bucket().version());
                 recovered.sendToOwner(copy, "recovered a lost partition from this node's replica");
             }

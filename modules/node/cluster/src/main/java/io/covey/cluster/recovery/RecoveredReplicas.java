@@ -5,7 +5,6 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterStorage;
-import io.covey.cluster.replication.BucketProcessor;
 import io.covey.cluster.replication.HazelcastBuckets;
 import io.covey.storage.RecoveredReplica;
 import java.util.ArrayList;
@@ -108,8 +107,7 @@ final class RecoveredReplicas {
         Map<Integer, CompletableFuture<Integer>> asked = new TreeMap<>();
         for (int partition = 0; partition < buckets.partitionCount(); partition++) {
             RecoveredReplica copy = copies.isEmpty() ? null : copies.get(partition);
-            ReplicaVersion intact = copy != null && copy.isIntact() ? copy.version() : null;
-            BucketVersion version = intact == null ? BucketVersion.ZERO : intact.version();
+            BucketVersion version = copy == null ? BucketVersion.ZERO : versionToKeep(copy);
             asked.put(
                     partition,
                     buckets.map()
@@ -128,6 +126,12 @@ final class RecoveredReplicas {
             }
         }
         return found;
+    }
+
+    /** Returns the version that the cluster must have before this member may vote. */
+    static BucketVersion versionToKeep(RecoveredReplica copy) {
+        ReplicaVersion onDisk = copy.isIntact() ? copy.version() : copy.undecodableVersion();
+        return onDisk == null ? BucketVersion.ZERO : onDisk.version();
     }
 
     private static int answer(int partition, CompletableFuture<Integer> asked) throws InterruptedException {
@@ -150,8 +154,8 @@ final class RecoveredReplicas {
      * @param logMessage the message to log
      */
     boolean sendToOwner(RecoveredReplica copy, String logMessage) {
-        Bucket bucket = BucketProcessor.requireInjected(copy.bucket());
-        if (!buckets.tryToRestore(copy.partition(), bucket)) {
+        Bucket bucket = copy.bucket();
+        if (bucket == null || !buckets.tryToRestore(copy.partition(), bucket)) {
             return false;
         }
         LOG.info("{}; partition={} version={}", logMessage, copy.partition(), bucket.version());

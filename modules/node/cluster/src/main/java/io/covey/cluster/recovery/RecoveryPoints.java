@@ -6,6 +6,7 @@ import io.covey.bucket.Bucket;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.model.BucketVersion;
 import io.covey.cluster.ClusterMaps;
+import io.covey.cluster.ForeignDirectoryException;
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
 import io.covey.protocol.ListCodec;
@@ -30,9 +31,16 @@ final class RecoveryPoints {
         /** Returns whether the replica had confirmed batches beyond this point before the partition resumed. */
         boolean omits(RecoveredReplica replica, BucketVersion reached) {
             // The replica is decoded only if its version and time do not decide.
-            Bucket beyond =
-                    replica.timeMillis() < timeMillis && reached.compareTo(version) > 0 ? replica.bucket() : null;
-            return beyond != null && beyond.confirmedNumber() > version.number();
+            if (replica.timeMillis() >= timeMillis || reached.compareTo(version) <= 0) {
+                return false;
+            }
+            Bucket beyond = replica.bucket();
+            if (beyond == null) {
+                throw new ForeignDirectoryException("the replica of partition " + replica.partition()
+                        + " may have messages that the cluster lacks, but " + replica.damage()
+                        + "; this node does not join. Move the directory away, and start with an empty one");
+            }
+            return beyond.confirmedNumber() > version.number();
         }
     }
 

@@ -10,6 +10,7 @@ import io.covey.bucket.model.BucketLimits;
 import io.covey.bucket.model.UnknownFormatException;
 import io.covey.protocol.ByteReader;
 import io.covey.storage.CorruptFileException;
+import io.covey.storage.EncodedReplica;
 import io.covey.storage.LogFormat;
 import io.covey.storage.RecoveredReplica;
 import io.covey.storage.StorageDamage;
@@ -18,7 +19,6 @@ import io.covey.storage.StorageException;
 import io.covey.storage.chunk.ChunkStore;
 import io.covey.storage.disk.Disk;
 import io.covey.storage.disk.PageCacheState;
-import io.covey.storage.format.EncodedReplica;
 import io.covey.storage.format.FileManifest;
 import io.covey.storage.format.PayloadPool;
 import io.covey.storage.format.SnapshotFile;
@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -262,7 +263,7 @@ public final class Recovery implements LogReader.Visitor {
                 partition.snapshot = file;
                 partition.snapshotBytes = bytes.remaining();
                 if (deferred.tryReserveSnapshot(bytes.remaining())) {
-                    partition.encoded = new EncodedReplica(bytes, limits);
+                    partition.encoded = new EncodedReplica(bytes, decoder(limits));
                 } else if (bytes.remaining() <= LOADED_EARLY_BYTES_MAX) {
                     partition.bucket = Bucket.restore(bytes, limits);
                 }
@@ -500,5 +501,10 @@ public final class Recovery implements LogReader.Visitor {
             partition.bucket = null;
             partition.encoded = null;
         }
+    }
+
+    /** Static, so that an encoded replica does not keep this recovery in memory. */
+    private static Function<ByteReader, Bucket> decoder(BucketLimits limits) {
+        return snapshot -> Bucket.restore(snapshot.with(PayloadPool.payloadReader()), limits);
     }
 }

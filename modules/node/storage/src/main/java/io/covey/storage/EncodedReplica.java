@@ -1,15 +1,15 @@
-package io.covey.storage.format;
+package io.covey.storage;
 
 import io.covey.bucket.Bucket;
 import io.covey.bucket.SnapshotHeader;
 import io.covey.bucket.batch.AppliedBatch;
 import io.covey.bucket.batch.ReplicaVersion;
 import io.covey.bucket.chunk.Chunk;
-import io.covey.bucket.model.BucketLimits;
 import io.covey.protocol.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A verified snapshot and the logged batches that follow it. They give the replica's version without the cost of
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  */
 public final class EncodedReplica {
     private final ByteReader snapshot;
-    private final BucketLimits limits;
+    private final Function<ByteReader, Bucket> decoder;
     private final List<AppliedBatch> batches = new ArrayList<>();
     private ReplicaVersion version;
     private int format;
@@ -27,13 +27,13 @@ public final class EncodedReplica {
     private boolean holdsChunks;
 
     /**
-     * @param snapshot the result of {@link SnapshotFile#read}
+     * @param snapshot the verified content of a snapshot file
      * @throws io.covey.bucket.model.UnknownFormatException if a newer release wrote the snapshot
      */
-    public EncodedReplica(ByteReader snapshot, BucketLimits limits) {
+    public EncodedReplica(ByteReader snapshot, Function<ByteReader, Bucket> decoder) {
         SnapshotHeader header = SnapshotHeader.read(snapshot.duplicate());
         this.snapshot = snapshot;
-        this.limits = limits;
+        this.decoder = decoder;
         this.version = header.version();
         this.format = header.format();
         this.timeMillis = header.timeMillis();
@@ -82,7 +82,7 @@ public final class EncodedReplica {
 
     /** Returns a new bucket in the state of the snapshot. */
     public Bucket decodeSnapshot() {
-        return Bucket.restore(snapshot.duplicate().with(PayloadPool.payloadReader()), limits);
+        return decoder.apply(snapshot.duplicate());
     }
 
     /**
