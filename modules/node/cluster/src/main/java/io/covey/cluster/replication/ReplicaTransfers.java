@@ -41,6 +41,9 @@ public final class ReplicaTransfers {
     /** Until a snapshot is decoded, it shares no payloads with other buckets. They may take this fraction of the heap. */
     private static final int HEAP_PER_UNSHARED_PAYLOAD_BYTE = 1_024;
 
+    /** Snapshots that wait for their receivers may use this fraction of the heap. */
+    private static final int HEAP_PER_STREAMED_BYTE = 16;
+
     private static final byte[] NOTHING = {};
 
     private final PartitionHost host;
@@ -66,7 +69,7 @@ public final class ReplicaTransfers {
     }
 
     ReplicaTransfers(PartitionHost host, BucketTransfer.PayloadSource peers, int partitions, long heapBytes) {
-        this.streamed = new StreamedSnapshots(peers, System::nanoTime);
+        this.streamed = new StreamedSnapshots(peers, System::nanoTime, heapBytes / HEAP_PER_STREAMED_BYTE);
         this.host = host;
         this.builder = new ReplicaBuilder(host, partitions);
         this.prefetcher = new ReplicaPrefetcher(host, this);

@@ -28,6 +28,9 @@ final class StreamedSnapshots {
     /** A snapshot is dropped if its receiver has not read from it for this long. */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
+    /** Replaces {@link #IDLE_NANOS_MAX} while the snapshots exceed their memory limit. */
+    static final long IDLE_NANOS_WHEN_FULL = TimeUnit.SECONDS.toNanos(2);
+
     /** The first byte of a reference. It differs from those of {@code ReplicaCodec} and {@link BucketTransfer}. */
     private static final int REFERENCE = 0x7C;
 
@@ -37,6 +40,7 @@ final class StreamedSnapshots {
 
     private final BucketTransfer.PayloadSource members;
     private final LongSupplier nanos;
+    private final long bytesMax;
     private final Map<String, Outgoing> outgoing = new ConcurrentHashMap<>();
 
     private static final class Outgoing {
@@ -69,7 +73,8 @@ final class StreamedSnapshots {
         }
     }
 
-    StreamedSnapshots(BucketTransfer.PayloadSource members, LongSupplier nanos) {
+    StreamedSnapshots(BucketTransfer.PayloadSource members, LongSupplier nanos, long bytesMax) {
+        this.bytesMax = bytesMax;
         this.members = members;
         this.nanos = nanos;
     }
@@ -80,6 +85,7 @@ final class StreamedSnapshots {
         SplicedBytes reference = new SplicedBytes(REFERENCE_CAPACITY);
         reference.writer().u8(REFERENCE).string(members.self()).string(id).varInt(snapshot.length());
         outgoing.put(id, new Outgoing(snapshot, nanos.getAsLong()));
+        expire();
         return reference;
     }
 
@@ -134,6 +140,10 @@ final class StreamedSnapshots {
 
     /** Drops the snapshots of failed transfers. Call it periodically. */
     void expire() {
-        outgoing.values().removeIf(snapshot -> nanos.getAsLong() - snapshot.readNanos > IDLE_NANOS_MAX);
+        long bytes = outgoing.values().stream()
+                .mapToLong(snapshot -> snapshot.length)
+                .sum();
+        long idleNanosMax = bytes > bytesMax ? IDLE_NANOS_WHEN_FULL : IDLE_NANOS_MAX;
+        outgoing.values().removeIf(snapshot -> nanos.getAsLong() - snapshot.readNanos > idleNanosMax);
     }
 }

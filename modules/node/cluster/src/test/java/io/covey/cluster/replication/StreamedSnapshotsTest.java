@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class StreamedSnapshotsTest {
+    private static final int BYTES_MAX = 8 << 20;
+
     private final Random order = new Random(1);
     private long nanos;
     private int largestChunk;
@@ -39,7 +41,8 @@ class StreamedSnapshotsTest {
                     return () -> early == null ? fetch(member, id, offset) : early;
                 }
             },
-            () -> nanos);
+            () -> nanos,
+            BYTES_MAX);
 
     /** Mixes inline bytes with spliced payloads, some of which are longer than a chunk. */
     private static SplicedBytes snapshot(Random random) {
@@ -90,6 +93,19 @@ class StreamedSnapshotsTest {
 
         assertThatThrownBy(() -> snapshots.resolve(abandoned)).isInstanceOf(HazelcastException.class);
         assertThat(snapshots.resolve(recent)).isEqualTo(snapshot(new Random(2)).toByteArray());
+    }
+
+    @Test
+    void abandonedSnapshotsAreDroppedEarlyAtTheMemoryLimit() {
+        byte[] abandoned = snapshots.offer(snapshot(new Random(1))).toByteArray();
+        nanos += StreamedSnapshots.IDLE_NANOS_WHEN_FULL + 1;
+        SplicedBytes large = new SplicedBytes(BYTES_MAX);
+        large.writer().raw(new byte[BYTES_MAX]);
+
+        byte[] recent = snapshots.offer(large).toByteArray();
+
+        assertThatThrownBy(() -> snapshots.resolve(abandoned)).isInstanceOf(HazelcastException.class);
+        assertThat(snapshots.resolve(recent)).hasSize(BYTES_MAX);
     }
 
     @Test
