@@ -9,6 +9,13 @@ package io.covey.local;
  * @param missingMessages the messages that it has yet to copy
  */
 public record NodeCapacity(long bytes, long bytesMax, String limit, long missingMessages, Copy copy) {
+    /** The name of the limit of a node whose queues cannot spill. */
+    static final String MEMORY_LIMIT = "mqtt.memory-limit";
+
+    public boolean hasQueuesOnDisk() {
+        return bytes > 0 && !limit.equals(MEMORY_LIMIT);
+    }
+
     /** The state of the copy. The ordinals are serialized, so do not reorder the constants. */
     public enum Copy {
         COMPLETE,

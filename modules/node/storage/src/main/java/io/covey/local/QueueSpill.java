@@ -412,7 +412,7 @@ public final class QueueSpill implements AutoCloseable {
         SpillStatistics now = statistics();
         if (!isActive() && now.bytes() == 0) {
             return new NodeCapacity(
-                    load.bytes(), load.bytesMax(), "mqtt.memory-limit", now.missingMessages(), copyState(now));
+                    load.bytes(), load.bytesMax(), NodeCapacity.MEMORY_LIMIT, now.missingMessages(), copyState(now));
         }
         long bytesMax = limit.capacityBytes();
         String name = bytesMax < now.bytesMax() ? "the free space of its volume" : "storage.max-size";

@@ -154,8 +154,11 @@ public final class StopSafety {
         }
         String delayed = describe(reports, NodeCapacity.Copy.DELAYED);
         String outOfSpace = describe(reports, NodeCapacity.Copy.OUT_OF_SPACE);
-        boolean hasQueues = IntStream.range(0, host.spill().store().partitionCount())
-                .anyMatch(partition -> !host.spill().store().of(partition).isEmpty());
+        // A new node has no queues until its first copy has begun.
+        boolean hasQueues = reports.stream().anyMatch(each -> each.capacity().hasQueuesOnDisk())
+                || IntStream.range(0, host.spill().store().partitionCount())
+                        .anyMatch(
+                                partition -> !host.spill().store().of(partition).isEmpty());
         String copying = first(
                 describe(reports, NodeCapacity.Copy.RUNNING),
                 complete ? delayed : "",
