@@ -242,7 +242,7 @@ final class Shard implements ShardLifecycle {
                 subscriptions,
                 settings.shared(),
                 (topic, above0) -> routes.destinations(topic, above0).shared());
-        this.tracked = new TrackedPublishes(loop, status, lanes, routes, this::fullSink);
+        this.tracked = new TrackedPublishes(loop, status, lanes, routes, channels::whenReceived, this::fullSink);
         this.sinkAppends = new SinkAppends(state, tracing, lanes, hints, tracked::rejects);
         DispatchedWills dispatchedWills = new DispatchedWills(loop, channels, recent);
         BroadcastThrottle broadcasts = new BroadcastThrottle(loop, status, channels, events, lanes.count());

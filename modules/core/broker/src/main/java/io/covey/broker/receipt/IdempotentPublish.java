@@ -16,6 +16,7 @@ import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import io.covey.protocol.ReasonCode;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Deduplicates one REST publish by its topic and message id [exactly once]. The id's bucket numbers it before the stage
@@ -28,6 +29,7 @@ final class IdempotentPublish implements StageHook {
 
     private final EventLoop loop;
     private final Lanes lanes;
+    private final Consumer<Runnable> whenReceived;
     private final Publication publication;
     private final UUID key;
     private final long content;
@@ -35,10 +37,12 @@ final class IdempotentPublish implements StageHook {
     private final long startedMillis;
     private boolean needsCompletion;
 
-    private IdempotentPublish(EventLoop loop, Lanes lanes, Publication publication, String id) {
+    private IdempotentPublish(
+            EventLoop loop, Lanes lanes, Consumer<Runnable> whenReceived, Publication publication, String id) {
         Message message = publication.message;
         this.loop = loop;
         this.lanes = lanes;
+        this.whenReceived = whenReceived;
         this.publication = publication;
         this.key = UUID.nameUUIDFromBytes((message.topic() + '\0' + id).getBytes(UTF_8));
         this.content = UUID.nameUUIDFromBytes(message.payload()).getLeastSignificantBits() + (message.retain() ? 1 : 0);
@@ -47,8 +51,9 @@ final class IdempotentPublish implements StageHook {
     }
 
     /** Suspends an admitted publication until its id has a number. */
-    static void begin(EventLoop loop, Lanes lanes, Publication publication, String id) {
-        IdempotentPublish hook = new IdempotentPublish(loop, lanes, publication, id);
+    static void begin(
+            EventLoop loop, Lanes lanes, Consumer<Runnable> whenReceived, Publication publication, String id) {
+        IdempotentPublish hook = new IdempotentPublish(loop, lanes, whenReceived, publication, id);
         publication.attach(hook);
         Runnable resume = publication.suspend(PublishWait.MESSAGE_ID);
         lanes.lane(hook.partition).submit(hook.claim(false), true, result -> {
@@ -85,8 +90,16 @@ final class IdempotentPublish implements StageHook {
         }
         if (completes) {
             publication.addStep();
-            lanes.lane(partition).submit(claim(true), true, result -> publication.confirmed(null));
+            if (publication.isChannelled()) { // completion raises the floor, below which other shards drop the message
+                whenReceived.accept(this::complete);
+            } else {
+                complete();
+            }
         }
         return completes;
+    }
+
+    private void complete() {
+        lanes.lane(partition).submit(claim(true), true, result -> publication.confirmed(null));
     }
 }

@@ -20,6 +20,7 @@ import io.covey.connection.settings.SessionSettings;
 import io.covey.control.EventLoop;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,20 +33,26 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
     private final EventLoop loop;
     private final ShardStatus status;
     private final Lanes lanes;
+    private final Consumer<Runnable> whenReceived;
     private final MessageStamps stamps;
     private final FullReaders readers;
 
-    /** @param fullSink returns the name of a full sink that selects a topic, or null */
+    /**
+     * @param whenReceived runs a callback once the other shards have all publications so far
+     * @param fullSink returns the name of a full sink that selects a topic, or null
+     */
     public TrackedPublishes(
             EventLoop loop,
             ShardStatus status,
             Lanes lanes,
             RouteCache routes,
+            Consumer<Runnable> whenReceived,
             Function<String, @Nullable String> fullSink) {
         this.readers = new FullReaders(loop, status, lanes, routes, fullSink);
         this.loop = loop;
         this.status = status;
         this.lanes = lanes;
+        this.whenReceived = whenReceived;
         this.stamps = new MessageStamps(status, loop);
     }
 
@@ -75,7 +82,7 @@ public final class TrackedPublishes implements PublishFeatures.Receipts {
         if (id != null
                 && publication.message.qos() != QoS.AT_MOST_ONCE
                 && status.hasFormat(FormatVersion.REST_CLAIMS)) {
-            IdempotentPublish.begin(loop, lanes, publication, id);
+            IdempotentPublish.begin(loop, lanes, whenReceived, publication, id);
         }
     }
 

@@ -72,6 +72,20 @@ class MessageIdsTest {
     }
 
     @Test
+    void aLaterIdDoesNotDisplaceAMessageThatIsDelayedBetweenNodes() {
+        cluster.lost = message -> true;
+        connect(first).packet(packet("other", "late", "late"));
+        cluster.time.pass(50);
+        for (int i = 0; i < 100; i++) { // some of these ids are in the same partition
+            connect(second).packet(packet("other", "id" + i, "later"));
+        }
+        cluster.time.pass(50);
+        cluster.lost = message -> false;
+        cluster.time.pass(6_000);
+        assertThat(live.payloads()).hasSize(101).contains("late");
+    }
+
+    @Test
     void anIdIsFreeAfterItsWindowAndOnAnotherTopic() {
         publish(first, "cmd", "1", "stop");
         publish(first, "other", "1", "stop");
