@@ -175,6 +175,26 @@ final class RuleRouter implements SinkRouter {
                                 && sink.settings().selection.overflow() != SinkSettings.Overflow.DROP);
     }
 
+    @Override
+    public @Nullable String fullSink(String topic) {
+        if (!matches(topic)) {
+            return null;
+        }
+        return matched.stream()
+                .map(target -> target.sink)
+                .filter(sink -> mayReject(sink, topic))
+                .map(sink -> sink.settings().name)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean mayReject(Sink sink, String topic) {
+        DeadLetterLimit letters = sink.monitor().deadLetterLimit;
+        return sink.monitor().isFullFor(topic)
+                ? sink.settings().selection.overflow() != SinkSettings.Overflow.DROP
+                : letters.isExceeded() && !letters.drops();
+    }
+
     private long expiryOf(SinkInput source) {
         return hasFormat.test(FormatVersion.EXPIRING_ROWS) ? source.message().expiresAtMillis() : Message.NEVER;
     }
