@@ -163,8 +163,10 @@ public sealed interface EventCommand extends Command.EventBase {
      * Result.Fenced} if another holder has it.
      *
      * @param millis 0 releases the lock, which is fenced unless the caller was its last holder
+     * @param withdrawal whether a release is that of an attempt which has published nothing. The lock then stays if
+     *     another attempt of the same request has acquired it too
      */
-    record LockResponses(UUID key, long holder, long millis) implements EventCommand {
+    record LockResponses(UUID key, long holder, long millis, boolean withdrawal) implements EventCommand {
         @Override
         public CommandType type() {
             return CommandType.LOCK_RESPONSES;
@@ -180,11 +182,12 @@ public sealed interface EventCommand extends Command.EventBase {
             out.i64(key.getMostSignificantBits())
                     .i64(key.getLeastSignificantBits())
                     .i64(holder)
-                    .varLong(millis);
+                    .varLong(millis)
+                    .bool(withdrawal);
         }
 
         static LockResponses read(ByteReader in) {
-            return new LockResponses(new UUID(in.i64(), in.i64()), in.i64(), in.varLong());
+            return new LockResponses(new UUID(in.i64(), in.i64()), in.i64(), in.varLong(), in.bool());
         }
     }
 }

@@ -26,6 +26,9 @@ public final class MessageIds {
     /** How long an attempt may take. Receivers drop the number of an id that was evicted as a duplicate. */
     public static final long ATTEMPT_MILLIS_MAX = 120_000;
 
+    /** How long an id may keep its number without completing. Receivers store all later numbers until then. */
+    static final long UNFINISHED_MILLIS_MAX = 3_600_000;
+
     static final int IDS_MAX = 8_192;
 
     /** A small bucket keeps only the ids that fit into this fraction of its limit, but at least {@link #IDS_MIN}. */
@@ -58,6 +61,17 @@ public final class MessageIds {
         Claim known = done != null ? done : unfinished.get(key);
         if (known != null && known.content != claim.content()) {
             return EmptyResults.FENCED;
+        }
+        if (done == null
+                && known != null
+                && !claim.complete()
+                && nowMillis - known.number / NUMBERS_PER_MILLISECOND >= UNFINISHED_MILLIS_MAX) {
+            if (nowMillis - known.usedAtMillis < ATTEMPT_MILLIS_MAX) { // an attempt may still use the number
+                return new Result.QuotaExceeded(QuotaReason.BUCKET);
+            }
+            remove(key);
+            evictions.countEvicted();
+            known = null;
         }
         if (known == null && (claim.complete() || !makeSpace(nowMillis))) {
             return new Result.QuotaExceeded(QuotaReason.BUCKET);

@@ -11,6 +11,7 @@ import io.covey.protocol.Message;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks by which REST requests on all nodes take turns to wait for responses that they could not tell apart. A lock
@@ -25,7 +26,8 @@ public final class ResponseLocks {
 
     private static final int LOCK_BYTES = 128;
 
-    private record Lock(long holder, long untilMillis) {}
+    /** @param renewed whether several attempts of the holder's request share the lock */
+    private record Lock(long holder, long untilMillis, boolean renewed) {}
 
     private final MemoryAccount memoryAccount;
     private final Map<UUID, Lock> locks = new LinkedHashMap<>();
@@ -48,9 +50,22 @@ public final class ResponseLocks {
             granted = present.holder == request.holder() || (request.millis() > 0 && present.untilMillis <= nowMillis);
         }
         if (granted) {
-            put(request.key(), new Lock(request.holder(), nowMillis + request.millis()));
+            put(request.key(), after(request, present, nowMillis));
         }
         return granted ? EmptyResults.DONE : EmptyResults.FENCED;
+    }
+
+    private static Lock after(EventCommand.LockResponses granted, @Nullable Lock present, long nowMillis) {
+        long untilMillis = nowMillis + granted.millis();
+        if (present != null && present.untilMillis > nowMillis) {
+            if (granted.millis() > 0) {
+                return new Lock(present.holder, Math.max(present.untilMillis, untilMillis), true);
+            }
+            if (granted.withdrawal() && present.renewed) {
+                return present;
+            }
+        }
+        return new Lock(granted.holder(), untilMillis, false);
     }
 
     private void put(UUID key, Lock lock) {
@@ -89,12 +104,13 @@ public final class ResponseLocks {
         locks.forEach((key, lock) -> out.i64(key.getMostSignificantBits())
                 .i64(key.getLeastSignificantBits())
                 .i64(lock.holder)
-                .varLong(lock.untilMillis));
+                .varLong(lock.untilMillis)
+                .bool(lock.renewed));
     }
 
     public void read(ByteReader in) {
         for (int i = ListCodec.count(in); i > 0; i--) {
-            put(new UUID(in.i64(), in.i64()), new Lock(in.i64(), in.varLong()));
+            put(new UUID(in.i64(), in.i64()), new Lock(in.i64(), in.varLong(), in.bool()));
         }
     }
 }

@@ -23,7 +23,7 @@ class RestClaimsTest {
     }
 
     private static Command lock(int key, long holder, long seconds) {
-        return new EventCommand.LockResponses(new UUID(0, key), holder, 1_000 * seconds);
+        return new EventCommand.LockResponses(new UUID(0, key), holder, 1_000 * seconds, false);
     }
 
     private void fill(int count, IntFunction<Command> command) {
@@ -52,6 +52,38 @@ class RestClaimsTest {
         bucket.advanceSeconds(MessageIds.ATTEMPT_MILLIS_MAX / 1_000);
         assertThat(bucket.<Result.Qos2Received>run(claim(-2, false)).floor()).isEqualTo(next.floor() + 1);
         checkAllExpire();
+    }
+
+    @Test
+    void anIdThatNeverCompletesStopsHoldingTheFloor() {
+        long first = bucket.<Result.Qos2Received>run(claim(0, false)).number();
+        for (long seconds = 60; seconds < MessageIds.UNFINISHED_MILLIS_MAX / 1_000; seconds += 60) {
+            bucket.advanceSeconds(60);
+            assertThat(bucket.<Result.Qos2Received>run(claim(0, false)).number())
+                    .isEqualTo(first);
+        }
+        bucket.advanceSeconds(60);
+        assertThat(bucket.answer(claim(0, false))).isInstanceOf(Result.QuotaExceeded.class);
+        bucket.advanceSeconds(60);
+        assertThat(bucket.<Result.Qos2Received>run(claim(0, false)).floor()).isGreaterThan(first);
+    }
+
+    @Test
+    void aRetryNeitherShortensNorWithdrawsTheLockOfAnEarlierAttempt() {
+        Command withdraw = new EventCommand.LockResponses(new UUID(0, 0), 1, 0, true);
+        bucket.answer(lock(0, 1, 60));
+        bucket.answer(withdraw);
+        assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.DONE);
+        bucket.advanceSeconds(1);
+
+        bucket.answer(lock(0, 1, 60));
+        bucket.answer(lock(0, 1, 1));
+        bucket.restart();
+        bucket.answer(withdraw);
+        bucket.advanceSeconds(59);
+        assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.FENCED);
+        bucket.answer(lock(0, 1, 0));
+        assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.DONE);
     }
 
     @Test

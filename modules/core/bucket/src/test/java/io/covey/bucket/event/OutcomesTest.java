@@ -192,7 +192,7 @@ class OutcomesTest {
 
     @Test
     void aCancelledDelayedMessageHasAnOutcome() {
-        Message message = bucket.message("d0", "", QoS.AT_LEAST_ONCE).withTracking(true);
+        Message message = bucket.message("d0", "", QoS.AT_LEAST_ONCE).trackedFrom(new Sender("backend", ""));
         bucket.batch(new DelayedCommand.Store(new DelayedMessage("backend", "", "", message), 60, 10, null));
         bucket.batch(new DelayedCommand.Cancel(
                 bucket.owner.state().delayed().messages().firstKey()));

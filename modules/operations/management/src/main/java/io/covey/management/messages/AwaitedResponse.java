@@ -6,6 +6,7 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
+import io.covey.bucket.model.QueueEntry;
 import io.covey.bucket.model.SelfTestClient;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
@@ -34,6 +35,10 @@ final class AwaitedResponse {
 
     /** The longest wait for a lock. It is shorter than the idle timeouts of proxies. */
     private static final long TURN_MILLIS_MAX = 15_000;
+
+    // How long a request waits for the acknowledgement of the previous one.
+    private static final int ACK_POLLS_MAX = 20;
+    private static final int ACK_POLL_MILLIS = 100;
 
     private static final int QUEUED_MAX = 100;
     private static final String RESPONSES = "responses/";
@@ -126,7 +131,7 @@ final class AwaitedResponse {
                     if (acquired) {
                         lock = wanted;
                         lockFor(timeoutMillis + LATE_MILLIS);
-                        subscribe(() -> checkQueue(wanted, expected, message, publish));
+                        subscribe(() -> checkQueue(wanted, expected, message, publish, ACK_POLLS_MAX));
                     } else {
                         listener.busy();
                     }
@@ -144,18 +149,28 @@ final class AwaitedResponse {
     }
 
     /** A receiver that has lost power gets its unacknowledged message again, and responds to that first. */
-    private void checkQueue(ResponseLock held, ExpectedReceivers expected, Publish message, Runnable publish) {
-        List<Future<Boolean>> queues = expected.sessions().stream()
+    private void checkQueue(
+            ResponseLock held, ExpectedReceivers expected, Publish message, Runnable publish, int polls) {
+        List<Future<List<QueueEntry>>> queues = expected.sessions().stream()
                 .flatMap(id ->
                         Stream.of(id, Namespace.containing(message.topic()).topic(Namespace.local(id))))
                 .distinct()
-                .map(id -> hasOtherRequest(id, Message.idOf(message.properties())))
+                .map(id -> otherRequests(id, Message.idOf(message.properties())))
                 .toList();
         var unused = Future.all(queues).onComplete(all -> {
             if (all.failed()) {
                 listener.abandon(String.valueOf(all.cause().getMessage()));
-            } else if (queues.stream().noneMatch(Future::result)) {
+                return;
+            }
+            List<QueueEntry> others =
+                    queues.stream().flatMap(queue -> queue.result().stream()).toList();
+            if (others.isEmpty()) {
                 begin(expected, publish);
+            } else if (!closed && polls > 0 && others.stream().allMatch(AwaitedResponse::mayHaveResponse)) {
+                environment
+                        .own()
+                        .owner()
+                        .setTimer(ACK_POLL_MILLIS, fired -> checkQueue(held, expected, message, publish, polls - 1));
             } else if (!closed) {
                 held.keepForOtherMessage(LATE_MILLIS);
                 lockFor(LATE_MILLIS);
@@ -164,14 +179,21 @@ final class AwaitedResponse {
         });
     }
 
-    private Future<Boolean> hasOtherRequest(String clientId, @Nullable String id) {
-        Promise<Boolean> found = Promise.promise();
+    /** Returns whether the entry can be the previous request, whose response has overtaken its acknowledgement. */
+    private static boolean mayHaveResponse(QueueEntry entry) {
+        return entry.message().isTracked() && !entry.dup();
+    }
+
+    private Future<List<QueueEntry>> otherRequests(String clientId, @Nullable String id) {
+        Promise<List<QueueEntry>> found = Promise.promise();
         MaintenanceCommand read = new MaintenanceCommand.ReadQueue(clientId, false, QUEUED_MAX);
         environment.node().command(clientId, read, result -> environment.own().runOnContext(back -> {
             if (result instanceof Result.QueueContents queue) {
                 found.complete(queue.first().stream()
-                        .map(entry -> entry.message().properties())
-                        .anyMatch(each -> hasSameResponseTopic(each) && !Objects.equals(id, Message.idOf(each))));
+                        .filter(entry -> hasSameResponseTopic(entry.message().properties()))
+                        .filter(entry ->
+                                !Objects.equals(id, Message.idOf(entry.message().properties())))
+                        .toList());
             } else {
                 found.fail("the receiver's partition did not respond");
             }
@@ -229,6 +251,11 @@ final class AwaitedResponse {
         });
     }
 
+    /** Records that no receiver has got this attempt's message. Call it before {@link #close}. */
+    void notPublished() {
+        responders = null;
+    }
+
     /**
      * Ends the wait. While a response may still come, the lock stays until it arrives.
      *
@@ -236,8 +263,12 @@ final class AwaitedResponse {
      */
     void close(boolean undelivered) {
         closed = true;
-        if (lock == null || undelivered || responders == null) {
+        if (lock == null || undelivered) {
             var unused = release();
+        } else if (responders == null) {
+            lock.withdraw();
+            lock = null;
+            unsubscribe();
         } else if (environment.lingering().tryAcquire()) {
             lingers = true;
             long millis = Math.max(1, (lockedUntilNanos - System.nanoTime()) / 1_000_000);

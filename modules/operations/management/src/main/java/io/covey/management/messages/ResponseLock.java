@@ -49,12 +49,12 @@ final class ResponseLock {
 
     private void acquire(int next, long millis, BooleanSupplier wanted, Promise<Boolean> acquired) {
         if (!wanted.getAsBoolean()) {
-            keys.subList(0, next).forEach(key -> send(key, 0));
+            keys.subList(0, next).forEach(key -> send(key, 0, true));
             acquired.complete(false);
         } else if (next == keys.size()) {
             acquired.complete(true);
         } else {
-            var unused = send(keys.get(next), millis).onSuccess(granted -> {
+            var unused = send(keys.get(next), millis, false).onSuccess(granted -> {
                 if (granted) {
                     acquire(next + 1, millis, wanted, acquired);
                 } else {
@@ -66,20 +66,26 @@ final class ResponseLock {
 
     /** Releases the lock, and returns whether no other request has had it meanwhile. */
     Future<Boolean> release() {
-        List<Future<Boolean>> results = keys.stream().map(key -> send(key, 0)).toList();
+        List<Future<Boolean>> results =
+                keys.stream().map(key -> send(key, 0, false)).toList();
         return Future.all(results).map(all -> results.stream().allMatch(Future::result));
+    }
+
+    /** Releases the lock of an attempt that has published nothing, unless another attempt needs it. */
+    void withdraw() {
+        keys.forEach(key -> send(key, 0, true));
     }
 
     /** Keeps the lock for another message's response, so that a retry of this request cannot share it. */
     void keepForOtherMessage(long millis) {
-        var unused = release();
+        withdraw();
         holder = UUID.randomUUID().getLeastSignificantBits();
-        keys.forEach(key -> send(key, millis));
+        keys.forEach(key -> send(key, millis, false));
     }
 
-    private Future<Boolean> send(UUID key, long millis) {
+    private Future<Boolean> send(UUID key, long millis, boolean withdrawal) {
         Promise<Boolean> granted = Promise.promise();
-        Command command = new EventCommand.LockResponses(key, holder, millis);
+        Command command = new EventCommand.LockResponses(key, holder, millis, withdrawal);
         node.command(
                 key.toString(),
                 command,

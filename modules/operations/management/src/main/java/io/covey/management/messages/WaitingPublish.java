@@ -14,6 +14,7 @@ import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
 import io.covey.protocol.QoS;
+import io.covey.protocol.ReasonCode;
 import io.covey.protocol.UserProperty;
 import io.covey.protocol.packet.Publish;
 import io.covey.protocol.topic.Namespace;
@@ -212,8 +213,14 @@ final class WaitingPublish implements AwaitedResponse.Listener {
             own.owner().cancelTimer(timer);
             startTimer();
             Responses.keepAlive(reply.context(), KEEP_ALIVE_MILLIS);
-        } else if (finish(false)) { // some receivers may have a rejected message
-            PublishRoutes.reject(reply, result);
+        } else {
+            // A quota can reject a message that some receivers have.
+            if (response != null && result.reason().isError() && result.reason() != ReasonCode.QUOTA_EXCEEDED) {
+                response.notPublished();
+            }
+            if (finish(false)) {
+                PublishRoutes.reject(reply, result);
+            }
         }
     }
 

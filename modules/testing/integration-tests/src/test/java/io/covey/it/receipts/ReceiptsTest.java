@@ -13,11 +13,15 @@ import io.covey.it.Waiting;
 import io.covey.it.Wire;
 import io.covey.it.group.GroupClients;
 import io.covey.it.messaging.PreparedFleet;
+import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -260,6 +264,48 @@ class ReceiptsTest {
     }
 
     @Test
+    void aResponseMayOvertakeTheAcknowledgement() throws Exception {
+        Wire meter = meter("eager");
+        var first = ask("eager", "volts", 60);
+        Packet question = meter.next(Packet.PUBLISH);
+        meter.publish("answers", "re volts", 0);
+        assertThat(first.get()).contains("'payload':'re volts'");
+        var second = ask("eager", "amps", 60);
+        meter.quiet().accept(question);
+        meter.receive("eager", "amps");
+        meter.publish("answers", "re amps", 0);
+        assertThat(second.get()).contains("'payload':'re amps'");
+    }
+
+    @Test
+    void aRejectedRequestEndsItsTurn() throws Exception {
+        Wire meter = meter("picky");
+        String request = "{'topic': 'picky', 'until': 'response', 'properties': {'responseTopic': 'answers',"
+                + " 'userProperties': [{'name': 'message-id', 'value': '%s'}]}}";
+        assertThat(node.await(request.formatted("x".repeat(200))).get()).startsWith("400");
+        var next = node.await(request.formatted("short"));
+        meter.receive("picky", "");
+        meter.publish("answers", "yes", 0);
+        assertThat(next.get()).contains("'payload':'yes'");
+    }
+
+    @Test
+    void aBatchAndARetainedMessageAreDeduplicated() throws Exception {
+        Wire device = node.connect("device", "batched").subscribe("batched", 1);
+        String message = "{'topic': 'batched', 'payload': '%1$s', 'retain': true,"
+                + " 'properties': {'userProperties': [{'name': 'message-id', 'value': '%1$s'}]}}";
+        String batch = "{'messages': [" + message.formatted("old") + ", " + message.formatted("new") + "]}";
+        for (int attempt = 0; attempt < 2; attempt++) {
+            node.process.post("/api/v1/publish/batch", batch.replace('\'', '"'));
+        }
+        node.process.post("/api/v1/publish", message.formatted("old").replace('\'', '"'));
+        device.receive("batched", "old");
+        device.receive("batched", "new");
+        device.quiet();
+        node.connect("device", "later").subscribe("batched", 1).receive("batched", "new");
+    }
+
+    @Test
     void aBystanderDecidesNoWait() throws Exception {
         Wire left = node.connect("device", "left").subscribe("doors", 1);
         Wire right = node.connect("device", "right").subscribe("doors", 1);
@@ -299,6 +345,55 @@ class ReceiptsTest {
                 return small.process.get("/api/v1/explain?client=app").contains("forgotten is full");
             });
             assertThat(small.await("{'topic': 'cmd/nobody'}").get()).contains("no_subscribers");
+        } finally {
+            small.stop();
+        }
+    }
+
+    @Test
+    void explainNamesAFullSinkAndWaitsContinue() throws Exception {
+        ReceiptNode small = new ReceiptNode(List.of(
+                "sinks.audit.type=http",
+                "sinks.audit.url=http://127.0.0.1:" + LoopbackPorts.free(1)[0] + "/",
+                "sinks.audit.queue-bytes=1MiB",
+                "sinks.audit.sql=SELECT * FROM \"$events/delivery_dropped\""));
+        try {
+            String request = JsonObject.of("topic", "cmd/" + "x".repeat(50_000)).encode();
+            Waiting.until("explain names the sink", () -> {
+                small.process.post("/api/v1/publish", request);
+                return small.process.get("/api/v1/explain?client=app").contains("$sink/audit is full");
+            });
+            assertThat(small.await("{'topic': 'cmd/nobody'}").get()).contains("no_subscribers");
+        } finally {
+            small.stop();
+        }
+    }
+
+    @Test
+    void aConnectedReaderWithASmallQueueGetsEveryReceipt() throws Exception {
+        int count = 8_000;
+        ReceiptNode small = new ReceiptNode(List.of("mqtt.queue.messages=1000"));
+        try {
+            Wire reader = small.connect("backend", "reader").subscribe("$events/delivery_dropped", 1);
+            for (int i = 0; i < count / 1_000; i++) {
+                small.connect("device", "d" + i).subscribe("cmd/d" + i, 1).disconnect();
+            }
+            String batch = "{\"messages\": [%s]}";
+            for (int i = 0; i < count / 100; i++) {
+                String message = JsonObject.of("topic", "cmd/d" + i / 10).encode();
+                small.process.post(
+                        "/api/v1/publish/batch", batch.formatted(String.join(",", Collections.nCopies(100, message))));
+            }
+            for (int i = 0; i < count / 1_000; i++) { // a clean start drops the device's commands
+                small.connect("device", Mqtt.V5, new ConnectBytes(Mqtt.V5, "d" + i));
+            }
+            Set<String> ids = new HashSet<>();
+            while (ids.size() < count) {
+                Packet receipt = reader.next(Packet.PUBLISH);
+                reader.accept(receipt);
+                assertThat(ids.add(new JsonObject(receipt.text()).getString("id")))
+                        .isTrue();
+            }
         } finally {
             small.stop();
         }
