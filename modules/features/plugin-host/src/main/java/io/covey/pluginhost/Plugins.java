@@ -10,7 +10,7 @@ import io.covey.config.PluginKeys;
 import io.covey.control.EventLoop;
 import io.covey.observability.Meters;
 import io.covey.plugin.Plugin;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.targets.SinkExtensions;
 import io.covey.targets.TargetFactory;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package io.covey.rules;
 
+import io.covey.rules.expression.Expression;
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.expression.Scope;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.Values;
 import java.time.ZoneId;
 import org.antlr.v4.runtime.tree.ParseTree;
 

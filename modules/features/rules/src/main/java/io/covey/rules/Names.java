@@ -1,5 +1,9 @@
 package io.covey.rules;
 
+import io.covey.rules.expression.Expression;
+import io.covey.rules.expression.FieldPath;
+import io.covey.rules.expression.Scope;
+import io.covey.rules.value.Nil;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.covey.rules;
 
 import io.covey.protocol.topic.EventTopics;
+import io.covey.rules.expression.FieldPath;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,5 +1,12 @@
 package io.covey.rules;
 
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.expression.Scope;
+import io.covey.rules.value.JsonWriter;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.Values;
+
 /** A SQL expression that computes another payload for a message. Immutable and thread-safe. */
 public final class PayloadExpression {
     private final Condition compiled;

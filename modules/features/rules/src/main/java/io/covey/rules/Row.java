@@ -4,8 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.protocol.ByteReader;
 import io.covey.protocol.ByteWriter;
-import io.covey.protocol.Utf8;
-import io.covey.rules.RuleException.Reason;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.Binary;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.JsonReader;
+import io.covey.rules.value.JsonText;
+import io.covey.rules.value.JsonWriter;
+import io.covey.rules.value.Nil;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.RuleException.Reason;
+import io.covey.rules.value.Values;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -149,28 +157,12 @@ public final class Row {
         if (path.isEmpty()) {
             return new JsonText(toString());
         }
-        return export(find(path));
+        return JsonText.export(find(path));
     }
 
     /** Returns whether the value at a path is a {@link Binary}. */
     boolean isBinary(List<Object> path) {
         return find(path) instanceof Binary;
-    }
-
-    /** Converts a value of rules to a value of {@link Template.Placeholder#value}. */
-    static @Nullable Object export(Object value) {
-        if (value instanceof Binary binary) {
-            return binary.bytes();
-        }
-        if (value instanceof byte[] bytes) {
-            return Utf8.isWellFormed(bytes) ? new String(bytes, UTF_8) : bytes;
-        }
-        if (value instanceof String || value instanceof Number || value instanceof Boolean) {
-            return value;
-        }
-        return value instanceof Nil
-                ? null
-                : new JsonText(new String(JsonWriter.toBytes(value, Budget.unlimited()), UTF_8));
     }
 
     private synchronized Object find(List<Object> path) {

@@ -1,6 +1,12 @@
 package io.covey.rules;
 
-import io.covey.rules.RuleException.Reason;
+import io.covey.rules.expression.Expression;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.expression.Scope;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.RuleException.Reason;
+import io.covey.rules.value.Values;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

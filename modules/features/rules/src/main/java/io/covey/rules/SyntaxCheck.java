@@ -1,5 +1,6 @@
 package io.covey.rules;
 
+import io.covey.rules.value.Values;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.antlr.v4.runtime.CharStreams;

@@ -3,6 +3,11 @@ package io.covey.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.protocol.ByteWriter;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.JsonText;
+import io.covey.rules.value.JsonWriter;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.Values;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.RuleException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.value.RuleException;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;

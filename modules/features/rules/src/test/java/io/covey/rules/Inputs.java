@@ -6,6 +6,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
+import io.covey.rules.expression.RuleInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

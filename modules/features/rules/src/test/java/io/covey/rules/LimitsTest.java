@@ -3,7 +3,11 @@ package io.covey.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.covey.rules.RuleException.Reason;
+import io.covey.rules.expression.RegexCheck;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.RuleException.Reason;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

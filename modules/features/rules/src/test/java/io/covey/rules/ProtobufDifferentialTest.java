@@ -14,6 +14,8 @@ import com.google.protobuf.util.Timestamps;
 import io.covey.payload.CborFormat;
 import io.covey.payload.NamedSchema;
 import io.covey.payload.ProtobufFormat;
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.value.RuleException;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.JsonReader;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

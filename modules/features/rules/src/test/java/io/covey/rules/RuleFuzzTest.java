@@ -4,7 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.covey.protocol.ByteWriter;
-import io.covey.rules.RuleException.Reason;
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.expression.SqlFunction;
+import io.covey.rules.value.Budget;
+import io.covey.rules.value.JsonReader;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.RuleException.Reason;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.covey.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.covey.rules.expression.FunctionTable;
+import io.covey.rules.expression.SqlFunction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.covey.protocol.topic.SparkplugCompression;
 import io.covey.protocol.topic.SparkplugMetrics;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.RuleException;
 import java.lang.reflect.Array;
 import java.math.BigInteger;
 import java.util.ArrayList;

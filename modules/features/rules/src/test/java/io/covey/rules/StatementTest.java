@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
-import io.covey.rules.RuleException.Reason;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.RuleException;
+import io.covey.rules.value.RuleException.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

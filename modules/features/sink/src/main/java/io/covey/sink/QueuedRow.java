@@ -7,7 +7,7 @@ import io.covey.protocol.ListCodec;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
 import io.covey.rules.Row;
-import io.covey.rules.RuleInput;
+import io.covey.rules.expression.RuleInput;
 import io.covey.targets.SinkRecord;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.covey.sink;
 import io.covey.protocol.Message;
 import io.covey.protocol.pacing.LogThrottle;
 import io.covey.protocol.topic.Namespace;
-import io.covey.rules.RuleException;
+import io.covey.rules.value.RuleException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;

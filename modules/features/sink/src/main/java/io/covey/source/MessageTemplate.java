@@ -81,7 +81,7 @@ record MessageTemplate(Template tenant, Template topic, Template payload, QoS qo
      *
      * @param original the pass-through row of the record
      * @throws IllegalArgumentException if the row has no valid topic or tenant
-     * @throws io.covey.rules.RuleException if a placeholder leads into a value that is not JSON
+     * @throws io.covey.rules.value.RuleException if a placeholder leads into a value that is not JSON
      */
     Message render(SourceRecord record, Row original, Row row, long nowMillis, long expiresAtMillis) {
         String name = text(topic, "topic", original, row);

@@ -2,7 +2,7 @@ package io.covey.source;
 
 import io.covey.broker.publish.SinkInput;
 import io.covey.config.Configuration;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.RecordLog;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.covey.targets;
 
 import io.covey.config.Configuration;
 import io.covey.config.TargetKeys;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.covey.protocol.Utf8;
-import io.covey.rules.JsonText;
-import io.covey.rules.RuleException;
 import io.covey.rules.Template;
+import io.covey.rules.value.JsonText;
+import io.covey.rules.value.RuleException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;

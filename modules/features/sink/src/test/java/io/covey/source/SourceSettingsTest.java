@@ -8,7 +8,7 @@ import io.covey.broker.publish.SinkInput;
 import io.covey.config.ConfigurationException;
 import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.Message;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.source.log.Checkpoint;
 import io.covey.source.log.SourceRecord;
 import java.util.ArrayList;

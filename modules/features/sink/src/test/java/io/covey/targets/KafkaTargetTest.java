@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.covey.config.ConfigurationLoader;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.source.SourceSettings;
 import io.covey.targets.FaultyProxy.Fault;
 import io.covey.targets.WriteResult.Fenced;

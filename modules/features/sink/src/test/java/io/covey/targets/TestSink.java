@@ -9,7 +9,7 @@ import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
 import io.covey.rules.Row;
 import io.covey.rules.Rule;
-import io.covey.rules.RuleInput;
+import io.covey.rules.expression.RuleInput;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.covey.validation;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.format.Format;
-import io.covey.rules.Regex;
+import io.covey.rules.expression.Regex;
 import java.util.Map;
 import java.util.Set;
 

@@ -9,7 +9,7 @@ import io.covey.protocol.ReasonCode;
 import io.covey.protocol.topic.Namespace;
 import io.covey.routing.FilterEntry;
 import io.covey.routing.TopicTrie;
-import io.covey.rules.RuleInput;
+import io.covey.rules.expression.RuleInput;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.covey.validation;
 
-import io.covey.rules.RuleException;
-import io.covey.rules.RuleInput;
+import io.covey.rules.expression.RuleInput;
+import io.covey.rules.value.RuleException;
 import io.covey.validation.ValidationFailure.Reason;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package io.covey.validation;
 
 import io.covey.observability.Meters;
 import io.covey.observability.Metric;
-import io.covey.rules.RuleInput;
+import io.covey.rules.expression.RuleInput;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

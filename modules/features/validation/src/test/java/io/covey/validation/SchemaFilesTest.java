@@ -13,7 +13,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

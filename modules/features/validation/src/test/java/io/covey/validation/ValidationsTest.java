@@ -18,7 +18,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;

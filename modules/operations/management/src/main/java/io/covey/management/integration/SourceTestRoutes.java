@@ -8,7 +8,7 @@ import io.covey.management.admin.RunningSettings;
 import io.covey.management.http.ApiRouter;
 import io.covey.management.http.Reply;
 import io.covey.management.http.Routes;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.source.SourceSettings;
 import io.vertx.ext.web.Router;
 

@@ -6,7 +6,7 @@ import io.covey.deadletter.DeadLetterMonitor;
 import io.covey.local.QueueSpill;
 import io.covey.observability.Metric;
 import io.covey.observability.SinkMetrics;
-import io.covey.rules.RuleException;
+import io.covey.rules.value.RuleException;
 import io.covey.server.backend.Backend;
 import io.covey.server.settings.LimitReader;
 import io.covey.server.settings.ServerSettings;

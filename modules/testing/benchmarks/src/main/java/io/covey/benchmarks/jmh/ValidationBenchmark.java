@@ -10,7 +10,7 @@ import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.QoS;
-import io.covey.rules.FunctionTable;
+import io.covey.rules.expression.FunctionTable;
 import io.covey.validation.Validations;
 import java.util.List;
 import java.util.Map;
