@@ -14,6 +14,7 @@ import io.covey.cluster.ClusterSettings;
 import io.covey.cluster.ClusterStorage;
 import io.covey.cluster.HeartbeatTime;
 import io.covey.cluster.ReplicaDivergedException;
+import io.covey.cluster.transfer.BucketTransfer;
 import io.covey.control.SteadyClock;
 import io.covey.grid.GridMember;
 import io.covey.local.BackupSnapshots;

@@ -2,6 +2,7 @@ package io.covey.cluster.replication;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
+import io.covey.cluster.transfer.BucketTransfer;
 import io.covey.grid.GridMember;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

@@ -3,6 +3,8 @@ package io.covey.cluster.replication;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import io.covey.cluster.TypeIds;
+import io.covey.cluster.transfer.BucketTransfer;
+import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.MemberQuery;
 import java.io.IOException;
 import java.util.Objects;
@@ -12,7 +14,6 @@ import java.util.Objects;
  * snapshot ({@link StreamedSnapshots}). The response is empty if the member no longer has it.
  */
 public final class PayloadQuery extends MemberQuery {
-    static final int CHUNK_BYTES = 1 << 20;
 
     private String digest;
     private int offset;

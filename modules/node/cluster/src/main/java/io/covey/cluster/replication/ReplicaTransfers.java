@@ -10,6 +10,8 @@ import io.covey.bucket.model.FormatVersion;
 import io.covey.cluster.BucketHolder;
 import io.covey.cluster.ReplicaCodec;
 import io.covey.cluster.ReplicaTail;
+import io.covey.cluster.transfer.BucketTransfer;
+import io.covey.cluster.transfer.StreamedSnapshots;
 import io.covey.grid.GridMember;
 import io.covey.protocol.SplicedBytes;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster.transfer;
 
 import com.hazelcast.core.HazelcastException;
 import io.covey.bucket.Bucket;
@@ -26,6 +26,8 @@ import java.util.function.Supplier;
  * names them by SHA-256 instead. The receiver uses those that it has, and fetches the others from the sender in chunks. Thread-safe.
  */
 public final class BucketTransfer {
+    private static final int CHUNK_BYTES = 1 << 20;
+
     /** The first byte of a bucket without its payloads. A plain snapshot begins with its format, a small number. */
     private static final int WITHOUT_PAYLOADS = 0x7F;
 
@@ -42,7 +44,7 @@ public final class BucketTransfer {
     private final Map<String, SoftReference<byte[]>> offered = new ConcurrentHashMap<>();
 
     /** What a transfer needs from the cluster. */
-    interface PayloadSource {
+    public interface PayloadSource {
         /** Returns the name by which other members {@link #fetch} from this one. */
         String self();
 
@@ -59,14 +61,14 @@ public final class BucketTransfer {
     }
 
     /** @param inlineBytesMax a bucket with up to this many bytes of large payloads contains them */
-    BucketTransfer(BucketLimits limits, long inlineBytesMax, PayloadSource members) {
+    public BucketTransfer(BucketLimits limits, long inlineBytesMax, PayloadSource members) {
         this.limits = limits;
         this.inlineBytesMax = inlineBytesMax;
         this.members = members;
     }
 
     /** Encodes a bucket. On the partition's thread, or while no batch may run. */
-    SplicedBytes encode(Bucket bucket) {
+    public SplicedBytes encode(Bucket bucket) {
         SplicedBytes inline = bucket.snapshot();
         if (inline.splicedBytes() <= inlineBytesMax) {
             return inline;
@@ -91,7 +93,7 @@ public final class BucketTransfer {
      *
      * @throws HazelcastException if a payload cannot be fetched. The transfer must then be retried
      */
-    Bucket decode(byte[] bytes) {
+    public Bucket decode(byte[] bytes) {
         PayloadReader payloads = PayloadPool.payloadReader();
         ByteReader in = new ByteReader(bytes).with(payloads);
         if (bytes[0] == WITHOUT_PAYLOADS) {
@@ -130,12 +132,12 @@ public final class BucketTransfer {
     }
 
     /** Returns the chunk at this offset of a payload that {@link #encode} has named, or no bytes if this member no longer has it. */
-    byte[] chunk(String digest, int offset) {
+    public byte[] chunk(String digest, int offset) {
         SoftReference<byte[]> reference = offered.get(digest);
         byte[] payload = reference == null ? null : reference.get();
         return payload == null
                 ? new byte[0]
-                : Arrays.copyOfRange(payload, offset, Math.min(payload.length, offset + PayloadQuery.CHUNK_BYTES));
+                : Arrays.copyOfRange(payload, offset, Math.min(payload.length, offset + CHUNK_BYTES));
     }
 
     private String digest(byte[] payload) {

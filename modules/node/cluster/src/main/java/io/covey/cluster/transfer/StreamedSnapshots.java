@@ -1,4 +1,4 @@
-package io.covey.cluster.replication;
+package io.covey.cluster.transfer;
 
 import com.hazelcast.core.HazelcastException;
 import io.covey.protocol.ByteReader;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * Sends a large snapshot as a short reference, with which one receiver fetches it in small chunks. Hazelcast would copy
  * the whole snapshot into about ten new arrays, which takes several times as long as encoding it. Thread-safe.
  */
-final class StreamedSnapshots {
+public final class StreamedSnapshots {
     /** Small enough that a chunk and its copies are not humongous objects for G1. Part of the protocol. */
     static final int CHUNK_BYTES = 192 << 10;
 
@@ -73,14 +73,14 @@ final class StreamedSnapshots {
         }
     }
 
-    StreamedSnapshots(BucketTransfer.PayloadSource members, LongSupplier nanos, long bytesMax) {
+    public StreamedSnapshots(BucketTransfer.PayloadSource members, LongSupplier nanos, long bytesMax) {
         this.bytesMax = bytesMax;
         this.members = members;
         this.nanos = nanos;
     }
 
     /** Keeps a snapshot until it has been fetched once, and returns the reference to it. */
-    SplicedBytes offer(SplicedBytes snapshot) {
+    public SplicedBytes offer(SplicedBytes snapshot) {
         String id = ID_PREFIX + UUID.randomUUID();
         SplicedBytes reference = new SplicedBytes(REFERENCE_CAPACITY);
         reference.writer().u8(REFERENCE).string(members.self()).string(id).varInt(snapshot.length());
@@ -89,13 +89,13 @@ final class StreamedSnapshots {
         return reference;
     }
 
-    /** Returns whether a {@link PayloadQuery} asks for a snapshot. */
-    static boolean isId(String id) {
+    /** Returns whether the id of a requested payload names a snapshot. */
+    public static boolean isId(String id) {
         return id.startsWith(ID_PREFIX);
     }
 
     /** Returns a chunk of an offered snapshot, or no bytes if it has expired or was fetched before. */
-    byte[] chunk(String id, int offset) {
+    public byte[] chunk(String id, int offset) {
         Outgoing snapshot = outgoing.get(id);
         byte[] chunk = snapshot == null ? GONE : snapshot.take(offset, nanos.getAsLong());
         if (snapshot != null && snapshot.isComplete()) {
@@ -110,7 +110,7 @@ final class StreamedSnapshots {
      *
      * @throws HazelcastException if the snapshot cannot be fetched. The transfer must then be repeated
      */
-    byte[] resolve(byte[] bytes) {
+    public byte[] resolve(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         if (bytes.length == 0 || in.u8() != REFERENCE) {
             return bytes;
@@ -139,7 +139,7 @@ final class StreamedSnapshots {
     }
 
     /** Drops the snapshots of failed transfers. Call it periodically. */
-    void expire() {
+    public void expire() {
         long bytes = outgoing.values().stream()
                 .mapToLong(snapshot -> snapshot.length)
                 .sum();
