@@ -88,7 +88,7 @@ final class TrackedDevice extends SimulatedClient {
             responses.add((rejects ? "rejected" : "acknowledged") + Message.idOf(publish.properties()));
             sendAfter(
                     10_000,
-                    qos == QoS.AT_LEAST_ONCE
+                    publish.qos() == QoS.AT_LEAST_ONCE
                             ? new PubAck(publish.packetId(), reason, Properties.EMPTY)
                             : new PubRec(publish.packetId(), reason, Properties.EMPTY));
         }
