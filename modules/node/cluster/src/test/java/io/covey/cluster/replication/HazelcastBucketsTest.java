@@ -10,6 +10,7 @@ import static io.covey.cluster.TestCluster.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.hazelcast.spi.impl.operationexecutor.impl.PartitionOperationThread;
 import io.covey.broker.link.ShardMessage;
 import io.covey.bucket.ApplyContext;
 import io.covey.bucket.Bucket;
@@ -348,7 +349,9 @@ class HazelcastBucketsTest {
         TestMember owner = cluster.owner(5);
         for (TestMember sender : List.of(owner, cluster.bystander(5))) {
             AtomicInteger asked = new AtomicInteger();
-            owner.lease = () -> asked.getAndIncrement() == 0;
+            // Periodic tasks check the lease too, and must not use up the batch's first check.
+            owner.lease = () -> (asked.get() == 0 && !(Thread.currentThread() instanceof PartitionOperationThread))
+                    || asked.getAndIncrement() == 0;
             Batch batch = sender.batch(5, open(sender, "client"));
 
             // Also where no answer came in time: applied it is, and not confirmed.
