@@ -7,7 +7,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -44,8 +43,12 @@ final class RandomProtobuf {
                     BytesValue.getDescriptor())
             .map(Descriptor::getFile)
             .toList();
-    private static final List<Type> KEYS =
-            List.of(Type.TYPE_STRING, Type.TYPE_UINT64, Type.TYPE_SINT32, Type.TYPE_BOOL, Type.TYPE_FIXED32);
+    private static final List<FieldDescriptorProto.Type> KEYS = List.of(
+            FieldDescriptorProto.Type.TYPE_STRING,
+            FieldDescriptorProto.Type.TYPE_UINT64,
+            FieldDescriptorProto.Type.TYPE_SINT32,
+            FieldDescriptorProto.Type.TYPE_BOOL,
+            FieldDescriptorProto.Type.TYPE_FIXED32);
     private static final int DEPTH_MAX = 4;
     private static final int UNKNOWN_FIELD = 9_999;
 
@@ -68,25 +71,25 @@ final class RandomProtobuf {
         DescriptorProto.Builder all = proto.addMessageTypeBuilder().setName("All");
         all.addOneofDeclBuilder().setName("choice");
         DescriptorProto.Builder part = proto.addMessageTypeBuilder().setName("Part");
-        add(part, "id", Type.TYPE_SINT64, "")
+        add(part, "id", FieldDescriptorProto.Type.TYPE_SINT64, "")
                 .setLabel(syntax.equals("proto2") ? Label.LABEL_REQUIRED : Label.LABEL_OPTIONAL);
-        add(part, "raw", Type.TYPE_BYTES, "").setJsonName("renamed");
-        for (Type type : Type.values()) {
-            if (type != Type.TYPE_GROUP && type != Type.TYPE_MESSAGE) {
+        add(part, "raw", FieldDescriptorProto.Type.TYPE_BYTES, "").setJsonName("renamed");
+        for (FieldDescriptorProto.Type type : FieldDescriptorProto.Type.values()) {
+            if (type != FieldDescriptorProto.Type.TYPE_GROUP && type != FieldDescriptorProto.Type.TYPE_MESSAGE) {
                 addForms(
                         all,
                         type.name().substring("TYPE_".length()),
                         type,
-                        type == Type.TYPE_ENUM ? ".test.State" : "");
+                        type == FieldDescriptorProto.Type.TYPE_ENUM ? ".test.State" : "");
             }
         }
-        addForms(all, "Part", Type.TYPE_MESSAGE, ".test.Part");
-        addForms(all, "All", Type.TYPE_MESSAGE, ".test.All");
+        addForms(all, "Part", FieldDescriptorProto.Type.TYPE_MESSAGE, ".test.Part");
+        addForms(all, "All", FieldDescriptorProto.Type.TYPE_MESSAGE, ".test.All");
         for (Descriptor type : standard ? wellKnownTypes() : List.<Descriptor>of()) {
             addForms(
                     all,
                     type.getName().replaceAll("(?<=.)Value", "_value"),
-                    Type.TYPE_MESSAGE,
+                    FieldDescriptorProto.Type.TYPE_MESSAGE,
                     "." + type.getFullName());
         }
         for (FieldDescriptorProto single : List.copyOf(all.getFieldList())) {
@@ -104,21 +107,25 @@ final class RandomProtobuf {
                 .toList();
     }
 
-    private static void addForms(DescriptorProto.Builder all, String label, Type type, String typeName) {
+    private static void addForms(
+            DescriptorProto.Builder all, String label, FieldDescriptorProto.Type type, String typeName) {
         String name = label.toLowerCase(Locale.ROOT);
         add(all, "one_" + name, type, typeName);
         add(all, "list_" + name, type, typeName).setLabel(Label.LABEL_REPEATED);
-        Type key = type == Type.TYPE_MESSAGE ? Type.TYPE_STRING : KEYS.get(all.getNestedTypeCount() % KEYS.size());
+        FieldDescriptorProto.Type key = type == FieldDescriptorProto.Type.TYPE_MESSAGE
+                ? FieldDescriptorProto.Type.TYPE_STRING
+                : KEYS.get(all.getNestedTypeCount() % KEYS.size());
         String entryName = "Entry" + all.getNestedTypeCount();
         DescriptorProto.Builder entry = all.addNestedTypeBuilder().setName(entryName);
         entry.getOptionsBuilder().setMapEntry(true);
         add(entry, "key", key, "");
         add(entry, "value", type, typeName);
-        add(all, "map_" + name, Type.TYPE_MESSAGE, ".test.All." + entryName).setLabel(Label.LABEL_REPEATED);
+        add(all, "map_" + name, FieldDescriptorProto.Type.TYPE_MESSAGE, ".test.All." + entryName)
+                .setLabel(Label.LABEL_REPEATED);
     }
 
     private static FieldDescriptorProto.Builder add(
-            DescriptorProto.Builder message, String name, Type type, String typeName) {
+            DescriptorProto.Builder message, String name, FieldDescriptorProto.Type type, String typeName) {
         int number = message.getFieldCount() + 1;
         FieldDescriptorProto.Builder field = message.addFieldBuilder()
                 .setName(name)

@@ -137,7 +137,9 @@ class SparkplugDifferentialTest {
     /** Writes the data type Unknown where there is none, as some encoders do. */
     private static byte[] withExplicitTypes(byte[] encoded) throws Exception {
         Payload.Builder payload = Payload.parseFrom(encoded).toBuilder();
-        payload.getMetricsBuilderList().forEach(metric -> metric.setDatatype(metric.getDatatype()));
+        payload.getMetricsBuilderList().stream()
+                .filter(metric -> !metric.hasDatatype())
+                .forEach(metric -> metric.setDatatype(0));
         return payload.build().toByteArray();
     }
 

@@ -4,6 +4,7 @@ import io.covey.benchmarks.report.DriverFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -103,7 +104,9 @@ final class LocalCluster {
     /** Returns whether a node's MQTT port accepts connections. */
     boolean isListening(int node) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress("127.0.0.1", basePort + node - 1), REQUEST_TIMEOUT_MILLIS);
+            socket.connect(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), basePort + node - 1),
+                    REQUEST_TIMEOUT_MILLIS);
             return true;
         } catch (IOException refused) {
             return false;

@@ -38,9 +38,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConnectionHeapTest {
     private static final int WARM_UP = 200;
     private static final int CLIENTS = 1_500;
-    private static final String UPGRADE = "GET /mqtt HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\n"
-            + "Connection: Upgrade\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n"
-            + "Sec-WebSocket-Protocol: mqtt\r\n\r\n";
+    private static final String UPGRADE =
+            """
+            GET /mqtt HTTP/1.1\r
+            Host: localhost\r
+            Upgrade: websocket\r
+            Connection: Upgrade\r
+            Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r
+            Sec-WebSocket-Version: 13\r
+            Sec-WebSocket-Protocol: mqtt\r
+            \r
+            """;
 
     private final List<Socket> sockets = new ArrayList<>();
 
