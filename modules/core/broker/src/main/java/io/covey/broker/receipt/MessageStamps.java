@@ -83,7 +83,7 @@ final class MessageStamps {
         Message stamped =
                 message.withTopic(message.topic(), Properties.of(entries)).withTracking(tracks && supported);
         if (stamped.isTracked() && status.hasFormat(FormatVersion.RECEIPT_PARTIES)) {
-            String clientId = SelfTestClient.matches(original.publisher) ? SinkInput.OPERATOR : original.publisher;
+            String clientId = fullSenderId(original);
             stamped = stamped.trackedFrom(new Sender(clientId, sender.identity().user()));
         }
         Publication publication = original.withMessage(stamped);
@@ -118,6 +118,16 @@ final class MessageStamps {
         String id = Namespace.local(publication.publisher);
         boolean ofClient = publication.source != MessageSource.REPUBLISH && publication.source != MessageSource.KAFKA;
         return ofClient && RESERVED.stream().anyMatch(id::startsWith) ? ESCAPE + id : id;
+    }
+
+    /** Like {@link #senderId}, but keeps the prefix of the client's tenant. */
+    private static String fullSenderId(Publication publication) {
+        String id = senderId(publication);
+        String full = publication.publisher;
+        if (id.startsWith(ESCAPE)) {
+            return full.substring(0, full.length() - Namespace.local(full).length()) + id;
+        }
+        return id.equals(SinkInput.OPERATOR) ? id : full;
     }
 
     private void nameSender(List<Properties.Entry> entries, String clientId, SinkInput sender) {
