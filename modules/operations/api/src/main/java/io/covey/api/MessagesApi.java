@@ -76,7 +76,8 @@ public final class MessagesApi {
     /** The response of {@link #PUBLISH}. */
     public record PublishResult(
             @Doc("the reason code of PUBACK: success, or no_matching_subscribers") String reason,
-            @Doc("whether any subscription matches; null for a duplicate, and at QoS 0") @Nullable Boolean receivers,
+            @Doc("whether any subscription or sink matches; null for a duplicate, and at QoS 0") @Nullable
+                    Boolean receivers,
             @Doc("the User Property message-id, which Covey adds to a message that gets delivery receipts")
                     @OmitIfNull
                     @Nullable

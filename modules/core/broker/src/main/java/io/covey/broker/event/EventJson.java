@@ -82,6 +82,9 @@ final class EventJson {
         Sender sender = message.sender();
         localName("from_clientid", sender == null ? "" : sender.clientId());
         text("from_username", sender == null ? null : sender.user());
+        if (message.sent() && outcome.reason().equals(DeliveryOutcome.ACKNOWLEDGED)) {
+            name("redelivered").append(true);
+        }
     }
 
     private void client(@Nullable ClientDetails client) {

@@ -100,7 +100,8 @@ final class PublishResponses {
         } else {
             // Buckets report no matches for a duplicate, so 0x10 could deny a delivery of the first transmission.
             if (publication.resent && publication.source == MessageSource.REST && session.isOpen()) {
-                connection.explainRejection(publication.token, ClientConnection.DUPLICATE);
+                connection.explainRejection(
+                        publication.token, publication.dropped ? ClientConnection.DUPLICATE : ClientConnection.RESUMED);
             }
             boolean unmatched = publication.matched == 0 && !publication.resent; // [MQTT 5.0, 3.5.2.1]
             if (unmatched && !publication.dropped) {

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  * loop iteration are flushed together at its end.
  */
 public interface ClientConnection extends PacketOutput {
-    /** The Reason String with which a REST publish is acknowledged if an earlier request had its message id. */
+    /** The Reason String with which a REST publish is acknowledged if an earlier request has completed its message id. */
     String DUPLICATE = "duplicate";
+
+    /** Like {@link #DUPLICATE}, if the earlier request may not have reached all receivers. */
+    String RESUMED = "resumed";
 
     /** Returns whether the send buffer is below its high-water mark. */
     boolean isWritable();

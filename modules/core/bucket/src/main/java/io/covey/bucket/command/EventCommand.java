@@ -159,14 +159,22 @@ public sealed interface EventCommand extends Command.EventBase {
     }
 
     /**
-     * Acquires or renews the lock on one client's responses on one topic. Returns {@link Result.Done}, or {@link
-     * Result.Fenced} if another holder has it.
+     * Changes the lock on one client's responses on one topic. Returns {@link Result.Done}, or {@link Result.Fenced} if
+     * nothing has changed.
      *
-     * @param millis 0 releases the lock, which is fenced unless the caller was its last holder
-     * @param withdrawal whether a release is that of an attempt which has published nothing. The lock then stays if
-     *     another attempt of the same request has acquired it too
+     * @param holder the same for all attempts of a request
      */
-    record LockResponses(UUID key, long holder, long millis, boolean withdrawal) implements EventCommand {
+    record LockResponses(UUID key, long holder, Action action, long millis) implements EventCommand {
+        /** The ordinals are serialized. */
+        public enum Action {
+            /** Acquires or renews the lock for the given time. */
+            ACQUIRE,
+            /** Frees the lock of an attempt that has sent nothing, unless another attempt shares it. */
+            WITHDRAW,
+            /** Ends the turn of the last holder. Nobody can acquire the lock for the given time. */
+            END
+        }
+
         @Override
         public CommandType type() {
             return CommandType.LOCK_RESPONSES;
@@ -182,12 +190,12 @@ public sealed interface EventCommand extends Command.EventBase {
             out.i64(key.getMostSignificantBits())
                     .i64(key.getLeastSignificantBits())
                     .i64(holder)
-                    .varLong(millis)
-                    .bool(withdrawal);
+                    .u8(action.ordinal())
+                    .varLong(millis);
         }
 
         static LockResponses read(ByteReader in) {
-            return new LockResponses(new UUID(in.i64(), in.i64()), in.i64(), in.varLong(), in.bool());
+            return new LockResponses(new UUID(in.i64(), in.i64()), in.i64(), Action.values()[in.u8()], in.varLong());
         }
     }
 }

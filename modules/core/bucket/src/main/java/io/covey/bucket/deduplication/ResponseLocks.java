@@ -26,8 +26,16 @@ public final class ResponseLocks {
 
     private static final int LOCK_BYTES = 128;
 
-    /** @param renewed whether several attempts of the holder's request share the lock */
-    private record Lock(long holder, long untilMillis, boolean renewed) {}
+    /** The ordinals are serialized. */
+    private enum State {
+        HELD,
+        /** Several attempts of the holder's request have acquired it. */
+        SHARED,
+        /** Its turn has ended, but a response may still come. */
+        ENDED
+    }
+
+    private record Lock(long holder, long untilMillis, State state) {}
 
     private final MemoryAccount memoryAccount;
     private final Map<UUID, Lock> locks = new LinkedHashMap<>();
@@ -40,32 +48,39 @@ public final class ResponseLocks {
 
     public Result lock(EventCommand.LockResponses request, long nowMillis) {
         Lock present = locks.get(request.key());
-        boolean granted;
-        if (present == null) {
-            if (locks.size() >= LOCKS_MAX) {
-                removeFreeSince(nowMillis);
-            }
-            granted = request.millis() > 0 && locks.size() < LOCKS_MAX;
-        } else {
-            granted = present.holder == request.holder() || (request.millis() > 0 && present.untilMillis <= nowMillis);
+        boolean isOwn = present != null && present.holder == request.holder();
+        Lock active = present != null && present.untilMillis > nowMillis ? present : null;
+        long untilMillis = nowMillis + request.millis();
+        Lock next =
+                switch (request.action()) {
+                    case ACQUIRE -> acquire(request, active, nowMillis);
+                    case WITHDRAW ->
+                        isOwn && (active == null || active.state == State.HELD)
+                                ? new Lock(request.holder(), nowMillis, State.ENDED)
+                                : null;
+                    case END -> {
+                        long earlierEnd = active != null && active.state == State.ENDED ? active.untilMillis : 0;
+                        yield isOwn ? new Lock(request.holder(), Math.max(earlierEnd, untilMillis), State.ENDED) : null;
+                    }
+                };
+        if (next == null) {
+            return EmptyResults.FENCED;
         }
-        if (granted) {
-            put(request.key(), after(request, present, nowMillis));
-        }
-        return granted ? EmptyResults.DONE : EmptyResults.FENCED;
+        put(request.key(), next);
+        return EmptyResults.DONE;
     }
 
-    private static Lock after(EventCommand.LockResponses granted, @Nullable Lock present, long nowMillis) {
-        long untilMillis = nowMillis + granted.millis();
-        if (present != null && present.untilMillis > nowMillis) {
-            if (granted.millis() > 0) {
-                return new Lock(present.holder, Math.max(present.untilMillis, untilMillis), true);
-            }
-            if (granted.withdrawal() && present.renewed) {
-                return present;
-            }
+    private @Nullable Lock acquire(EventCommand.LockResponses request, @Nullable Lock active, long nowMillis) {
+        long untilMillis = nowMillis + request.millis();
+        if (active != null) {
+            return active.holder == request.holder() && active.state != State.ENDED
+                    ? new Lock(active.holder, Math.max(active.untilMillis, untilMillis), State.SHARED)
+                    : null;
         }
-        return new Lock(granted.holder(), untilMillis, false);
+        if (locks.size() >= LOCKS_MAX) {
+            removeFreeSince(nowMillis);
+        }
+        return locks.size() < LOCKS_MAX ? new Lock(request.holder(), untilMillis, State.HELD) : null;
     }
 
     private void put(UUID key, Lock lock) {
@@ -105,12 +120,12 @@ public final class ResponseLocks {
                 .i64(key.getLeastSignificantBits())
                 .i64(lock.holder)
                 .varLong(lock.untilMillis)
-                .bool(lock.renewed));
+                .u8(lock.state.ordinal()));
     }
 
     public void read(ByteReader in) {
         for (int i = ListCodec.count(in); i > 0; i--) {
-            put(new UUID(in.i64(), in.i64()), new Lock(in.i64(), in.varLong(), in.bool()));
+            put(new UUID(in.i64(), in.i64()), new Lock(in.i64(), in.varLong(), State.values()[in.u8()]));
         }
     }
 }

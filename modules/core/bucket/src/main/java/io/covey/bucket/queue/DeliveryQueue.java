@@ -376,7 +376,7 @@ public final class DeliveryQueue implements SpillableQueue {
     public void markReceived(long sequence) {
         QueuedMessage entry = dispatched.find(sequence);
         if (entry != null && entry.qos() == QoS.EXACTLY_ONCE) {
-            outcomes().record(entry, DeliveryOutcome.ACKNOWLEDGED, false);
+            outcomes().record(entry, DeliveryOutcome.ACKNOWLEDGED, sequence < dispatched.dupBelow());
             entry.markReceived();
         }
     }

@@ -6,6 +6,7 @@ import io.covey.bucket.TestBucket;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EmptyResults;
 import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.EventCommand.LockResponses.Action;
 import io.covey.bucket.command.Result;
 import java.util.UUID;
 import java.util.function.IntFunction;
@@ -23,7 +24,8 @@ class RestClaimsTest {
     }
 
     private static Command lock(int key, long holder, long seconds) {
-        return new EventCommand.LockResponses(new UUID(0, key), holder, 1_000 * seconds, false);
+        return new EventCommand.LockResponses(
+                new UUID(0, key), holder, seconds == 0 ? Action.END : Action.ACQUIRE, 1_000 * seconds);
     }
 
     private void fill(int count, IntFunction<Command> command) {
@@ -70,7 +72,7 @@ class RestClaimsTest {
 
     @Test
     void aRetryNeitherShortensNorWithdrawsTheLockOfAnEarlierAttempt() {
-        Command withdraw = new EventCommand.LockResponses(new UUID(0, 0), 1, 0, true);
+        Command withdraw = new EventCommand.LockResponses(new UUID(0, 0), 1, Action.WITHDRAW, 0);
         bucket.answer(lock(0, 1, 60));
         bucket.answer(withdraw);
         assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.DONE);
@@ -83,6 +85,20 @@ class RestClaimsTest {
         bucket.advanceSeconds(59);
         assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.FENCED);
         bucket.answer(lock(0, 1, 0));
+        assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.DONE);
+    }
+
+    @Test
+    void anEndedTurnBlocksEveryHolderForItsTime() {
+        bucket.answer(lock(0, 1, 60));
+        assertThat(bucket.answer(new EventCommand.LockResponses(new UUID(0, 0), 1, Action.END, 10_000)))
+                .isEqualTo(EmptyResults.DONE);
+        bucket.answer(lock(0, 1, 0));
+        bucket.restart();
+        bucket.advanceSeconds(9);
+        assertThat(bucket.answer(lock(0, 1, 1))).isEqualTo(EmptyResults.FENCED);
+        assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.FENCED);
+        bucket.advanceSeconds(1);
         assertThat(bucket.answer(lock(0, 2, 1))).isEqualTo(EmptyResults.DONE);
     }
 

@@ -36,9 +36,8 @@ final class AwaitedResponse {
     /** The longest wait for a lock. It is shorter than the idle timeouts of proxies. */
     private static final long TURN_MILLIS_MAX = 15_000;
 
-    // How long a request waits for the acknowledgement of the previous one.
-    private static final int ACK_POLLS_MAX = 20;
-    private static final int ACK_POLL_MILLIS = 100;
+    /** How long a response waits for the receipt that it has overtaken. */
+    private static final long RECEIPT_MILLIS_MAX = 3_000;
 
     private static final int QUEUED_MAX = 100;
     private static final String RESPONSES = "responses/";
@@ -65,6 +64,7 @@ final class AwaitedResponse {
     private final boolean hasOwnCorrelation;
     private final AtomicBoolean responded = new AtomicBoolean();
     private final AtomicBoolean hasIgnored = new AtomicBoolean();
+    private final Promise<Boolean> deliveredOnce = Promise.promise();
     private @Nullable ResponseLock lock;
     private @Nullable OperatorSubscription subscription;
     /** Read by the shard's event loop. Null until a response may come. */
@@ -130,16 +130,12 @@ final class AwaitedResponse {
                     awaitsLock = false;
                     if (acquired) {
                         lock = wanted;
-                        lockFor(timeoutMillis + LATE_MILLIS);
-                        subscribe(() -> checkQueue(wanted, expected, message, publish, ACK_POLLS_MAX));
+                        lockedUntilNanos = System.nanoTime() + (timeoutMillis + LATE_MILLIS) * 1_000_000;
+                        subscribe(() -> checkQueue(expected, message, publish));
                     } else {
                         listener.busy();
                     }
                 });
-    }
-
-    private void lockFor(long millis) {
-        lockedUntilNanos = System.nanoTime() + millis * 1_000_000;
     }
 
     private void subscribe(Runnable next) {
@@ -149,51 +145,34 @@ final class AwaitedResponse {
     }
 
     /** A receiver that has lost power gets its unacknowledged message again, and responds to that first. */
-    private void checkQueue(
-            ResponseLock held, ExpectedReceivers expected, Publish message, Runnable publish, int polls) {
-        List<Future<List<QueueEntry>>> queues = expected.sessions().stream()
+    private void checkQueue(ExpectedReceivers expected, Publish message, Runnable publish) {
+        List<Future<Boolean>> queues = expected.sessions().stream()
                 .flatMap(id ->
                         Stream.of(id, Namespace.containing(message.topic()).topic(Namespace.local(id))))
                 .distinct()
-                .map(id -> otherRequests(id, Message.idOf(message.properties())))
+                .map(id -> hasOtherRequest(id, Message.idOf(message.properties())))
                 .toList();
         var unused = Future.all(queues).onComplete(all -> {
             if (all.failed()) {
                 listener.abandon(String.valueOf(all.cause().getMessage()));
-                return;
-            }
-            List<QueueEntry> others =
-                    queues.stream().flatMap(queue -> queue.result().stream()).toList();
-            if (others.isEmpty()) {
+            } else if (queues.stream().noneMatch(Future::result)) {
                 begin(expected, publish);
-            } else if (!closed && polls > 0 && others.stream().allMatch(AwaitedResponse::mayHaveResponse)) {
-                environment
-                        .own()
-                        .owner()
-                        .setTimer(ACK_POLL_MILLIS, fired -> checkQueue(held, expected, message, publish, polls - 1));
             } else if (!closed) {
-                held.keepForOtherMessage(LATE_MILLIS);
-                lockFor(LATE_MILLIS);
-                begin(expected, listener::busy);
+                var unusedEnd = endTurn(LATE_MILLIS);
+                listener.busy();
             }
         });
     }
 
-    /** Returns whether the entry can be the previous request, whose response has overtaken its acknowledgement. */
-    private static boolean mayHaveResponse(QueueEntry entry) {
-        return entry.message().isTracked() && !entry.dup();
-    }
-
-    private Future<List<QueueEntry>> otherRequests(String clientId, @Nullable String id) {
-        Promise<List<QueueEntry>> found = Promise.promise();
+    private Future<Boolean> hasOtherRequest(String clientId, @Nullable String id) {
+        Promise<Boolean> found = Promise.promise();
         MaintenanceCommand read = new MaintenanceCommand.ReadQueue(clientId, false, QUEUED_MAX);
         environment.node().command(clientId, read, result -> environment.own().runOnContext(back -> {
             if (result instanceof Result.QueueContents queue) {
                 found.complete(queue.first().stream()
-                        .filter(entry -> hasSameResponseTopic(entry.message().properties()))
-                        .filter(entry ->
-                                !Objects.equals(id, Message.idOf(entry.message().properties())))
-                        .toList());
+                        .filter(entry -> entry.state() != QueueEntry.State.RECEIVED) // it is never sent again
+                        .map(entry -> entry.message().properties())
+                        .anyMatch(each -> hasSameResponseTopic(each) && !Objects.equals(id, Message.idOf(each))));
             } else {
                 found.fail("the receiver's partition did not respond");
             }
@@ -241,14 +220,45 @@ final class AwaitedResponse {
         return hasOwnTopic || (hasOwnCorrelation && response.properties().contains(Property.CORRELATION_DATA));
     }
 
+    /** Records the receiver's outcome. It responds again if it has got the message twice, or may still do so. */
+    void delivered(boolean once) {
+        deliveredOnce.tryComplete(once);
+    }
+
+    boolean hasResponse() {
+        return responded.get();
+    }
+
     private void received(Message response) {
-        var unused = release().onSuccess(wasHeld -> {
-            if (wasHeld || isIdentified(response)) {
-                listener.responded(response, responder);
-            } else {
-                listener.abandon("a response arrived, but it may belong to another request");
-            }
-        });
+        if (lock == null || closed) {
+            delivered(false); // no receipt is needed, or none can arrive
+        } else if (!deliveredOnce.future().isComplete()) {
+            environment.own().owner().setTimer(RECEIPT_MILLIS_MAX, fired -> delivered(false));
+        }
+        boolean identified = isIdentified(response);
+        var unused = deliveredOnce
+                .future()
+                .compose(once -> endTurn(once || identified ? 0 : LATE_MILLIS))
+                .onSuccess(wasHeld -> {
+                    if (wasHeld || identified) {
+                        listener.responded(response, responder);
+                    } else {
+                        listener.abandon("a response arrived, but it may belong to another request");
+                    }
+                });
+    }
+
+    /** Handles an attempt that has sent nothing. Runs the callback if the turn of the earlier attempts is over too. */
+    void redundant(Runnable over) {
+        ResponseLock held = lock;
+        if (held != null) {
+            var unused = held.withdraw().onSuccess(freed -> {
+                if (freed) {
+                    lock = null;
+                    over.run();
+                }
+            });
+        }
     }
 
     /** Records that no receiver has got this attempt's message. Call it before {@link #close}. */
@@ -263,10 +273,12 @@ final class AwaitedResponse {
      */
     void close(boolean undelivered) {
         closed = true;
-        if (lock == null || undelivered) {
-            var unused = release();
+        if (hasResponse() && lock != null) {
+            delivered(false); // received ends the turn
+        } else if (lock == null || undelivered) {
+            var unused = endTurn(0);
         } else if (responders == null) {
-            lock.withdraw();
+            var unused = lock.withdraw();
             lock = null;
             unsubscribe();
         } else if (environment.lingering().tryAcquire()) {
@@ -278,11 +290,11 @@ final class AwaitedResponse {
         }
     }
 
-    private Future<Boolean> release() {
+    private Future<Boolean> endTurn(long pauseMillis) {
         unsubscribe();
         ResponseLock held = lock;
         lock = null;
-        return held == null ? Future.succeededFuture(true) : held.release();
+        return held == null ? Future.succeededFuture(true) : held.end(pauseMillis);
     }
 
     private void unsubscribe() {

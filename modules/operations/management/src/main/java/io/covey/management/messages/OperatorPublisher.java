@@ -52,6 +52,11 @@ public final class OperatorPublisher implements OperatorClient.Listener {
     public record Result(ReasonCode reason, String detail) {
         /** Returns whether an earlier request had the same message id. */
         boolean isDuplicate() {
+            return isRedundant() || (!reason.isError() && detail.equals(ClientConnection.RESUMED));
+        }
+
+        /** Returns whether nothing was sent, because an earlier request has reached all receivers. */
+        boolean isRedundant() {
             return !reason.isError() && detail.equals(ClientConnection.DUPLICATE);
         }
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.covey.broker.Node;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.command.EventCommand;
+import io.covey.bucket.command.EventCommand.LockResponses.Action;
 import io.covey.bucket.command.Result;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -23,7 +24,7 @@ final class ResponseLock {
     private final Node node;
     private final Context own;
     private final List<UUID> keys;
-    private long holder;
+    private final long holder;
 
     /**
      * Creates a lock that is not held yet.
@@ -49,12 +50,12 @@ final class ResponseLock {
 
     private void acquire(int next, long millis, BooleanSupplier wanted, Promise<Boolean> acquired) {
         if (!wanted.getAsBoolean()) {
-            keys.subList(0, next).forEach(key -> send(key, 0, true));
+            keys.subList(0, next).forEach(key -> send(key, Action.WITHDRAW, 0));
             acquired.complete(false);
         } else if (next == keys.size()) {
             acquired.complete(true);
         } else {
-            var unused = send(keys.get(next), millis, false).onSuccess(granted -> {
+            var unused = send(keys.get(next), Action.ACQUIRE, millis).onSuccess(granted -> {
                 if (granted) {
                     acquire(next + 1, millis, wanted, acquired);
                 } else {
@@ -64,28 +65,29 @@ final class ResponseLock {
         }
     }
 
-    /** Releases the lock, and returns whether no other request has had it meanwhile. */
-    Future<Boolean> release() {
+    /**
+     * Ends the turn, and returns whether no other request has had the lock meanwhile.
+     *
+     * @param pauseMillis how long the next turn must wait, because another response may come
+     */
+    Future<Boolean> end(long pauseMillis) {
+        return sendAll(Action.END, pauseMillis);
+    }
+
+    /** Frees the lock of an attempt that has sent nothing. Returns false if another attempt shares it. */
+    Future<Boolean> withdraw() {
+        return sendAll(Action.WITHDRAW, 0);
+    }
+
+    private Future<Boolean> sendAll(Action action, long millis) {
         List<Future<Boolean>> results =
-                keys.stream().map(key -> send(key, 0, false)).toList();
+                keys.stream().map(key -> send(key, action, millis)).toList();
         return Future.all(results).map(all -> results.stream().allMatch(Future::result));
     }
 
-    /** Releases the lock of an attempt that has published nothing, unless another attempt needs it. */
-    void withdraw() {
-        keys.forEach(key -> send(key, 0, true));
-    }
-
-    /** Keeps the lock for another message's response, so that a retry of this request cannot share it. */
-    void keepForOtherMessage(long millis) {
-        withdraw();
-        holder = UUID.randomUUID().getLeastSignificantBits();
-        keys.forEach(key -> send(key, millis, false));
-    }
-
-    private Future<Boolean> send(UUID key, long millis, boolean withdrawal) {
+    private Future<Boolean> send(UUID key, Action action, long millis) {
         Promise<Boolean> granted = Promise.promise();
-        Command command = new EventCommand.LockResponses(key, holder, millis, withdrawal);
+        Command command = new EventCommand.LockResponses(key, holder, action, millis);
         node.command(
                 key.toString(),
                 command,

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** One REST request that subscribes, publishes and then waits. Confined to the management event loop. */
 final class WaitingPublish implements AwaitedResponse.Listener {
     private static final String UNKNOWN = "unknown";
+    private static final String UNCONFIRMED = "unconfirmed";
     private static final String DROPPED = "dropped";
     private static final int CONFLICT = 409;
     private static final long KEEP_ALIVE_MILLIS = 20_000;
@@ -138,6 +139,9 @@ final class WaitingPublish implements AwaitedResponse.Listener {
     private void timedOut() {
         if (!published && response != null && response.awaitsLock()) {
             busy();
+        } else if (response != null
+                && response.hasResponse()) { // it waits for its receipt and for the lock's partition
+            timer = own.owner().setTimer(KEEP_ALIVE_MILLIS, fired -> abandon(timeoutReason));
         } else {
             abandon(timeoutReason);
         }
@@ -185,7 +189,7 @@ final class WaitingPublish implements AwaitedResponse.Listener {
 
     private void reject(String why) {
         if (finish(false)) {
-            reply.error(CONFLICT, "nothing was published; " + why);
+            reply.error(CONFLICT, "nothing was published by this attempt; " + why);
         }
     }
 
@@ -213,6 +217,9 @@ final class WaitingPublish implements AwaitedResponse.Listener {
             own.owner().cancelTimer(timer);
             startTimer();
             Responses.keepAlive(reply.context(), KEEP_ALIVE_MILLIS);
+            if (response != null && result.isRedundant()) {
+                response.redundant(() -> abandon("an earlier request has published the message, and its turn is over"));
+            }
         } else {
             // A quota can reject a message that some receivers have.
             if (response != null && result.reason().isError() && result.reason() != ReasonCode.QUOTA_EXCEEDED) {
@@ -225,7 +232,12 @@ final class WaitingPublish implements AwaitedResponse.Listener {
     }
 
     /** Handles a delivery receipt of the message. */
-    void receipt(String outcome, @Nullable String reason, @Nullable String clientId, @Nullable String group) {
+    void receipt(
+            String outcome,
+            @Nullable String reason,
+            @Nullable String clientId,
+            @Nullable String group,
+            boolean redelivered) {
         ExpectedReceivers receivers = expected;
         // The expiry coincides with the timeout.
         if (receivers == null
@@ -239,19 +251,23 @@ final class WaitingPublish implements AwaitedResponse.Listener {
             checkForOnlyLiveStreams();
         } else if (receivers.includes(clientId, group)) {
             receiver = receivers.count() > 1 ? null : clientId;
+            if (response != null) {
+                response.delivered(
+                        !redelivered && (!outcome.equals(UNCONFIRMED) || DeliveryOutcome.QOS_0.equals(reason)));
+            }
             ended(outcome, reason, () -> receivers.allHaveFailed(clientId, group));
         }
     }
 
     private void ended(String outcome, @Nullable String reason, BooleanSupplier isLast) {
-        boolean unconfirmed = outcome.equals("unconfirmed");
+        boolean unconfirmed = outcome.equals(UNCONFIRMED);
         String sent = "the message was sent without an acknowledgement: " + reason;
         if (response == null) {
             send(unconfirmed ? UNKNOWN : outcome, unconfirmed ? sent : reason, null);
         } else if (unconfirmed || reason == null) {
             timeoutReason =
                     "timeout; " + (unconfirmed ? sent : "the message was acknowledged, but no response arrived");
-        } else if (isLast.getAsBoolean()) {
+        } else if (isLast.getAsBoolean() && !response.hasResponse()) {
             send(outcome, reason, null);
         }
     }
@@ -289,7 +305,7 @@ final class WaitingPublish implements AwaitedResponse.Listener {
         if (published) {
             send(UNKNOWN, why + other, null);
         } else if (finish(false)) {
-            reply.error(RunningBroker.UNAVAILABLE, "nothing was published: " + why);
+            reply.error(RunningBroker.UNAVAILABLE, "nothing was published by this attempt: " + why);
         }
     }
 

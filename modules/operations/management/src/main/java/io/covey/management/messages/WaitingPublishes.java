@@ -108,7 +108,8 @@ final class WaitingPublishes {
                     receipt.getString("outcome"),
                     receipt.getString("reason"),
                     receipt.getString("clientid"),
-                    receipt.getString("group"));
+                    receipt.getString("group"),
+                    receipt.getBoolean("redelivered", false));
         }
     }
 

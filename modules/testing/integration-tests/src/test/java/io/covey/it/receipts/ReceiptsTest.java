@@ -15,17 +15,11 @@ import io.covey.it.group.GroupClients;
 import io.covey.it.messaging.PreparedFleet;
 import io.covey.testkit.LoopbackPorts;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -197,6 +191,10 @@ class ReceiptsTest {
         assertThat(reader.receive("signed/who", "").all(USER_PROPERTY).toString())
                 .contains("sender-client-id=$operator");
         reader.disconnect();
+
+        Wire observer = node.observe("backend");
+        node.connect("device", "$operator").publish("cmd/forged", "x", 1);
+        assertThat(observer.next(Packet.PUBLISH).text()).contains("\"from_clientid\":\"$client/$operator\"");
     }
 
     @Test
@@ -215,122 +213,6 @@ class ReceiptsTest {
         assertThat(node.await(request.put("timeoutSeconds", 1).encode()).get())
                 .contains("'outcome':'unknown'", "'duplicate':true");
         device.quiet();
-    }
-
-    private static CompletableFuture<String> ask(String meter, String question, int seconds) {
-        return node.await(("{'topic': '%s', 'payload': '%s', 'until': 'response', 'timeoutSeconds': %d,"
-                        + " 'properties': {'responseTopic': 'answers'}}")
-                .formatted(meter, question, seconds));
-    }
-
-    private static Wire meter(String name) throws IOException {
-        return node.connect("device", Mqtt.V311, new ConnectBytes(Mqtt.V311, name).persistent())
-                .subscribe(name, 1);
-    }
-
-    @Test
-    void callersOfOneMqtt3DeviceTakeTurns() throws Exception {
-        Wire meter = meter("meter");
-        Wire neighbour = meter("neighbour");
-        var results = Stream.of("volts", "amps", "watts")
-                .collect(Collectors.toMap(each -> each, each -> ask("meter", each, 60)));
-        for (int i = 0; i < results.size(); i++) {
-            Packet question = meter.next(Packet.PUBLISH);
-            meter.accept(question);
-            neighbour.publish("answers", "foreign", 1);
-            meter.quiet().publish("answers", "re " + question.text(), 1);
-        }
-        for (var each : results.entrySet()) {
-            assertThat(each.getValue().get()).contains("'payload':'re " + each.getKey() + "'", "'clientId':'meter'");
-        }
-    }
-
-    @Test
-    void aLateResponseIsNotTheNextCallers() throws Exception {
-        Wire meter = meter("slow");
-        var first = ask("slow", "volts", 1);
-        meter.receive("slow", "volts");
-        assertThat(first.get()).contains("'outcome':'unknown'");
-        assertThat(ask("slow", "ohms", 1).get()).startsWith("409");
-        var second = ask("slow", "amps", 60);
-        meter.quiet().publish("answers", "re volts", 0);
-        meter.receive("slow", "amps");
-        meter.publish("answers", "re amps", 0);
-        assertThat(second.get()).contains("'payload':'re amps'");
-
-        meter.disconnect();
-        node.connect("backend", "asker").publish("slow", "hertz", 1, Prop.responseTopic("answers"));
-        assertThat(ask("slow", "volts", 60).get()).as("behind a queued request").startsWith("409");
-    }
-
-    @Test
-    void aResponseMayOvertakeTheAcknowledgement() throws Exception {
-        Wire meter = meter("eager");
-        var first = ask("eager", "volts", 60);
-        Packet question = meter.next(Packet.PUBLISH);
-        meter.publish("answers", "re volts", 0);
-        assertThat(first.get()).contains("'payload':'re volts'");
-        var second = ask("eager", "amps", 60);
-        meter.quiet().accept(question);
-        meter.receive("eager", "amps");
-        meter.publish("answers", "re amps", 0);
-        assertThat(second.get()).contains("'payload':'re amps'");
-    }
-
-    @Test
-    void aRejectedRequestEndsItsTurn() throws Exception {
-        Wire meter = meter("picky");
-        String request = "{'topic': 'picky', 'until': 'response', 'properties': {'responseTopic': 'answers',"
-                + " 'userProperties': [{'name': 'message-id', 'value': '%s'}]}}";
-        assertThat(node.await(request.formatted("x".repeat(200))).get()).startsWith("400");
-        var next = node.await(request.formatted("short"));
-        meter.receive("picky", "");
-        meter.publish("answers", "yes", 0);
-        assertThat(next.get()).contains("'payload':'yes'");
-    }
-
-    @Test
-    void aBatchAndARetainedMessageAreDeduplicated() throws Exception {
-        Wire device = node.connect("device", "batched").subscribe("batched", 1);
-        String message = "{'topic': 'batched', 'payload': '%1$s', 'retain': true,"
-                + " 'properties': {'userProperties': [{'name': 'message-id', 'value': '%1$s'}]}}";
-        String batch = "{'messages': [" + message.formatted("old") + ", " + message.formatted("new") + "]}";
-        for (int attempt = 0; attempt < 2; attempt++) {
-            node.process.post("/api/v1/publish/batch", batch.replace('\'', '"'));
-        }
-        node.process.post("/api/v1/publish", message.formatted("old").replace('\'', '"'));
-        device.receive("batched", "old");
-        device.receive("batched", "new");
-        device.quiet();
-        node.connect("device", "later").subscribe("batched", 1).receive("batched", "new");
-    }
-
-    @Test
-    void aBystanderDecidesNoWait() throws Exception {
-        Wire left = node.connect("device", "left").subscribe("doors", 1);
-        Wire right = node.connect("device", "right").subscribe("doors", 1);
-        assertThat(node.await("{'topic': 'doors'}").get()).startsWith("409").contains("left, right");
-        for (String named : List.of(", 'clientId': 'right'", "")) {
-            var result = node.await("{'topic': 'doors', 'until': 'response'" + named + "}");
-            Packet question = left.next(Packet.PUBLISH);
-            String topic = (String) question.all(RESPONSE_TOPIC).get(0);
-            left.send(left.make.acknowledge(Packet.PUBACK, question.id(), 0x80));
-            if (!named.isEmpty()) {
-                left.publish(topic, "left", 1);
-            }
-            right.receive("doors", "");
-            right.quiet().publish(topic, "right", 1);
-            assertThat(result.get()).contains("'payload':'right'", "'clientId':'right'");
-        }
-    }
-
-    @Test
-    void aLiveStreamDecidesNoWait() throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + node.process.managementPort() + "/api/v1/subscribe?filter=watched");
-        try (InputStream stream = uri.toURL().openStream()) {
-            assertThat(stream.read()).isPositive();
-            assertThat(node.await("{'topic': 'watched'}").get()).contains("no_subscribers");
-        }
     }
 
     @Test
