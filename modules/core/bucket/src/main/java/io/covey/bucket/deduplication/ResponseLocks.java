@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks by which REST requests on all nodes take turns to wait for responses that they could not tell apart. A lock
+ * The locks by which REST requests on all nodes take turns to wait for responses that are indistinguishable. A lock
  * outlives its node, because the response may still come.
  */
 public final class ResponseLocks {

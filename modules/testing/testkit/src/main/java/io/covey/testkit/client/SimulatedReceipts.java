@@ -78,7 +78,7 @@ public final class SimulatedReceipts implements SimulatedFeature {
         /** The receivers whose outcome says that they never got the message. */
         final Set<String> dropped = new TreeSet<>();
 
-        /** Whether the format version tells a dropped message from an unconfirmed one. */
+        /** Whether the format version distinguishes a dropped message from an unconfirmed one. */
         boolean isExact;
 
         int transmissions;
