@@ -7,7 +7,6 @@ import io.covey.broker.spi.SinkTracer.Outcome;
 import io.covey.bucket.command.Command;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QuotaReason;
-import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.SessionKind;
 import io.covey.protocol.Message;
 import io.covey.protocol.QoS;
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the rules for a topic in a trie, and evaluates them. One per shard, confined to its event loop. */
 final class RuleRouter implements SinkRouter {
-    /** Replaces the ids of the REST API's in-process clients, which contain U+0000 and differ for each request. */
-    private static final String OPERATOR = "$operator";
-
     private static final String INTERNAL_ERROR = "internal_error";
     private static final String SYSTEM_TOPICS = "$SYS/";
 
@@ -124,7 +120,7 @@ final class RuleRouter implements SinkRouter {
             SinkInput source, List<Command.AppendToSinks.Row> rows, @Nullable SinkTracer tracer) {
         RuleInput input = new RuleInput(
                         source.message(),
-                        SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                        SinkInput.publicId(source.clientId()),
                         source.identity(),
                         source.peerAddress().isEmpty() ? null : source.peerAddress(),
                         node,
@@ -172,7 +168,7 @@ final class RuleRouter implements SinkRouter {
                         .map(target -> target.sink)
                         .anyMatch(sink -> sink.monitor().isByTenant(topic)
                                 && sink.monitor().isFullFor(topic)
-                                && sink.settings().selection.overflow() != SinkSettings.Overflow.DROP);
+                                && !dropsWhenFull(sink));
     }
 
     @Override
@@ -190,9 +186,11 @@ final class RuleRouter implements SinkRouter {
 
     private static boolean mayReject(Sink sink, String topic) {
         DeadLetterLimit letters = sink.monitor().deadLetterLimit;
-        return sink.monitor().isFullFor(topic)
-                ? sink.settings().selection.overflow() != SinkSettings.Overflow.DROP
-                : letters.isExceeded() && !letters.drops();
+        return sink.monitor().isFullFor(topic) ? !dropsWhenFull(sink) : letters.isExceeded() && !letters.drops();
+    }
+
+    private static boolean dropsWhenFull(Sink sink) {
+        return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP;
     }
 
     private long expiryOf(SinkInput source) {
@@ -201,9 +199,7 @@ final class RuleRouter implements SinkRouter {
 
     private static Admission admit(Sink sink, SinkInput source, Outcome outcome) {
         if (sink.monitor().isFullFor(source.message().topic())) {
-            return sink.settings().selection.overflow() == SinkSettings.Overflow.DROP
-                    ? Admission.DROP
-                    : Admission.REJECT;
+            return dropsWhenFull(sink) ? Admission.DROP : Admission.REJECT;
         }
         DeadLetterLimit limit = sink.monitor().deadLetterLimit;
         if (!limit.isExceeded() || outcome != Outcome.RULE_FAILED && !limit.rejects(source.clientId())) {

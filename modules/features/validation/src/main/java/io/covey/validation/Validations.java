@@ -2,7 +2,6 @@ package io.covey.validation;
 
 import io.covey.broker.publish.MessageValidator;
 import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.SelfTestClient;
 import io.covey.config.Configuration;
 import io.covey.config.ValidationKeys;
 import io.covey.observability.Meters;
@@ -22,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Validations {
     /** How often {@link #poll} should be called. */
     public static final long POLL_MILLIS = 1_000;
-
-    /** The client id of the REST API, as in rules. */
-    private static final String OPERATOR = "$operator";
 
     private final FunctionTable functions;
     private final String node;
@@ -155,7 +151,7 @@ public final class Validations {
     RuleInput inputOf(SinkInput source) {
         return new RuleInput(
                         source.message(),
-                        SelfTestClient.matches(source.clientId()) ? OPERATOR : source.clientId(),
+                        SinkInput.publicId(source.clientId()),
                         verified(source.identity()),
                         source.peerAddress().isEmpty() ? null : source.peerAddress(),
                         node,

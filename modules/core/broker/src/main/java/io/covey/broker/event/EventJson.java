@@ -3,7 +3,6 @@ package io.covey.broker.event;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.covey.broker.publish.SinkInput;
-import io.covey.bucket.model.SelfTestClient;
 import io.covey.bucket.model.event.ClientDetails;
 import io.covey.bucket.model.event.ClientEvent;
 import io.covey.bucket.model.event.DeliveryOutcome;
@@ -45,7 +44,7 @@ final class EventJson {
         EventJson json = new EventJson(event.tenant(), wallMillis);
         ClientDetails client = event.client();
         json.text("event", event.detail().kind().eventName());
-        json.localName("clientid", SelfTestClient.matches(event.clientId()) ? SinkInput.OPERATOR : event.clientId());
+        json.localName("clientid", SinkInput.publicId(event.clientId()));
         if (!json.tenant.isEmpty()) {
             json.text("tenant", json.tenant);
         }

@@ -1,5 +1,6 @@
 package io.covey.broker.publish;
 
+import io.covey.bucket.model.SelfTestClient;
 import io.covey.protocol.Identity;
 import io.covey.protocol.Message;
 import io.covey.protocol.topic.SparkplugMetrics;
@@ -37,6 +38,11 @@ public record SinkInput(
     public SinkInput(
             Message message, String clientId, Identity identity, String peerAddress, List<String> republishedBy) {
         this(message, clientId, identity, peerAddress, republishedBy, SparkplugMetrics.NONE);
+    }
+
+    /** Returns a client id as rules, events and responses show it: {@link #OPERATOR} for a client of the REST API. */
+    public static String publicId(String clientId) {
+        return SelfTestClient.matches(clientId) ? OPERATOR : clientId;
     }
 
     /** Returns the input for another message of the same publisher. */

@@ -7,7 +7,6 @@ import io.covey.bucket.command.MaintenanceCommand;
 import io.covey.bucket.command.Result;
 import io.covey.bucket.model.FormatVersion;
 import io.covey.bucket.model.QueueEntry;
-import io.covey.bucket.model.SelfTestClient;
 import io.covey.protocol.Message;
 import io.covey.protocol.Properties;
 import io.covey.protocol.Property;
@@ -200,7 +199,7 @@ final class AwaitedResponse {
             return false;
         }
         String publisher = environment.node().deliveringPublisher();
-        String clientId = SelfTestClient.matches(publisher) ? SinkInput.OPERATOR : Namespace.local(publisher);
+        String clientId = Namespace.local(SinkInput.publicId(publisher));
         if (isIdentified(candidate)
                 ? !expected.mayRespond(clientId)
                 : !expected.clients().contains(clientId)) {
